@@ -51,7 +51,7 @@ class Sum implements StateMachine {
       RaftNode node =
           RaftNode.start(
               NodeSettings.of(id, voters, new Random().nextLong()),
-              directory.openLog(LogSettings.STANDARD),
+              directory.openLog(LogSettings.DEFAULT),
               TcpTransport.of(connections, peers),
               new Sum());
       peers.fenced().thenRun(node::shutdown);

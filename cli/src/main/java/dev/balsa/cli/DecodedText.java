@@ -18,14 +18,14 @@ final class DecodedText {
   private DecodedText() {}
 
   /** Returns an error message if an argument or the directory was not decoded, or null. */
-  static @Nullable String refusal(List<String> arguments, String workingFolder) {
+  static @Nullable String rejection(List<String> arguments, String workingDirectory) {
     for (String argument : arguments) {
       if (isReplaced(argument)) {
         return "The argument '" + argument + "'" + REASON;
       }
     }
-    return isReplaced(workingFolder)
-        ? "The name of the working directory, '" + workingFolder + "'," + REASON
+    return isReplaced(workingDirectory)
+        ? "The name of the working directory, '" + workingDirectory + "'," + REASON
         : null;
   }
 

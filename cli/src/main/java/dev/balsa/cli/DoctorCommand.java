@@ -54,7 +54,7 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "FOLDER",
       description = "Working directory for the nodes (default: the current directory).")
-  private Path folder = Path.of("");
+  private Path directory = Path.of("");
 
   @Option(
       names = "--size",
@@ -82,12 +82,12 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Layout layout = new Layout(folder, size, basePort);
+    Layout layout = new Layout(directory, size, basePort);
     List<Check> checks = new ArrayList<>();
     checks.add(java());
-    checks.add(chosen());
+    checks.add(jdkSelection());
     checks.add(directory());
-    checks.add(writing());
+    checks.add(diskSync());
     checks.add(space());
     checks.add(ports(layout));
     checks.add(tool("tmux", "the lab's six panes: 'balsa lab tmux'", "tmux"));
@@ -135,7 +135,7 @@ final class DoctorCommand implements Callable<Integer> {
                     .end())
             .toList();
     return new JsonWriter()
-        .truth("ready", ready)
+        .bool("ready", ready)
         .text("verdict", verdict)
         .array("checks", all)
         .end();
@@ -156,7 +156,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   /** Reports how the running JDK was selected. */
-  private static Check chosen() {
+  private static Check jdkSelection() {
     Path home = Path.of(System.getProperty("java.home"));
     for (String variable : List.of("BALSA_JAVA_HOME", "JAVA_HOME")) {
       String named = System.getenv(variable);
@@ -178,10 +178,10 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private Check directory() {
-    return new Check("folder", Result.OK, folder.toAbsolutePath().normalize().toString());
+    return new Check("folder", Result.OK, directory.toAbsolutePath().normalize().toString());
   }
 
-  private Check writing() {
+  private Check diskSync() {
     Path file = null;
     try {
       file = Files.createTempFile(existing(), ".balsa-doctor", null);
@@ -240,8 +240,8 @@ final class DoctorCommand implements Callable<Integer> {
     List<String> busy = new ArrayList<>();
     for (long node : layout.nodes()) {
       for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.free(port)) {
-          busy.add(PortOwner.sentence(port));
+        if (!PortOwner.isFree(port)) {
+          busy.add(PortOwner.inUseMessage(port));
         }
       }
     }
@@ -271,7 +271,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private Path existing() throws IOException {
-    Path path = folder.toAbsolutePath().normalize();
+    Path path = directory.toAbsolutePath().normalize();
     while (!Files.isDirectory(path)) {
       Path parent = path.getParent();
       if (parent == null || Files.exists(path)) {
@@ -287,8 +287,8 @@ final class DoctorCommand implements Callable<Integer> {
     if (path == null) {
       return null;
     }
-    for (String folder : path.split(java.io.File.pathSeparator, -1)) {
-      Path file = Path.of(folder, command);
+    for (String directory : path.split(java.io.File.pathSeparator, -1)) {
+      Path file = Path.of(directory, command);
       if (Files.isExecutable(file) && Files.isRegularFile(file)) {
         return file;
       }

@@ -127,17 +127,17 @@ public final class Main implements Callable<Integer> {
     if (help != null) {
       return help;
     }
-    String refusal = DecodedText.refusal(parsed.expandedArgs(), System.getProperty("user.dir"));
-    if (refusal != null) {
+    String rejection = DecodedText.rejection(parsed.expandedArgs(), System.getProperty("user.dir"));
+    if (rejection != null) {
       PrintWriter err = spec.commandLine().getErr();
-      err.println(error(spec.commandLine(), refusal));
-      pointTo(err, Faq.UNREADABLE_TEXT);
+      err.println(error(spec.commandLine(), rejection));
+      printFaqHint(err, Faq.UNREADABLE_TEXT);
       return ExitCode.USAGE.number();
     }
     int code = new CommandLine.RunLast().execute(parsed);
     if (code != 0 && parsed.hasSubcommand() && !parsed.originalArgs().getFirst().equals("bench")) {
       // Lab commands print their own error messages.
-      pointTo(spec.commandLine().getErr(), Faq.of(ExitCode.of(code)));
+      printFaqHint(spec.commandLine().getErr(), Faq.of(ExitCode.of(code)));
     }
     return code;
   }
@@ -149,7 +149,7 @@ public final class Main implements Callable<Integer> {
       UsageError.print(new ParameterException(command, failure.text()));
     } else {
       err.println(error(command, failure.text()));
-      pointTo(err, failure.faq());
+      printFaqHint(err, failure.faq());
     }
     if (debug || isDebug(System.getenv(DEBUG_VARIABLE))) {
       thrown.printStackTrace(err);
@@ -165,7 +165,7 @@ public final class Main implements Callable<Integer> {
     return command.getColorScheme().errorText("balsa: " + text).toString();
   }
 
-  private static void pointTo(PrintWriter err, Faq faq) {
+  private static void printFaqHint(PrintWriter err, Faq faq) {
     err.println("More: balsa faq " + faq.anchor());
   }
 }

@@ -3,7 +3,7 @@ package dev.balsa.cli;
 import dev.balsa.cli.client.Endpoints;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.page.ClusterEvents;
@@ -84,13 +84,13 @@ final class PageCommand implements Callable<Integer> {
       names = "--record",
       paramLabel = "FILE",
       description = "With --endpoints, record the events to a new file for later replay.")
-  private @Nullable Path kept;
+  private @Nullable Path recordingFile;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    refuseExisting(file);
-    refuseExisting(kept);
-    if (endpoints.areNamed()) {
+    rejectExisting(file);
+    rejectExisting(recordingFile);
+    if (endpoints.areSpecified()) {
       try (ClusterEvents events = follow()) {
         serve(page(), new PageServer.Source.Live(events, null));
       }
@@ -108,7 +108,7 @@ final class PageCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private static void refuseExisting(@Nullable Path file) {
+  private static void rejectExisting(@Nullable Path file) {
     if (file != null && Files.exists(file)) {
       throw new Failure(ExitCode.USAGE, file + " already exists. Specify another file.");
     }
@@ -133,15 +133,15 @@ final class PageCommand implements Callable<Integer> {
           ExitCode.USAGE,
           directory + " is not a lab directory. Start a node first: balsa node --node 1");
     }
-    return Observation.readOnly(FolderSettings.read(directory).layout(directory));
+    return Observation.readOnly(DirectorySettings.read(directory).layout(directory));
   }
 
   private ClusterEvents follow() throws IOException {
-    ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::impatientClient);
+    ClusterSearch found = ClusterSearch.among(endpoints.addresses(), endpoints::shortTimeoutClient);
     Map<String, String> clusters = new LinkedHashMap<>();
     found.clusters().forEach((port, cluster) -> clusters.put(Endpoints.text(port), cluster));
-    Endpoints.refuseDifferentClusters(clusters);
-    String silent = String.join("\n", found.silent().values());
+    Endpoints.rejectDifferentClusters(clusters);
+    String silent = String.join("\n", found.unreachable().values());
     if (found.members().isEmpty()) {
       throw new Failure(ExitCode.UNAVAILABLE, "No member responds:\n" + silent);
     }
@@ -161,9 +161,10 @@ final class PageCommand implements Callable<Integer> {
     }
     out.println(
         "Messages appear only for members on this machine that run with" + " --enable-events.");
-    ClusterEvents events = ClusterEvents.follow(found.members(), kept, endpoints::impatientClient);
+    ClusterEvents events =
+        ClusterEvents.follow(found.members(), recordingFile, endpoints::shortTimeoutClient);
     String cluster = found.clusters().values().iterator().next();
-    found.silent().keySet().forEach(port -> events.await(port, cluster));
+    found.unreachable().keySet().forEach(port -> events.await(port, cluster));
     return events;
   }
 
@@ -185,12 +186,12 @@ final class PageCommand implements Callable<Integer> {
     }
     try {
       return new PageServer.Source.Recorded(Recording.read(file));
-    } catch (Recording.RefusedException refused) {
+    } catch (Recording.RejectedException rejected) {
       throw new Failure(
           ExitCode.USAGE,
           Faq.PAGE,
-          file + " is not a valid recording: " + refused.getMessage() + ".",
-          refused);
+          file + " is not a valid recording: " + rejected.getMessage() + ".",
+          rejected);
     }
   }
 }

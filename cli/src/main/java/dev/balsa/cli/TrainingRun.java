@@ -32,11 +32,11 @@ public final class TrainingRun {
   public static void main(String[] args) throws IOException, InterruptedException {
     Main.commandLine("").execute("--help");
     Main.commandLine("etcd").execute("etcd", "--version");
-    Path folder = Files.createTempDirectory("balsa-training");
+    Path directory = Files.createTempDirectory("balsa-training");
     Flags flags =
         Flags.of(
             List.of(
-                "--data-dir=" + folder,
+                "--data-dir=" + directory,
                 "--listen-client-urls=http://127.0.0.1:0",
                 "--listen-peer-urls=http://127.0.0.1:0"),
             Map.of());
@@ -46,7 +46,7 @@ public final class TrainingRun {
       // The second start reads a log and a snapshot.
       serve(flags);
     } finally {
-      try (Stream<Path> files = Files.walk(folder)) {
+      try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.toList().reversed()) {
           Files.delete(file);
         }

@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DecodedTextTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void rejectsReplacementCharacters() {
-    assertThat(DecodedText.refusal(List.of("set", "name", "caf\uFFFD\uFFFD"), "/tmp"))
+    assertThat(DecodedText.rejection(List.of("set", "name", "caf\uFFFD\uFFFD"), "/tmp"))
         .contains("caf\uFFFD\uFFFD", "No changes were made");
-    assertThat(DecodedText.refusal(List.of("node"), "/tmp/\uFFFD")).contains("working directory");
-    assertThat(DecodedText.refusal(List.of("set", "name", "café", "名前"), "/tmp/ü")).isNull();
+    assertThat(DecodedText.rejection(List.of("node"), "/tmp/\uFFFD")).contains("working directory");
+    assertThat(DecodedText.rejection(List.of("set", "name", "café", "名前"), "/tmp/ü")).isNull();
   }
 
   @Test
   void checksArgumentFiles() throws Exception {
-    Path file = folder.resolve("arguments");
+    Path file = directory.resolve("arguments");
     Files.write(file, "set name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
     Run run = Run.of("@" + file);
     assertThat(run.code()).isEqualTo(2);
@@ -44,7 +44,7 @@ class DecodedTextTest {
         .startsWith("2\n")
         .contains("of the working directory");
     assertThat(underC(inNamed, "--help")).startsWith("0\n").contains("Usage: balsa");
-    try (var files = Files.list(folder)) {
+    try (var files = Files.list(directory)) {
       assertThat(files).hasSize(1);
     }
   }
@@ -63,7 +63,7 @@ class DecodedTextTest {
     command.add(Main.class.getName());
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.directory(folder.toFile()).environment().put("LC_ALL", "C");
+    builder.directory(directory.toFile()).environment().put("LC_ALL", "C");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     Await.result(process.onExit());

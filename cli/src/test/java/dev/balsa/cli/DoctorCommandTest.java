@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorCommandTest {
   private static final int BASE_PORT = reserveBasePort();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** Reserves ports until two of them are as far apart as a node's peer and client ports. */
   private static int reserveBasePort() {
@@ -42,21 +42,21 @@ class DoctorCommandTest {
 
   @Test
   void lc01ReportsReady() throws IOException {
-    Run run = doctor(folder, BASE_PORT);
+    Run run = doctor(directory, BASE_PORT);
     assertThat(run.code()).as(run.out()).isZero();
     assertThat(run.out())
         .contains(
             "java       found " + Runtime.version(),
             "required: 25 or newer",
             "chosen",
-            folder.toString(),
+            directory.toString(),
             "fsync",
             "are free",
             "tmux",
             "chromium")
         .endsWith("Ready: nodes can run here.\n");
     assertThat(run.err()).isEmpty();
-    try (var left = Files.list(folder)) {
+    try (var left = Files.list(directory)) {
       assertThat(left).isEmpty();
     }
   }
@@ -65,7 +65,7 @@ class DoctorCommandTest {
   void busyPortIsNotReady() throws IOException {
     int base = BASE_PORT;
     try (ServerSocket busy = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
-      Run run = doctor(folder, base);
+      Run run = doctor(directory, base);
       assertThat(run.code()).isEqualTo(2);
       assertThat(run.out()).contains("Port " + busy.getLocalPort(), "Not ready: see ports.");
       assertThat(run.err()).contains("balsa faq doctor-says-not-ready");
@@ -74,7 +74,7 @@ class DoctorCommandTest {
 
   @Test
   void fileInPlaceOfDirectoryIsNotReady() throws IOException {
-    Path file = Files.writeString(folder.resolve("file"), "x");
+    Path file = Files.writeString(directory.resolve("file"), "x");
     Run run = doctor(file, BASE_PORT);
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out())
@@ -84,7 +84,7 @@ class DoctorCommandTest {
 
   @Test
   void jsonHasTheVerdict() throws IOException {
-    Run run = doctor(folder, BASE_PORT, "--json");
+    Run run = doctor(directory, BASE_PORT, "--json");
     assertThat(run.out())
         .startsWith(
             "{\"ready\":true,\"verdict\":\"Ready: nodes can run"

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class EtcdProcessTest {
   @Test
-  void logsReadinessAndExitsOnSigterm(@TempDir Path folder) throws Exception {
+  void logsReadinessAndExitsOnSigterm(@TempDir Path directory) throws Exception {
     List<Integer> ports = Ports.reserve(3);
     List<String> command =
         Launch.java(Main.class)
@@ -28,13 +28,13 @@ class EtcdProcessTest {
                 "error",
                 "--listen-peer-urls",
                 "http://127.0.0.1:" + ports.get(0));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder
         .environment()
         .put(
             "ETCD_LISTEN_CLIENT_URLS",
             "http://127.0.0.1:" + ports.get(1) + ",http://127.0.0.1:" + ports.get(2));
-    Path log = folder.resolve("stderr");
+    Path log = directory.resolve("stderr");
     Process process = builder.redirectError(log.toFile()).start();
     try {
       assertThat(awaitFirstLine(process, log))
@@ -44,7 +44,7 @@ class EtcdProcessTest {
       process.toHandle().destroy();
       assertThat(process.waitFor()).isEqualTo(143);
       assertThat(log).content().contains("received a signal; shutting down");
-      assertThat(folder.resolve("default.etcd")).isNotEmptyDirectory();
+      assertThat(directory.resolve("default.etcd")).isNotEmptyDirectory();
     } finally {
       process.destroyForcibly();
     }

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads and writes keys through the client port of a real member. */
 @SystemTest
 class KeyCommandsTest {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static Fixture fixture;
 
   @BeforeAll
   static void start() throws IOException {
-    fixture = Fixture.start(folder.resolve("data"));
+    fixture = Fixture.start(directory.resolve("data"));
   }
 
   @AfterAll

@@ -34,14 +34,14 @@ class LogCommandsTest {
         index,
         term,
         EntryKind.COMMAND,
-        Commands.encode(PutRequest.of(Bytes.utf8("k"), Bytes.utf8(value)), StoreLimits.STANDARD));
+        Commands.encode(PutRequest.of(Bytes.utf8("k"), Bytes.utf8(value)), StoreLimits.DEFAULT));
   }
 
   /** Creates a log that was truncated twice, the second time at a lower index. */
   private Path cutLog() throws IOException {
     Path directory = folder.resolve("data");
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
-        SegmentedLog log = data.openLog(LogSettings.STANDARD)) {
+        SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
       log.append(
           new HardState(1, 2),
           List.of(new Entry(1, 1, EntryKind.NO_OP, Bytes.EMPTY), put(2, 1, "a")));
@@ -90,9 +90,9 @@ class LogCommandsTest {
   @Test
   void sessionCommandIsNotClientCommand() throws IOException {
     Path directory = folder.resolve("sessions");
-    Bytes open = new SessionCommand.Open(SessionLimits.STANDARD).encode();
+    Bytes open = new SessionCommand.Open(SessionLimits.DEFAULT).encode();
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
-        SegmentedLog log = data.openLog(LogSettings.STANDARD)) {
+        SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
       log.append(new HardState(1, 1), List.of(new Entry(1, 1, EntryKind.COMMAND, open)));
       log.sync();
     }
@@ -189,7 +189,7 @@ class LogCommandsTest {
   void reportsStartOfCompactedLog() throws IOException {
     Path directory = cutLog();
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
-        SegmentedLog log = data.openLog(LogSettings.STANDARD)) {
+        SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
       SnapshotMeta meta = new SnapshotMeta(2, 1, new Configuration(List.of(1L)));
       try (SnapshotWriter writer = log.snapshots().create(meta)) {
         writer.write(new byte[100]);

@@ -21,7 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 class MainTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void missingCommandPrintsUsage() {
@@ -149,7 +149,7 @@ class MainTest {
   @Test
   @SystemTest
   void clientCommandsLoadNeitherTheServerNorTheLab() throws Exception {
-    Path log = folder.resolve("classes");
+    Path log = directory.resolve("classes");
     Process process =
         new ProcessBuilder(
                 List.of(
@@ -164,10 +164,10 @@ class MainTest {
                     "127.0.0.1:" + Ports.reserve(),
                     "x"))
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("out").toFile())
+            .redirectOutput(directory.resolve("out").toFile())
             .start();
     Await.result(process.onExit());
-    assertThat(Files.readString(folder.resolve("out"))).contains("balsa faq nobody-answers");
+    assertThat(Files.readString(directory.resolve("out"))).contains("balsa faq nobody-answers");
     assertThat(process.exitValue()).isEqualTo(7);
     String classes = Files.readString(log);
     assertThat(classes).contains("dev.balsa.cli.client.GetCommand");

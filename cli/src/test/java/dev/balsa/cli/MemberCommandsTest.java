@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 class MemberCommandsTest {
   private static final int SIZE = 4;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** In-process members with client ports. */
   private final class Group implements AutoCloseable {
@@ -71,7 +71,7 @@ class MemberCommandsTest {
     }
 
     Path directory(long id) {
-      return folder.resolve("member-" + ports.get((int) id - 1));
+      return directory.resolve("member-" + ports.get((int) id - 1));
     }
 
     String peer(long id) {
@@ -166,7 +166,7 @@ class MemberCommandsTest {
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(failure(third).code()).isEqualTo(ExitCode.REMOVED);
     group.running.remove(3L);
-    Files.move(group.directory(3), folder.resolve("former"));
+    Files.move(group.directory(3), directory.resolve("former"));
 
     Server blank = group.start(3, SIZE - 1, "--rejoin");
     assertThat(failure(blank).code()).isEqualTo(ExitCode.RETIRED);
@@ -191,8 +191,8 @@ class MemberCommandsTest {
     for (String slot : List.of("identity.a", "identity.b")) {
       Files.delete(group.directory(3).resolve(slot));
     }
-    Throwable refused = catchThrowable(() -> group.start(3, SIZE - 1));
-    assertThat(Failure.of(refused).code()).isEqualTo(ExitCode.DAMAGED);
+    Throwable rejected = catchThrowable(() -> group.start(3, SIZE - 1));
+    assertThat(Failure.of(rejected).code()).isEqualTo(ExitCode.DAMAGED);
 
     RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
     assertThat(group.run("explain").out()).contains("rejoining as 3~");
@@ -248,7 +248,7 @@ class MemberCommandsTest {
     line.addAll(List.of("member", "add", "5", "127.0.0.1:1", "--endpoints"));
     line.add(group.client(1) + "," + group.client(2) + "," + group.client(3));
     line.add("--timeout=" + Await.TIMEOUT.toSeconds());
-    Path output = folder.resolve("interrupted");
+    Path output = directory.resolve("interrupted");
     Process process =
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {

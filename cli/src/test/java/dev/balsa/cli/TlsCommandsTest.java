@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS end to end, from generating certificates to reading a key. */
 class TlsCommandsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private String path(String name) {
-    return folder.resolve("certificates").resolve(name).toString();
+    return directory.resolve("certificates").resolve(name).toString();
   }
 
   private Run cert() {
@@ -29,7 +29,7 @@ class TlsCommandsTest {
   }
 
   private List<String> secured(List<Integer> ports) {
-    List<String> options = new ArrayList<>(Fixture.options(folder.resolve("data"), ports));
+    List<String> options = new ArrayList<>(Fixture.options(directory.resolve("data"), ports));
     options.addAll(List.of("--cluster", "tls test"));
     options.addAll(List.of("--peer-cert-file", path("member-1.crt")));
     options.addAll(List.of("--peer-key-file", path("member-1.key")));
@@ -99,7 +99,7 @@ class TlsCommandsTest {
     assertThat(again.code()).isEqualTo(ExitCode.FAILED.number());
     assertThat(again.err()).contains("ca.crt already exists");
     assertThat(Files.readString(Path.of(path("member-1.key")))).isEqualTo(key);
-    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       assertThat(
               PosixFilePermissions.toString(
                   Files.getPosixFilePermissions(Path.of(path("member-1.key")))))
@@ -112,24 +112,23 @@ class TlsCommandsTest {
 
   @Test
   void exposedPlaintextPortsExitWith9() throws IOException {
-    List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
+    List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
     Run peers = node(options, "--listen", "0.0.0.0:0");
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
     assertThat(peers.err())
         .contains(
-            "Cannot listen for peers on 0.0.0.0:0",
-            "balsa faq a-port-would-be-open-to-strangers");
+            "Cannot listen for peers on 0.0.0.0:0", "balsa faq a-port-would-be-open-to-strangers");
     List<String> open = new ArrayList<>(options);
     open.set(open.indexOf("--client") + 1, "0.0.0.0:1");
     Run clients = node(open);
     assertThat(clients.code()).as(clients.err()).isEqualTo(9);
     assertThat(clients.err()).contains("Cannot listen for clients on 0.0.0.0:1");
-    assertThat(folder.resolve("data")).doesNotExist();
+    assertThat(directory.resolve("data")).doesNotExist();
   }
 
   @Test
   void rejectsIncompleteTlsOptions() throws IOException {
-    List<String> options = Fixture.options(folder.resolve("data"), Ports.reserve(2));
+    List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
     assertThat(node(options, "--peer-cert-file", "a").err())
         .contains("TLS requires --peer-cert-file and --peer-key-file");
     assertThat(node(options, "--peer-cert-file", "a", "--peer-key-file", "b").err())

@@ -7,11 +7,11 @@ import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.machine.MachineTypes;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.DutyProposer;
 import dev.balsa.member.LeaderCallbacks;
 import dev.balsa.member.MemberAssembly;
 import dev.balsa.member.MemberNumbers;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.member.RealThreads;
 import dev.balsa.member.RunningMember;
 import dev.balsa.net.tcp.TcpTransport;
@@ -102,12 +102,12 @@ public final class Balsa implements AutoCloseable {
     RequestObservers observers = new RequestObservers(RealThreads.INSTANCE);
     MemberAssembly parts;
     try {
-      refuseIfInterrupted(member, null);
+      rejectIfInterrupted(member, null);
       parts = MemberAssembly.start(cluster, member, leadership, observers);
     } catch (LinkageError unusable) {
       throw BalsaStartException.of(member, unusable);
     } catch (BalsaStartException failed) {
-      refuseIfInterrupted(member, failed);
+      rejectIfInterrupted(member, failed);
       throw failed;
     }
     return new Balsa(cluster, parts, leadership, observers).begin();
@@ -141,7 +141,7 @@ public final class Balsa implements AutoCloseable {
    * Fails early if the thread is interrupted, because an interrupt closes any file channel that the
    * thread uses and would make startup fail at an arbitrary point.
    */
-  private static void refuseIfInterrupted(long member, @Nullable BalsaStartException failed) {
+  private static void rejectIfInterrupted(long member, @Nullable BalsaStartException failed) {
     if (Thread.currentThread().isInterrupted()) {
       throw new BalsaStartException(
           BalsaStartException.Kind.INTERRUPTED,
@@ -158,11 +158,11 @@ public final class Balsa implements AutoCloseable {
     var unused =
         CompletableFuture.allOf(
             member
-                .retired()
+                .fenced()
                 .whenCompleteAsync(
-                    (nothing, refused) -> {
+                    (nothing, rejected) -> {
                       member.threads().start("balsa-retirement", this::close);
-                      terminated.completeExceptionally(refused);
+                      terminated.completeExceptionally(rejected);
                     },
                     member.threads().callbacks()),
             member
@@ -419,7 +419,7 @@ public final class Balsa implements AutoCloseable {
    * @return whether it does
    */
   public boolean waitUntilReady(Duration timeout) throws InterruptedException {
-    ProgramThreads threads = member.threads();
+    ApplicationThreads threads = member.threads();
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
     for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
@@ -430,9 +430,9 @@ public final class Balsa implements AutoCloseable {
         threads.await(new CompletableFuture<>(), READY_POLL_NANOS / 10);
         continue;
       }
-      CompletableFuture<Object> answer = member.node().read(Object::new);
-      boolean ended = threads.await(answer, Math.min(left, READY_POLL_NANOS));
-      if (ended && !answer.isCompletedExceptionally()) {
+      CompletableFuture<Object> response = member.node().read(Object::new);
+      boolean ended = threads.await(response, Math.min(left, READY_POLL_NANOS));
+      if (ended && !response.isCompletedExceptionally()) {
         return true;
       }
       if (member.node().status().phase() != NodeStatus.Phase.RUNNING) {
@@ -486,9 +486,9 @@ public final class Balsa implements AutoCloseable {
             member.threads(),
             now -> {
               MemberNumbers numbers = new MemberNumbers(now);
-              MembershipTarget changed = change.apply(numbers.shown());
+              MembershipTarget changed = change.apply(numbers.withNumbers());
               changed.addresses().forEach(each -> Member.of(each.member(), each.address()));
-              return numbers.meant(changed);
+              return numbers.withIds(changed);
             })
         .request();
   }

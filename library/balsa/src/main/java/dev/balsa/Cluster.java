@@ -54,8 +54,7 @@ public record Cluster(
    */
   public record Network(@Nullable String listen, Security security, NetListener listener) {
     /** Listens on the member's own address, which must be a loopback address. */
-    static final Network STANDARD =
-        new Network(null, new Security.LoopbackOnly(), NetListener.NONE);
+    static final Network DEFAULT = new Network(null, new Security.LoopbackOnly(), NetListener.NONE);
   }
 
   /**
@@ -70,7 +69,7 @@ public record Cluster(
   public record Part(
       boolean joins, boolean rejoins, boolean witness, List<MachineType<?, ?, ?>> machines) {
     /** An initial member that stores the full state. */
-    static final Part STANDARD = new Part(false, false, false, List.of());
+    static final Part DEFAULT = new Part(false, false, false, List.of());
   }
 
   /** Makes an observer of a member that is about to start. */
@@ -95,7 +94,7 @@ public record Cluster(
   }
 
   /** The name of a cluster that was given none. */
-  public static final String NAME_STANDARD = "balsa";
+  public static final String NAME_DEFAULT = "balsa";
 
   private static final int NAME_LENGTH_MAX = 200;
 
@@ -148,13 +147,13 @@ public record Cluster(
   /** A cluster of members with chosen ids. */
   public static Cluster of(List<Member> members) {
     return new Cluster(
-        NAME_STANDARD,
+        NAME_DEFAULT,
         members,
         null,
-        MemberSettings.STANDARD,
+        MemberSettings.DEFAULT,
         List.of(),
-        Network.STANDARD,
-        Part.STANDARD);
+        Network.DEFAULT,
+        Part.DEFAULT);
   }
 
   /** The cluster with another name. */

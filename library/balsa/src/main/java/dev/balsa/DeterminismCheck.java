@@ -73,7 +73,7 @@ public final class DeterminismCheck {
   private final ClassLoader loader;
   private final @Nullable CodeSource program;
   private final Map<String, Map<Method, List<Method>>> classes = new HashMap<>();
-  private final Set<Method> met = new HashSet<>();
+  private final Set<Method> visited = new HashSet<>();
   private final Deque<Method> open = new ArrayDeque<>();
   private final Set<String> findings = new TreeSet<>();
 
@@ -90,7 +90,7 @@ public final class DeterminismCheck {
   public static List<String> of(Class<? extends Machine<?, ?, ?>> type) {
     DeterminismCheck check = new DeterminismCheck(type);
     for (Class<?> each = type;
-        each != null && check.isOfProgram(each);
+        each != null && check.isApplicationClass(each);
         each = each.getSuperclass()) {
       for (Method method : check.read(each).keySet()) {
         if (Set.of("apply", "save", "load", "<init>", "<clinit>").contains(method.name())) {
@@ -102,7 +102,7 @@ public final class DeterminismCheck {
     return List.copyOf(check.findings);
   }
 
-  private boolean isOfProgram(Class<?> type) {
+  private boolean isApplicationClass(Class<?> type) {
     return Objects.equals(type.getClassLoader(), loader)
         && Objects.equals(type.getProtectionDomain().getCodeSource(), program);
   }
@@ -123,7 +123,7 @@ public final class DeterminismCheck {
   private void search() {
     while (!open.isEmpty()) {
       Method caller = open.remove();
-      if (met.add(caller)) {
+      if (visited.add(caller)) {
         for (Method called : calls(caller)) {
           String advice = advice(called);
           if (advice != null) {
@@ -162,7 +162,7 @@ public final class DeterminismCheck {
     Set<Class<?>> seen = new HashSet<>();
     while (!types.isEmpty()) {
       Class<?> type = types.remove();
-      if (isOfProgram(type) && seen.add(type)) {
+      if (isApplicationClass(type) && seen.add(type)) {
         read(type);
         open.add(new Method(type.getName().replace('.', '/'), called.name(), called.descriptor()));
         types.addAll(List.of(type.getInterfaces()));

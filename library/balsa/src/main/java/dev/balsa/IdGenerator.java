@@ -1,8 +1,8 @@
 package dev.balsa;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.requests.ContentionBackoff;
 import dev.balsa.requests.StoreRequests;
-import dev.balsa.requests.Turns;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -45,7 +45,7 @@ public final class IdGenerator {
   }
 
   private void fetch(Block used) {
-    try (Turns.Turn turn = requests.turn(key)) {
+    try (ContentionBackoff.Permit turn = requests.turn(key)) {
       turn.begins(0);
       if (block.get().end() != used.end()) {
         return;

@@ -48,7 +48,7 @@ final class KnownCommands {
    *
    * @param line its published command list, or null
    */
-  private record Holder(long member, @Nullable String line) {}
+  private record Blocker(long member, @Nullable String line) {}
 
   private final Requests requests;
   private final RunningMember member;
@@ -57,7 +57,7 @@ final class KnownCommands {
   private final Set<Name> knownToAll = ConcurrentHashMap.newKeySet();
 
   /** The deadline for each member that has not published a list yet. */
-  private final Map<Long, Long> patienceNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Long> announceDeadlinesNanos = new ConcurrentHashMap<>();
 
   KnownCommands(Requests requests, RunningMember member, Supplier<List<Member>> members) {
     this.requests = requests;
@@ -78,7 +78,7 @@ final class KnownCommands {
     while (member.node().status().phase() == NodeStatus.Phase.RUNNING) {
       try {
         if (member.node().status().witness()) {
-          requests.writeUnanswered(PutRequest.of(key, Bytes.utf8(EVERYTHING)));
+          requests.writeWithoutResult(PutRequest.of(key, Bytes.utf8(EVERYTHING)));
         } else {
           Bytes line = Bytes.utf8(String.join(" ", type.known()));
           if (!requests.read(view -> Objects.equals(line, value(view, key))).await()) {
@@ -107,10 +107,10 @@ final class KnownCommands {
   void await(MachineType<?, ?, ?> type, Object command) {
     Name name = new Name(type.name(), CommandNames.of(type, command));
     while (!knownToAll.contains(name)) {
-      Holder holder = requests.read(view -> holder(view, name)).await();
+      Blocker holder = requests.read(view -> blocker(view, name)).await();
       if (holder == null) {
         knownToAll.add(name);
-      } else if (holder.line() != null || isSilent(holder.member())) {
+      } else if (holder.line() != null || hasMissedDeadline(holder.member())) {
         throw new NotDone(
             NotDone.Reason.OLDER_MEMBER,
             "member "
@@ -128,8 +128,8 @@ final class KnownCommands {
     }
   }
 
-  private @Nullable Holder holder(StoreRequests.Reader view, Name name) {
-    Holder silent = null;
+  private @Nullable Blocker blocker(StoreRequests.Reader view, Name name) {
+    Blocker silent = null;
     for (Member other : members.get()) {
       long id = other.id();
       if (id != self) {
@@ -137,10 +137,10 @@ final class KnownCommands {
         if (value != null) {
           List<String> known = List.of(value.utf8().split(" ", -1));
           if (!known.contains(name.command()) && !known.contains(EVERYTHING)) {
-            return new Holder(id, value.utf8());
+            return new Blocker(id, value.utf8());
           }
-        } else if (member.isConnected(id) || (member.hasMet(id) && !isSilent(id))) {
-          silent = new Holder(id, null);
+        } else if (member.isConnected(id) || (member.hasMet(id) && !hasMissedDeadline(id))) {
+          silent = new Blocker(id, null);
         }
       }
     }
@@ -148,8 +148,9 @@ final class KnownCommands {
   }
 
   /** Returns whether the member's deadline for publishing its list has passed. */
-  private boolean isSilent(long other) {
-    return requests.isOver(patienceNanos.computeIfAbsent(other, first -> requests.deadlineNanos()));
+  private boolean hasMissedDeadline(long other) {
+    return requests.isOver(
+        announceDeadlinesNanos.computeIfAbsent(other, first -> requests.deadlineNanos()));
   }
 
   /** Returns false if the thread was interrupted. */

@@ -3,8 +3,8 @@ package dev.balsa;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.RoleName;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.LeaderCallbacks;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import java.util.List;
@@ -22,7 +22,7 @@ final class Leadership implements NodeObserver {
   /** The term in which this member is the leader, or 0. Written by the consensus thread. */
   private volatile long leadingTerm;
 
-  Leadership(long member, ProgramThreads threads) {
+  Leadership(long member, ApplicationThreads threads) {
     this.callbacks = new LeaderCallbacks("balsa-callbacks-" + member, threads);
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * @param type its class
  * @param maker makes one without a state
  * @param commands writes its commands
- * @param answers writes its answers
+ * @param responses writes its answers
  * @param saved writes its state
  * @param known the names of the commands that this program knows
  */
@@ -19,7 +19,7 @@ public record MachineType<C, R, S>(
     Class<?> type,
     Supplier<? extends Machine<C, R, S>> maker,
     Codec<C> commands,
-    Codec<R> answers,
+    Codec<R> responses,
     Codec<S> saved,
     List<String> known) {
   /**

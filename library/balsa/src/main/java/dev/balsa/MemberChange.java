@@ -1,7 +1,7 @@
 package dev.balsa;
 
 import dev.balsa.core.MembershipTarget;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.driver.RaftNode;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param function maps the current membership to the desired one
  */
 record MemberChange(
-    RaftNode node, ProgramThreads threads, UnaryOperator<MembershipTarget> function) {
+    RaftNode node, ApplicationThreads threads, UnaryOperator<MembershipTarget> function) {
   /*
    * The node computes a change on its consensus thread, where application code must not run. The
    * first request therefore only reads the current membership. The function is then called, and a
@@ -24,29 +24,31 @@ record MemberChange(
    * membership; other members reject the request before the function is called.
    */
 
-  /** Submits the change. The future completes on a thread of {@link ProgramThreads#callbacks}. */
+  /**
+   * Submits the change. The future completes on a thread of {@link ApplicationThreads#callbacks}.
+   */
   CompletableFuture<MembershipView> request() {
-    CompletableFuture<MembershipView> answer = threads.future();
-    request(answer, null, null);
-    return answer;
+    CompletableFuture<MembershipView> result = threads.future();
+    request(result, null, null);
+    return result;
   }
 
   /**
    * Submits one attempt, and retries if the membership has changed.
    *
    * @param before the function's argument, or null if it has not been called yet
-   * @param wished the function's result
+   * @param desired the function's result
    */
   private void request(
-      CompletableFuture<MembershipView> answer,
+      CompletableFuture<MembershipView> result,
       @Nullable MembershipTarget before,
-      @Nullable MembershipTarget wished) {
+      @Nullable MembershipTarget desired) {
     AtomicReference<@Nullable MembershipTarget> others = new AtomicReference<>();
     var unused =
         node.changeMembers(
                 now -> {
-                  if (wished != null && now.equals(before)) {
-                    return wished;
+                  if (desired != null && now.equals(before)) {
+                    return desired;
                   }
                   others.set(now);
                   throw new IllegalStateException("the membership changed concurrently");
@@ -55,25 +57,25 @@ record MemberChange(
                 (members, failure) -> {
                   MembershipTarget now = others.get();
                   if (now != null) {
-                    workOut(answer, now);
+                    compute(result, now);
                   } else if (failure != null) {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                   } else {
-                    answer.complete(members);
+                    result.complete(members);
                   }
                 },
                 threads.callbacks());
   }
 
-  private void workOut(CompletableFuture<MembershipView> answer, MembershipTarget now) {
-    MembershipTarget wished;
+  private void compute(CompletableFuture<MembershipView> result, MembershipTarget now) {
+    MembershipTarget desired;
     try {
-      wished = function.apply(now);
+      desired = function.apply(now);
     } catch (Throwable wrong) {
-      answer.completeExceptionally(
+      result.completeExceptionally(
           new NotDone(NotDone.Reason.REFUSED, String.valueOf(wrong.getMessage())));
       return;
     }
-    request(answer, now, wished);
+    request(result, now, desired);
   }
 }

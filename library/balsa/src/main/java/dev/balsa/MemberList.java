@@ -31,11 +31,11 @@ public final class MemberList {
    * @throws BalsaStartException of kind OTHER_MEMBERS
    */
   public static void check(OpenedDirectory opened, Cluster cluster, long member) {
-    List<Long> told = cluster.members().stream().map(Member::id).toList();
+    List<Long> listed = cluster.members().stream().map(Member::id).toList();
     List<Address> list =
         cluster.members().stream().map(each -> new Address(each.id(), each.address())).toList();
     boolean asBefore =
-        told.equals(opened.directory().startedWith().stream().map(Address::member).toList());
+        listed.equals(opened.directory().startedWith().stream().map(Address::member).toList());
     List<Long> began = opened.directory().bootstrap().voters();
     Set<Long> known = new TreeSet<>(began);
     List<Configuration> configurations = opened.configurations(cluster);
@@ -43,13 +43,13 @@ public final class MemberList {
       each.members().forEach(id -> known.add(MemberId.number(id)));
     }
     boolean changed = opened.hasChangedMembers();
-    Set<Long> added = new TreeSet<>(told);
+    Set<Long> added = new TreeSet<>(listed);
     added.removeAll(known);
     Set<Long> missing = new TreeSet<>(known);
-    missing.removeAll(told);
+    missing.removeAll(listed);
     if (!asBefore && !known.isEmpty() && (!added.isEmpty() || (!changed && !missing.isEmpty()))) {
       throw new BalsaStartException(
-          Kind.OTHER_MEMBERS, text(cluster, member, told, configurations, added, missing), null);
+          Kind.OTHER_MEMBERS, text(cluster, member, listed, configurations, added, missing), null);
     }
     try {
       opened.directory().startedWith(list);
@@ -64,7 +64,7 @@ public final class MemberList {
   private static String text(
       Cluster cluster,
       long member,
-      List<Long> told,
+      List<Long> listed,
       List<Configuration> configurations,
       Set<Long> added,
       Set<Long> missing) {
@@ -79,7 +79,7 @@ public final class MemberList {
     return "Member "
         + member
         + " was started with members "
-        + told
+        + listed
         + ", but its cluster has members "
         + now
         + ". The member list only provides addresses. Start it with the cluster's "

@@ -47,28 +47,28 @@ public record MemberSettings(
    */
 
   /** The default store quota is the heap size divided by this value. */
-  private static final int STORE_PART = 4;
+  private static final int STORE_HEAP_DIVISOR = 4;
 
   /**
    * On a small heap, the quota is limited to the heap size divided by this value, so that snapshots
    * fit.
    */
-  private static final int STORE_PART_LEAST = 3;
+  private static final int STORE_HEAP_DIVISOR_MIN = 3;
 
   /** Each kind of queue is limited to the heap size divided by this value. */
-  private static final int WAITING_PART = 32;
+  private static final int QUEUE_HEAP_DIVISOR = 32;
 
-  private static final long WAITING_BYTES_LEAST = 2 << 20;
+  private static final long QUEUE_BYTES_MIN = 2 << 20;
 
   /** The memory used by one snapshot fingerprint, in bytes. */
   private static final int FINGERPRINT_BYTES = 44;
 
   private static final int LEASE_SECONDS_MIN = 2;
-  private static final int LEASE_SECONDS_STANDARD = 10;
+  private static final int LEASE_SECONDS_DEFAULT = 10;
   private static final int LEASE_SECONDS_MAX = 600;
 
   /** The standard of every part, as far as the heap of this program has room for it. */
-  public static final MemberSettings STANDARD = forHeap(Runtime.getRuntime().maxMemory());
+  public static final MemberSettings DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
   /**
    * Checks that the parts fit together.
@@ -104,12 +104,12 @@ public record MemberSettings(
    * heap and reach their maximums between 4 and 8 GiB.
    */
   static MemberSettings forHeap(long heapBytes) {
-    long waitingBytes = Math.max(heapBytes / WAITING_PART, WAITING_BYTES_LEAST);
-    long cacheBytes = Math.max(waitingBytes / arrayInflation(heapBytes), WAITING_BYTES_LEAST);
-    Settings core = Settings.STANDARD;
-    NodeLimits.Queues queues = NodeLimits.STANDARD.queues();
-    LogSettings log = LogSettings.STANDARD;
-    SessionLimits sessions = SessionLimits.STANDARD;
+    long waitingBytes = Math.max(heapBytes / QUEUE_HEAP_DIVISOR, QUEUE_BYTES_MIN);
+    long cacheBytes = Math.max(waitingBytes / arrayInflation(heapBytes), QUEUE_BYTES_MIN);
+    Settings core = Settings.DEFAULT;
+    NodeLimits.Queues queues = NodeLimits.DEFAULT.queues();
+    LogSettings log = LogSettings.DEFAULT;
+    SessionLimits sessions = SessionLimits.DEFAULT;
     return new MemberSettings(
         new Settings(
             core.electionTimeoutMillis(),
@@ -126,8 +126,8 @@ public record MemberSettings(
                 queues.readsMax(),
                 queues.peerMessagesMax(),
                 Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
-            NodeLimits.STANDARD.applyBytesMax(),
-            NodeLimits.STANDARD.timeouts()),
+            NodeLimits.DEFAULT.applyBytesMax(),
+            NodeLimits.DEFAULT.timeouts()),
         new LogSettings(
             log.segmentBytes(),
             log.recordBytesMax(),
@@ -137,20 +137,21 @@ public record MemberSettings(
             log.owner(),
             log.snapshotChunkBytes(),
             (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
-        NetLimits.STANDARD,
-        SnapshotLimits.STANDARD,
-        StoreLimits.STANDARD
-            .withStoreBytes(Math.min(StoreLimits.STANDARD.storeBytesMax(), heapBytes / STORE_PART))
-            .withHistoryBytes(Math.min(StoreLimits.STANDARD.historyBytesMax(), 2 * waitingBytes)),
-        AutoCompaction.STANDARD,
-        ScrubLimits.STANDARD,
+        NetLimits.DEFAULT,
+        SnapshotLimits.DEFAULT,
+        StoreLimits.DEFAULT
+            .withStoreBytes(
+                Math.min(StoreLimits.DEFAULT.storeBytesMax(), heapBytes / STORE_HEAP_DIVISOR))
+            .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes)),
+        AutoCompaction.DEFAULT,
+        ScrubLimits.DEFAULT,
         new SessionLimits(
             sessions.sessionsMax(),
             sessions.resultsMax(),
             sessions.resultBytesMax(),
             Math.min(sessions.bytesMax(), 2 * waitingBytes),
             sessions.timeoutMillis()),
-        LEASE_SECONDS_STANDARD);
+        LEASE_SECONDS_DEFAULT);
   }
 
   /**
@@ -167,7 +168,7 @@ public record MemberSettings(
    * large one needs room for the state twice and 1 GiB.
    */
   public static long quotaBytesMax(long heapBytes) {
-    return Math.max(heapBytes / STORE_PART_LEAST, (heapBytes - (1L << 30)) / 2);
+    return Math.max(heapBytes / STORE_HEAP_DIVISOR_MIN, (heapBytes - (1L << 30)) / 2);
   }
 
   /**
@@ -246,7 +247,7 @@ public record MemberSettings(
    * @param bytes 64 to 32 MiB; the same on all members
    */
   public MemberSettings withCommandBytes(int bytes) {
-    Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_LEAST, 32 << 20);
+    Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_MIN, 32 << 20);
     // Leave space for the headers around a command.
     int room = bytes + (64 << 10);
     NodeLimits.Queues queues = node.queues();
@@ -286,7 +287,7 @@ public record MemberSettings(
                 Math.max(sizes.messageBytesMax(), 2 * room),
                 Math.max(sizes.bulkBytesMax(), 4L * room),
                 sizes.urgentBytesMax()),
-            net.times(),
+            net.timeouts(),
             net.retries(),
             net.handshakes()),
         snapshots,

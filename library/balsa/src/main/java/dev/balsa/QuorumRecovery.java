@@ -5,7 +5,7 @@ import dev.balsa.backup.NewCluster;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
-import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.member.MemberAssembly;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,9 +25,9 @@ public final class QuorumRecovery {
    * @throws BalsaStartException if the directory is in use, damaged, empty, or belongs to another
    *     member
    */
-  public static DirectoryLook look(String cluster, Path directory, long member) {
+  public static DirectorySummary look(String cluster, Path directory, long member) {
     try {
-      return DirectoryLook.at(directory, Cluster.id(cluster), member);
+      return DirectorySummary.at(directory, Cluster.id(cluster), member);
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
     } catch (UnsupportedFormatException e) {
@@ -53,7 +53,7 @@ public final class QuorumRecovery {
    */
   public static void begin(Cluster former, long member, String newName) throws IOException {
     Cluster cluster = former.name(newName);
-    DirectoryLook data =
+    DirectorySummary data =
         look(former.name(), NewCluster.member(cluster, member).directory(), member);
     NewCluster.createMember(
         new NewCluster.Survivor(former.name(), data), cluster, member, /* force= */ false);

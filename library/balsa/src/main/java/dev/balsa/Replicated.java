@@ -38,7 +38,7 @@ public final class Replicated<T> {
 
   /** As {@link #get}. */
   public CompletableFuture<@Nullable T> getAsync() {
-    return handle.get().later();
+    return handle.get().async();
   }
 
   /** The value on this member, at once; it may be old, and says how old. */
@@ -53,7 +53,7 @@ public final class Replicated<T> {
 
   /** As {@link #set}. */
   public CompletableFuture<@Nullable Void> setAsync(T value) {
-    return handle.put(value).<@Nullable Void>as(done -> null).later();
+    return handle.put(value).<@Nullable Void>as(done -> null).async();
   }
 
   /**
@@ -89,7 +89,7 @@ public final class Replicated<T> {
 
   /** As {@link #delete}. */
   public CompletableFuture<Boolean> deleteAsync() {
-    return handle.delete().later();
+    return handle.delete().async();
   }
 
   /** This value within a transaction. */

@@ -33,7 +33,7 @@ public final class ReplicatedCounter {
 
   /** As {@link #add}. */
   public CompletableFuture<Long> addAsync(long delta) {
-    return addition(delta).later();
+    return addition(delta).async();
   }
 
   private PendingResult<?, Long> addition(long delta) {

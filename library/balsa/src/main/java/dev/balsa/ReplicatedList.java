@@ -56,7 +56,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #add}. */
   public CompletableFuture<@Nullable Void> addAsync(T element) {
-    return addition(element).<@Nullable Void>as(done -> null).later();
+    return addition(element).<@Nullable Void>as(done -> null).async();
   }
 
   /** All elements as they are at one moment, first to last. */
@@ -66,7 +66,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #all()}. */
   public CompletableFuture<List<T>> allAsync() {
-    return requests.read(this::all).later();
+    return requests.read(this::all).async();
   }
 
   /** The first element, or null if there is none. */
@@ -76,7 +76,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #first}. */
   public CompletableFuture<@Nullable T> firstAsync() {
-    return requests.read(view -> value(end(view, SortOrder.ASCEND))).later();
+    return requests.read(view -> value(end(view, SortOrder.ASCEND))).async();
   }
 
   /** The last element, or null if there is none. */
@@ -86,7 +86,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #last}. */
   public CompletableFuture<@Nullable T> lastAsync() {
-    return requests.read(view -> value(end(view, SortOrder.DESCEND))).later();
+    return requests.read(view -> value(end(view, SortOrder.DESCEND))).async();
   }
 
   /** The number of elements. */
@@ -96,7 +96,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #size()}. */
   public CompletableFuture<Long> sizeAsync() {
-    return requests.read(this::size).later();
+    return requests.read(this::size).async();
   }
 
   /**
@@ -128,7 +128,7 @@ public final class ReplicatedList<T> {
 
   /** As {@link #clear}. */
   public CompletableFuture<Long> clearAsync() {
-    return deletion().later();
+    return deletion().async();
   }
 
   /** The elements on this member, at once; they may be old, and say how old. */

@@ -42,7 +42,7 @@ public final class ReplicatedMachine<M, C, R extends @Nullable Object> {
   public R apply(C command) {
     known.await(type, command);
     return requests
-        .command(new MachineCommand(type.name(), type.commands().encode(command)), type.answers())
+        .command(new MachineCommand(type.name(), type.commands().encode(command)), type.responses())
         .await();
   }
 
@@ -53,6 +53,6 @@ public final class ReplicatedMachine<M, C, R extends @Nullable Object> {
    *     and return a copy of what may change later
    */
   public <T extends @Nullable Object> T read(Function<M, T> question) {
-    return requests.ask(() -> question.apply(machine.get())).await();
+    return requests.query(() -> question.apply(machine.get())).await();
   }
 }

@@ -7,7 +7,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.requests.ChangeCursor;
 import dev.balsa.requests.DecodedValues;
 import dev.balsa.requests.KeyHandle;
@@ -73,7 +73,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #get}. */
   public CompletableFuture<@Nullable V> getAsync(K key) {
-    return reading(key).later();
+    return reading(key).async();
   }
 
   /** Puts a value, replacing the one that is there, and its time to live. */
@@ -94,7 +94,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #put(Object, Object)}. */
   public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
-    return cell(key).put(value).<@Nullable Void>as(done -> null).later();
+    return cell(key).put(value).<@Nullable Void>as(done -> null).async();
   }
 
   /**
@@ -108,7 +108,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #putIfAbsent}. */
   public CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value) {
-    return cell(key).putIfAbsent(value).later();
+    return cell(key).putIfAbsent(value).async();
   }
 
   /** As {@link Replicated#compareAndSet} for one key. */
@@ -132,7 +132,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #remove}. */
   public CompletableFuture<Boolean> removeAsync(K key) {
-    return cell(key).delete().later();
+    return cell(key).delete().async();
   }
 
   /** All entries as they are at one moment, ordered by the bytes of their keys. */
@@ -142,7 +142,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #entries()}. */
   public CompletableFuture<Map<K, V>> entriesAsync() {
-    return requests.read(this::entries).later();
+    return requests.read(this::entries).async();
   }
 
   /** All keys as they are at one moment, ordered by their bytes. */
@@ -152,7 +152,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #keys()}. */
   public CompletableFuture<Set<K>> keysAsync() {
-    return requests.read(this::keys).later();
+    return requests.read(this::keys).async();
   }
 
   /** The number of entries. */
@@ -162,7 +162,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #size()}. */
   public CompletableFuture<Long> sizeAsync() {
-    return requests.read(this::size).later();
+    return requests.read(this::size).async();
   }
 
   /**
@@ -176,7 +176,7 @@ public final class ReplicatedMap<K, V> {
 
   /** As {@link #clear}. */
   public CompletableFuture<Long> clearAsync() {
-    return deletion().later();
+    return deletion().async();
   }
 
   /** The value of one key on this member, at once; it may be old, and says how old. */
@@ -232,11 +232,11 @@ public final class ReplicatedMap<K, V> {
     if (afterRevision < 0) {
       throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
     }
-    cluster().refuseIfWitness();
+    cluster().rejectIfWitness();
     KeyRange range = RangeRequest.prefix(prefix).keys();
     var subscription =
         new Subscription(new ChangeCursor(cluster().watches(), range, afterRevision));
-    ProgramThreads threads = requests.threads();
+    ApplicationThreads threads = requests.threads();
     threads.callbacks().execute(() -> subscription.run(threads, this::decoded, listener));
     return subscription;
   }

@@ -2,8 +2,8 @@ package dev.balsa;
 
 import dev.balsa.kv.Change;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.Deadline;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.requests.ChangeCursor;
 import java.util.function.Consumer;
@@ -25,16 +25,16 @@ public final class Subscription implements AutoCloseable {
 
   /** Calls the listener on the current thread until the subscription is closed. */
   <K, V> void run(
-      ProgramThreads threads,
+      ApplicationThreads threads,
       Function<Change, MapChange<K, V>> decoder,
       Consumer<MapChange<K, V>> listener) {
     try (cursor) {
       while (!isClosed) {
         ChangeCursor.Batch batch = cursor.next(Deadline.never(threads));
         if (batch.gapRevision() != 0) {
-          tell(listener, new MapChange.Gap<>(batch.gapRevision()));
+          deliver(listener, new MapChange.Gap<>(batch.gapRevision()));
         }
-        batch.changes().forEach(change -> tell(listener, decoded(change, decoder)));
+        batch.changes().forEach(change -> deliver(listener, decoded(change, decoder)));
       }
     } catch (InterruptedException | NotDone stopped) {
       // The member has stopped, which also closes the subscription.
@@ -53,7 +53,7 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  private <C> void tell(Consumer<C> listener, C change) {
+  private <C> void deliver(Consumer<C> listener, C change) {
     try {
       if (!isClosed) {
         listener.accept(change);

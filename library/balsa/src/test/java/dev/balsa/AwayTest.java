@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class AwayTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final StableLeader stableLeader = new StableLeader();
 
   private Balsa start(Cluster cluster, long member) {
-    return cluster.directory(folder.resolve("m" + member)).start(member);
+    return cluster.directory(directory.resolve("m" + member)).start(member);
   }
 
   @Test

@@ -21,12 +21,12 @@ public final class Clusters {
     NetLimits net = base.net();
     NodeLimits.Timeouts timeouts =
         new NodeLimits.Timeouts(120_000, 120_000, node.timeouts().retryMillis(), 120_000, 60_000);
-    NetLimits.Times times =
-        new NetLimits.Times(
-            net.times().overtakeMillis(),
+    NetLimits.Timeouts times =
+        new NetLimits.Timeouts(
+            net.timeouts().overtakeMillis(),
             60_000,
             60_000,
-            net.times().pingMillis(),
+            net.timeouts().pingMillis(),
             120_000,
             60_000);
     return base.with(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))

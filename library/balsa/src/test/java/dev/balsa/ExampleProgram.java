@@ -37,8 +37,8 @@ record ExampleProgram(String name, String source) {
    *
    * @return its standard output
    */
-  String run(Path folder) throws Exception {
-    Path file = Files.writeString(folder.resolve(name + ".java"), fitted(folder));
+  String run(Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve(name + ".java"), fitted(directory));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     int result =
         compiler.run(
@@ -50,15 +50,15 @@ record ExampleProgram(String name, String source) {
             "-Xlint:-path,-try",
             "-Werror",
             "-d",
-            folder.toString(),
+            directory.toString(),
             "-cp",
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
             file.toString());
     assertThat(result).isZero();
-    return printed(folder);
+    return printed(directory);
   }
 
-  private String fitted(Path folder) throws Exception {
+  private String fitted(Path directory) throws Exception {
     String settings = Clusters.class.getName() + ".SETTINGS";
     String fitted =
         source
@@ -71,13 +71,13 @@ record ExampleProgram(String name, String source) {
       fitted = fitted.replace("127.0.0.1:800" + i, free.get(i));
     }
     assertThat(fitted).contains("\"data/");
-    return fitted.replace("\"data/", "\"" + folder.resolve("data") + "/");
+    return fitted.replace("\"data/", "\"" + directory.resolve("data") + "/");
   }
 
-  private String printed(Path folder) throws Exception {
+  private String printed(Path directory) throws Exception {
     PrintStream before = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    try (URLClassLoader loader = new FolderFirst(folder.toUri().toURL())) {
+    try (URLClassLoader loader = new DirectoryFirst(directory.toUri().toURL())) {
       System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
       var main = loader.loadClass(name).getDeclaredMethod("main", String[].class);
       main.setAccessible(true);
@@ -91,9 +91,9 @@ record ExampleProgram(String name, String source) {
   /**
    * Prefers the compiled copy, because the class path may contain the program with other addresses.
    */
-  private final class FolderFirst extends URLClassLoader {
-    FolderFirst(URL folder) {
-      super(new URL[] {folder});
+  private final class DirectoryFirst extends URLClassLoader {
+    DirectoryFirst(URL directory) {
+      super(new URL[] {directory});
     }
 
     @Override

@@ -43,9 +43,9 @@ class FullDiskTest {
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       try {
         write(balsa);
-      } catch (NotDone refused) {
-        if (refused.reason() == NotDone.Reason.NO_SPACE) {
-          assertThat(refused).hasMessageContaining("free disk space");
+      } catch (NotDone rejected) {
+        if (rejected.reason() == NotDone.Reason.NO_SPACE) {
+          assertThat(rejected).hasMessageContaining("free disk space");
           return;
         }
       } catch (RequestException.Unknown leadershipChanged) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HelloWorldTest {
   private static final int LINES_MAX = 25;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void readmeMatchesSource() throws Exception {
@@ -24,7 +24,7 @@ class HelloWorldTest {
   @Test
   @SystemTest
   void exampleRuns() throws Exception {
-    assertThat(ExampleProgram.of("HelloWorld").run(folder))
+    assertThat(ExampleProgram.of("HelloWorld").run(directory))
         .isEqualTo("world" + System.lineSeparator());
   }
 }

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests application state machines alongside the store, on real members. */
 @SystemTest
 class MachineTest {
-  private static final SnapshotLimits OFTEN = SnapshotLimits.STANDARD.withLog(2048, 0);
+  private static final SnapshotLimits OFTEN = SnapshotLimits.DEFAULT.withLog(2048, 0);
 
   /** Disables the leadership transfer on close. */
-  private static final NodeLimits SUDDEN = Clusters.SETTINGS.node().withHandOver(0);
+  private static final NodeLimits SUDDEN = Clusters.SETTINGS.node().withTransferTimeout(0);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** Counts words. */
   static final class Words implements Machine<Words.Command, Long, Map<String, Long>> {
@@ -44,7 +44,7 @@ class MachineTest {
 
     record Forget() implements Command {}
 
-    record Fail(String why) implements Command {}
+    record Fail(String reason) implements Command {}
 
     private final Map<String, Long> counts = new HashMap<>();
 
@@ -57,7 +57,7 @@ class MachineTest {
           counts.clear();
           yield words;
         }
-        case Fail fail -> throw new IllegalArgumentException(fail.why());
+        case Fail fail -> throw new IllegalArgumentException(fail.reason());
       };
     }
 
@@ -108,7 +108,7 @@ class MachineTest {
 
   private ThreeMembers start() throws Exception {
     return ThreeMembers.start(
-        folder,
+        directory,
         cluster ->
             cluster
                 .machine(Words::new)
@@ -144,14 +144,14 @@ class MachineTest {
       for (int round = 1; round <= 3; round++) {
         int leader = members.leader();
         Balsa client = members.get(members.follower());
-        List<Future<Long>> answers = new ArrayList<>();
+        List<Future<Long>> responses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-          answers.add(threads.submit(() -> add(client, "once")));
+          responses.add(threads.submit(() -> add(client, "once")));
         }
         members.stop(leader);
         Set<Long> counts = ConcurrentHashMap.newKeySet();
-        for (Future<Long> answer : answers) {
-          counts.add(Await.result(answer));
+        for (Future<Long> response : responses) {
+          counts.add(Await.result(response));
         }
         assertThat(counts).hasSize(100);
         assertThat(count(client, "once")).isEqualTo(100L * round);
@@ -165,7 +165,7 @@ class MachineTest {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
     ThreeMembers members =
         ThreeMembers.start(
-            folder,
+            directory,
             cluster ->
                 cluster.machine(Words::new).observer(event -> noteRestored(event, restored)));
     try (members) {
@@ -208,8 +208,8 @@ class MachineTest {
   void lateMemberReceivesStateInSnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
     Cluster cluster = Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
-    try (Balsa one = cluster.directory(folder.resolve("1")).start(1);
-        Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
+    try (Balsa one = cluster.directory(directory.resolve("1")).start(1);
+        Balsa two = cluster.directory(directory.resolve("2")).start(2)) {
       // A member that has never started does not block commands.
       for (int i = 0; i < 200; i++) {
         add(one, "word");
@@ -220,7 +220,7 @@ class MachineTest {
       try (Balsa three =
           cluster
               .observer(event -> noteRestored(event, restored))
-              .directory(folder.resolve("3"))
+              .directory(directory.resolve("3"))
               .start(3)) {
         assertThat(count(three, "word")).isEqualTo(201);
         assertThat(add(three, "word")).isEqualTo(202);
@@ -246,7 +246,7 @@ class MachineTest {
   }
 
   private Cluster alone() throws Exception {
-    return Clusters.of(1).directory(folder.resolve("alone"));
+    return Clusters.of(1).directory(directory.resolve("alone"));
   }
 
   private static void terminated(Cluster cluster) throws Exception {
@@ -326,9 +326,10 @@ class MachineTest {
     Cluster cluster = Clusters.of(3);
     Cluster others = cluster.machine(() -> new Local(1));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        Balsa one = others.directory(folder.resolve("1")).start(1);
-        Balsa two = others.directory(folder.resolve("2")).start(2);
-        Balsa odd = cluster.machine(() -> new Local(2)).directory(folder.resolve("3")).start(3)) {
+        Balsa one = others.directory(directory.resolve("1")).start(1);
+        Balsa two = others.directory(directory.resolve("2")).start(2);
+        Balsa odd =
+            cluster.machine(() -> new Local(2)).directory(directory.resolve("3")).start(3)) {
       ReplicatedMachine<Local, Integer, Long> machine = one.machine(Local.class);
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < 50; i++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that new commands are blocked until all members support them. */
 @SystemTest
 class MachineUpgradeTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Map<Integer, Balsa> running = new TreeMap<>();
   private Cluster cluster;
 
@@ -75,7 +75,7 @@ class MachineUpgradeTest {
     if (before != null) {
       before.close();
     }
-    Balsa balsa = program.directory(folder.resolve("member-" + member)).start(member);
+    Balsa balsa = program.directory(directory.resolve("member-" + member)).start(member);
     running.put(member, balsa);
     assertThat(running.size() == 1 || balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
     return balsa;
@@ -86,16 +86,17 @@ class MachineUpgradeTest {
     running.values().forEach(Balsa::close);
   }
 
-  private static void assertHeldBack(Balsa balsa, New command, String why) {
+  private static void assertHeldBack(Balsa balsa, New command, String reason) {
     assertThatExceptionOfType(NotDone.class)
         .isThrownBy(() -> balsa.machine(NewTally.class).apply(command))
         .withMessageMatching(
             "member [12] "
-                + why
+                + reason
                 + " "
                 + command
                 + " of the state machine Tally: upgrade or remove that member")
-        .satisfies(refused -> assertThat(refused.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER));
+        .satisfies(
+            rejected -> assertThat(rejected.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER));
   }
 
   /** Applies a command as soon as all members have announced support for it. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class MemberListTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private List<String> addresses = List.of();
 
   @BeforeEach
@@ -36,10 +36,10 @@ class MemberListTest {
   }
 
   private Balsa start(Cluster cluster, long member) {
-    return cluster.directory(folder.resolve("m" + member)).start(member);
+    return cluster.directory(directory.resolve("m" + member)).start(member);
   }
 
-  private ThrowableAssertAlternative<BalsaStartException> assertRefused(
+  private ThrowableAssertAlternative<BalsaStartException> assertRejected(
       Cluster cluster, long member) {
     return assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> start(cluster, member).close())
@@ -63,7 +63,7 @@ class MemberListTest {
         Balsa three = start(told(1, 2, 3), 3)) {
       assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(three, "b");
-      assertRefused(told(1, 2, 3), 1)
+      assertRejected(told(1, 2, 3), 1)
           .withMessageContaining("its cluster has members [1]")
           .withMessageContaining("'balsa member add 2 " + addresses.get(1) + "'")
           .withMessageContaining("'balsa member add 3 " + addresses.get(2) + "'");
@@ -80,7 +80,7 @@ class MemberListTest {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(two, "a");
     }
-    assertRefused(told(1), 1).withMessageContaining("'balsa member remove 2'");
+    assertRejected(told(1), 1).withMessageContaining("'balsa member remove 2'");
     try (Balsa one = start(told(1, 2, 3), 1);
         Balsa two = start(told(1, 2, 3), 2)) {
       assertThat(get(one, "a")).isEqualTo("1");
@@ -97,7 +97,7 @@ class MemberListTest {
       put(two, "a");
     }
     for (long member = 1; member <= 2; member++) {
-      assertRefused(told(1, 2, 3, 4, 5), member).withMessageContaining("'balsa member add 4 ");
+      assertRejected(told(1, 2, 3, 4, 5), member).withMessageContaining("'balsa member add 4 ");
     }
     try (Balsa four = start(told(1, 2, 3, 4, 5), 4);
         Balsa five = start(told(1, 2, 3, 4, 5), 5);
@@ -145,7 +145,7 @@ class MemberListTest {
         }
       }
     }
-    assertRefused(told(1, 2, 3), 1).withMessageContaining("'balsa member add 3 ");
+    assertRejected(told(1, 2, 3), 1).withMessageContaining("'balsa member add 3 ");
   }
 
   /** Omitting the join setting at a later start must not bootstrap a separate cluster. */

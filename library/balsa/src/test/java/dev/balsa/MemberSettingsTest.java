@@ -36,8 +36,8 @@ class MemberSettingsTest {
   @Test
   void largeHeapUsesDefaultLimits() {
     MemberSettings memberSettings = MemberSettings.forHeap(8 * 1024 * MIB);
-    assertThat(memberSettings.store()).isEqualTo(StoreLimits.STANDARD);
-    assertThat(memberSettings.node()).isEqualTo(NodeLimits.STANDARD);
+    assertThat(memberSettings.store()).isEqualTo(StoreLimits.DEFAULT);
+    assertThat(memberSettings.node()).isEqualTo(NodeLimits.DEFAULT);
   }
 
   @Test
@@ -48,18 +48,18 @@ class MemberSettingsTest {
         .withMessageContaining("the store quota is 23,068,672 bytes")
         .withMessageContaining("-Xmx");
     StoreLimits large =
-        MemberSettings.STANDARD.store().withStoreBytes(Runtime.getRuntime().maxMemory());
+        MemberSettings.DEFAULT.store().withStoreBytes(Runtime.getRuntime().maxMemory());
     Cluster cluster = Balsa.cluster("127.0.0.1:8000");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> cluster.settings(MemberSettings.STANDARD.with(large)));
+        .isThrownBy(() -> cluster.settings(MemberSettings.DEFAULT.with(large)));
   }
 
   @Test
   void leaseMustBeTwoSecondsToTenMinutes() {
-    assertThat(MemberSettings.STANDARD.withLeaseSeconds(2).withLeaseSeconds(600).leaseSeconds())
+    assertThat(MemberSettings.DEFAULT.withLeaseSeconds(2).withLeaseSeconds(600).leaseSeconds())
         .isEqualTo(600);
     for (int seconds : new int[] {1, 601}) {
-      assertThatThrownBy(() -> MemberSettings.STANDARD.withLeaseSeconds(seconds))
+      assertThatThrownBy(() -> MemberSettings.DEFAULT.withLeaseSeconds(seconds))
           .hasMessageContaining("from 2 to 600");
     }
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the documented state machines match their source files and run. */
 class OwnStateMachineTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @ParameterizedTest
   @CsvSource({"Bank, docs/library/state-machine.md", "Sum, docs/library/README.md"})
@@ -27,7 +27,7 @@ class OwnStateMachineTest {
   @SystemTest
   void stateSurvivesRestart(String name, String first, String second) throws Exception {
     ExampleProgram program = ExampleProgram.of(name);
-    assertThat(program.run(folder)).endsWith(first + System.lineSeparator());
-    assertThat(program.run(folder)).endsWith(second + System.lineSeparator());
+    assertThat(program.run(directory)).endsWith(first + System.lineSeparator());
+    assertThat(program.run(directory)).endsWith(second + System.lineSeparator());
   }
 }

@@ -41,7 +41,7 @@ class ProgramThreadsTest {
 
   /** Calls every method that returns a future, and returns the futures by method name. */
   private Map<String, CompletableFuture<?>> callEverything(Balsa balsa) throws Exception {
-    Map<String, CompletableFuture<?>> answers = new TreeMap<>();
+    Map<String, CompletableFuture<?>> responses = new TreeMap<>();
     for (Object face :
         List.of(
             balsa,
@@ -53,11 +53,11 @@ class ProgramThreadsTest {
         if (Future.class.isAssignableFrom(method.getReturnType())) {
           String name = face.getClass().getSimpleName() + "." + method.getName();
           name += method.getParameterCount();
-          answers.put(name, call(name, face, method));
+          responses.put(name, call(name, face, method));
         }
       }
     }
-    return answers;
+    return responses;
   }
 
   private CompletableFuture<?> call(String name, Object face, Method method)
@@ -75,16 +75,16 @@ class ProgramThreadsTest {
               ? function
               : type == Callable.class ? task : type == long.class ? 2L : (Object) 1);
     }
-    CompletableFuture<?> answer = (CompletableFuture<?>) method.invoke(face, arguments.toArray());
-    return answer.whenComplete(
+    CompletableFuture<?> response = (CompletableFuture<?>) method.invoke(face, arguments.toArray());
+    return response.whenComplete(
         (result, failure) -> threads.put(name + " answer", Thread.currentThread()));
   }
 
-  private static void awaitAll(Map<String, CompletableFuture<?>> answers) throws Exception {
-    for (Map.Entry<String, CompletableFuture<?>> answer : answers.entrySet()) {
-      if (!answer.getKey().startsWith("Balsa.terminated")) {
+  private static void awaitAll(Map<String, CompletableFuture<?>> responses) throws Exception {
+    for (Map.Entry<String, CompletableFuture<?>> response : responses.entrySet()) {
+      if (!response.getKey().startsWith("Balsa.terminated")) {
         try {
-          Await.result(answer.getValue());
+          Await.result(response.getValue());
         } catch (ExecutionException failure) {
           assertThat(failure).isNotNull();
         }

@@ -28,7 +28,7 @@ class RecipeThreadsTest {
   private static final int THREADS = 9;
   private static final int ROUNDS = Effort.choose(10, 10, 200);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final AtomicInteger inside = new AtomicInteger();
 
   private boolean work(Balsa member) throws Exception {
@@ -57,7 +57,7 @@ class RecipeThreadsTest {
 
   @Test
   void everyThreadMakesProgress() throws Exception {
-    try (ThreeMembers members = ThreeMembers.start(folder)) {
+    try (ThreeMembers members = ThreeMembers.start(directory)) {
       Balsa first = members.get(1);
       first
           .map("m", Long.class)
@@ -76,7 +76,7 @@ class RecipeThreadsTest {
   void closeFailsAllWaits() throws Exception {
     List<CompletableFuture<?>> waits = new ArrayList<>();
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
-    try (Balsa member = Clusters.of(1).directory(folder).start(1)) {
+    try (Balsa member = Clusters.of(1).directory(directory).start(1)) {
       member.lock("l").acquire().onLost(() -> lost.complete(true));
       waits.add(member.async(member.queue("q", Long.class)::take));
       waits.add(member.async(member.queue("q", Long.class)::take));
@@ -94,7 +94,7 @@ class RecipeThreadsTest {
   @Test
   void restartRevokesPreviousLease() throws Exception {
     Cluster cluster =
-        Clusters.of(1).directory(folder).settings(Clusters.SETTINGS.withLeaseSeconds(600));
+        Clusters.of(1).directory(directory).settings(Clusters.SETTINGS.withLeaseSeconds(600));
     try (Balsa member = cluster.start(1)) {
       member.lock("l").acquire();
       // Without its node the member cannot revoke the lease when it closes.

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class RejoiningTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final StableLeader stableLeader = new StableLeader();
   private Cluster cluster;
 
@@ -40,7 +40,7 @@ class RejoiningTest {
   }
 
   private Path data(long member) {
-    return folder.resolve("m" + member);
+    return directory.resolve("m" + member);
   }
 
   private Balsa start(long member) {
@@ -280,13 +280,13 @@ class RejoiningTest {
       try (Balsa three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
-      copy(data(3), folder.resolve("copy"));
+      copy(data(3), directory.resolve("copy"));
       try (Balsa three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       delete(data(3));
-      copy(folder.resolve("copy"), data(3));
+      copy(directory.resolve("copy"), data(3));
       try (Balsa old = start(3)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
@@ -305,7 +305,7 @@ class RejoiningTest {
         Balsa three = start(3)) {
       assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       String elsewhere = Clusters.addresses(1).getFirst();
-      Path other = folder.resolve("mistake");
+      Path other = directory.resolve("mistake");
       try (Balsa blank = cluster.directory(other).listen(elsewhere).start(3)) {
         assertThatThrownBy(() -> Await.result(blank.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
@@ -316,8 +316,8 @@ class RejoiningTest {
               .directory(other)
               .listen(elsewhere)
               .netListener(event -> {
-                if (event instanceof NetEvent.Refused refused) {
-                  knocks.add(refused.member());
+                if (event instanceof NetEvent.Rejected rejected) {
+                  knocks.add(rejected.member());
                 }
               })
               .start(3)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class WitnessMemberTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Cluster cluster;
 
   @BeforeEach
@@ -25,7 +25,7 @@ class WitnessMemberTest {
 
   private Balsa start(long member) {
     Cluster part = member == 3 ? cluster.witness() : cluster;
-    return part.directory(folder.resolve("m" + member)).start(member);
+    return part.directory(directory.resolve("m" + member)).start(member);
   }
 
   @Test
@@ -82,7 +82,7 @@ class WitnessMemberTest {
         one.map("m", String.class).put("a", "1");
         assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
-      try (Balsa three = cluster.directory(folder.resolve("m3")).start(3)) {
+      try (Balsa three = cluster.directory(directory.resolve("m3")).start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(three.map("m", String.class).get("a")).contains("1");
       }

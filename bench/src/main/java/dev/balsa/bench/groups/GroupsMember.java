@@ -27,7 +27,7 @@ record GroupsMember(
 
   /** Small, because each group has its own segments and buffers. */
   private static final LogSettings LOG =
-      LogSettings.STANDARD.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
+      LogSettings.DEFAULT.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
 
   /** Starts a member without groups. */
   static GroupsMember start(MemberConfig config, int groupsMax, int logThreads) throws IOException {
@@ -41,8 +41,8 @@ record GroupsMember(
         MultiRaft.start(
             directory,
             NetSettings.of(directory.identity(), config.address(), config.addressesById()),
-            HostLimits.STANDARD.withGroupsMax(groupsMax).withThreads(logThreads, 1),
-            GroupLimits.STANDARD,
+            HostLimits.DEFAULT.withGroupsMax(groupsMax).withThreads(logThreads, 1),
+            GroupLimits.DEFAULT,
             NetListener.NONE),
         new ArrayList<>());
   }

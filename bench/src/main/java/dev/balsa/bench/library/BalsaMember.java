@@ -34,12 +34,12 @@ record BalsaMember(
                 config.address(),
                 config.addressesById(),
                 security,
-                TrialCertificates.CLUSTER));
+                TemporaryCertificates.CLUSTER));
     long seed = directory.identity().directoryId() + config.id();
     NodeSettings settings = NodeSettings.of(config.id(), new Configuration(config.ids()), seed);
     MapStateMachine machine = new MapStateMachine();
     RaftNode node =
-        RaftNode.start(settings, directory.openLog(LogSettings.STANDARD), transport, machine);
+        RaftNode.start(settings, directory.openLog(LogSettings.DEFAULT), transport, machine);
     return new BalsaMember(directory, transport, node, machine);
   }
 

@@ -25,7 +25,8 @@ public final class LibraryBench extends ClusterBench {
     if (!tls) {
       return config -> BalsaMember.start(config, new Security.LoopbackOnly());
     }
-    TrialCertificates certificates = TrialCertificates.create(directory.resolve("certificates"));
+    TemporaryCertificates certificates =
+        TemporaryCertificates.create(directory.resolve("certificates"));
     return config -> BalsaMember.start(config, certificates.issue(config.id()));
   }
 }

@@ -53,7 +53,7 @@ public final class RecipesBench extends Benchmark {
     Check.range("--slice-millis", sliceMillis, 1, 10_000);
     List<Result> results =
         Workload.ALL.stream().map(each -> new Result(each, new Samples(), new Samples())).toList();
-    try (var cluster = RecipeRunner.startCluster(directory, MemberSettings.STANDARD)) {
+    try (var cluster = RecipeRunner.startCluster(directory, MemberSettings.DEFAULT)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());
       for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {
         progress(round < 1 ? "warming up" : "round " + round + " of " + rounds);

@@ -248,8 +248,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     return i -> machine.apply(new JsonSum.Add(i));
   }
 
-  private static void expect(boolean answer) {
-    if (!answer) {
+  private static void expect(boolean response) {
+    if (!response) {
       throw new IllegalStateException("a benchmark operation returned an unexpected result");
     }
   }

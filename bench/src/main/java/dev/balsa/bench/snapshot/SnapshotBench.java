@@ -86,13 +86,13 @@ public final class SnapshotBench extends Benchmark {
     Check.range("--bytes", bytes, 8, 1024);
     Check.range("--rate", rate, 1, 100_000);
     try (var cluster =
-        InProcessCluster.start(members, directory, starter(SnapshotLimits.STANDARD))) {
+        InProcessCluster.start(members, directory, starter(SnapshotLimits.DEFAULT))) {
       fill(awaitLeader(cluster));
       progress("writing without snapshots");
-      cluster.restartAll(starter(SnapshotLimits.STANDARD.withLog(NEVER_BYTES, 0)));
+      cluster.restartAll(starter(SnapshotLimits.DEFAULT.withLog(NEVER_BYTES, 0)));
       Measurement without = measure(awaitLeader(cluster));
       progress("writing during snapshots");
-      cluster.restartAll(starter(SnapshotLimits.STANDARD.withLog(everyBytes, 0)));
+      cluster.restartAll(starter(SnapshotLimits.DEFAULT.withLog(everyBytes, 0)));
       Balsa leader = awaitLeader(cluster);
       snapshots.set(0);
       Measurement during = measure(leader);
@@ -124,7 +124,7 @@ public final class SnapshotBench extends Benchmark {
     return config ->
         Balsa.cluster(config.hostPorts())
             .directory(config.directory())
-            .settings(MemberSettings.STANDARD.with(limits))
+            .settings(MemberSettings.DEFAULT.with(limits))
             .observer(event -> {
               if (config.id() == 1 && event instanceof NodeEvent.TurnEnded turn) {
                 snapshots.addAndGet(
@@ -171,7 +171,7 @@ public final class SnapshotBench extends Benchmark {
     Bytes value = Bytes.wrap(ByteBuffer.allocate(bytes).putLong(written.getAndIncrement()).array());
     return member
         .raftNode()
-        .propose(Commands.encode(PutRequest.of(name, value), StoreLimits.STANDARD))
+        .propose(Commands.encode(PutRequest.of(name, value), StoreLimits.DEFAULT))
         .thenRun(() -> {});
   }
 
@@ -195,7 +195,7 @@ public final class SnapshotBench extends Benchmark {
             .orElse(cluster.members().getFirst());
     member.close();
     long start = System.nanoTime();
-    Balsa restarted = awaitReady(cluster.restart(member, starter(SnapshotLimits.STANDARD)));
+    Balsa restarted = awaitReady(cluster.restart(member, starter(SnapshotLimits.DEFAULT)));
     double elapsed = (System.nanoTime() - start) / 1e9;
     long found = restarted.store().keyCount();
     if (found < keys) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
     })
 public final class StoreBench extends Benchmark {
   private static final StoreLimits LIMITS =
-      StoreLimits.STANDARD.withStoreBytes(1L << 50).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+      StoreLimits.DEFAULT.withStoreBytes(1L << 50).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
   private static final int BATCH = 1000;
 
   @Option(

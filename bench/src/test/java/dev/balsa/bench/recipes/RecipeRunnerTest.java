@@ -13,8 +13,8 @@ class RecipeRunnerTest {
   @Test
   void everyWorkloadCompletes(@TempDir Path directory) throws Exception {
     MemberSettings settings =
-        MemberSettings.STANDARD
-            .with(MemberSettings.STANDARD.node().withTimeouts(120_000, 120_000))
+        MemberSettings.DEFAULT
+            .with(MemberSettings.DEFAULT.node().withTimeouts(120_000, 120_000))
             .withLeaseSeconds(600);
     try (var cluster = RecipeRunner.startCluster(directory, settings)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());

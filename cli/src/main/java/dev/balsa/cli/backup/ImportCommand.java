@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
     })
 public final class ImportCommand implements Callable<Integer> {
   /** Reads a store into memory. */
-  interface Reading {
+  interface StoreReader {
     EtcdImport.Result read() throws IOException;
   }
 
@@ -129,7 +129,7 @@ public final class ImportCommand implements Callable<Integer> {
     NewMember member = target.member();
     EtcdImport.Result result = withinMemory(this::read);
     StoreView view = result.view();
-    tell("Writing " + member.directory() + ".");
+    report("Writing " + member.directory() + ".");
     target.create(new NewCluster.Imported(view, keepsRevisions), /* force= */ false);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -160,36 +160,36 @@ public final class ImportCommand implements Callable<Integer> {
 
   private EtcdImport.Result read() throws IOException {
     if (file != null) {
-      tell("Reading a snapshot of " + Files.size(file) + " bytes.");
+      report("Reading a snapshot of " + Files.size(file) + " bytes.");
       return EtcdImport.read(file, !skipsDigest).finish();
     }
     try (SourceCluster source =
-        new SourceCluster(Endpoints.addresses(endpoints), tls.tls(), user, this::tell)) {
+        new SourceCluster(Endpoints.addresses(endpoints), tls.tls(), user, this::report)) {
       EtcdImport copy = EtcdMirror.fetch(source);
       return follows
           ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))
           : copy.finish();
     } catch (ClientException failure) {
-      String why = failure.reason();
+      String reason = failure.reason();
       throw failure.isTransient()
           ? new Failure(
               ExitCode.UNAVAILABLE,
               "Nothing was imported: the cluster is not responding ("
-                  + why
+                  + reason
                   + "). Check --from and --cacert.")
           : new Failure(
               ExitCode.FAILED,
               "Nothing was imported: the cluster rejected the request ("
-                  + why
+                  + reason
                   + "). If authentication is enabled, specify a root user with --user.");
     }
   }
 
-  private void tell(String line) {
+  private void report(String line) {
     spec.commandLine().getErr().println(line);
   }
 
-  static EtcdImport.Result withinMemory(Reading reading) throws IOException {
+  static EtcdImport.Result withinMemory(StoreReader reading) throws IOException {
     try {
       return reading.read();
     } catch (OutOfMemoryError e) {

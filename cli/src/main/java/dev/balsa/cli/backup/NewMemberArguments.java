@@ -57,7 +57,7 @@ final class NewMemberArguments {
       paramLabel = "NAME",
       description =
           "Name of the new cluster; may be the previous name (default: ${DEFAULT-VALUE}).")
-  private String clusterName = Cluster.NAME_STANDARD;
+  private String clusterName = Cluster.NAME_DEFAULT;
 
   /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {

@@ -6,7 +6,7 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.LabNodeArguments;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class Endpoints {
   private @Nullable String user;
 
   /** Returns whether endpoints were specified on the command line. */
-  public boolean areNamed() {
+  public boolean areSpecified() {
     return !named.isEmpty();
   }
 
@@ -82,8 +82,8 @@ public final class Endpoints {
   public List<InetSocketAddress> addresses() {
     String variable = System.getenv(VARIABLE);
     if (named.isEmpty() && variable == null) {
-      Path folder = LabNodeArguments.chosenFolder(null);
-      Layout lab = FolderSettings.read(folder).layout(folder);
+      Path directory = LabNodeArguments.chosenDirectory(null);
+      Layout lab = DirectorySettings.read(directory).layout(directory);
       List<InetSocketAddress> nodes = lab.nodes().stream().map(lab::client).toList();
       return isListening(DEFAULT_SERVER) && nodes.stream().noneMatch(Endpoints::isListening)
           ? List.of(DEFAULT_SERVER)
@@ -120,7 +120,7 @@ public final class Endpoints {
    * Returns a client for one endpoint with a short timeout, so that unresponsive members are
    * detected quickly.
    */
-  public EtcdClient impatientClient(InetSocketAddress address) {
+  public EtcdClient shortTimeoutClient(InetSocketAddress address) {
     return new EtcdClient(address, settings(Duration.ofSeconds(2)));
   }
 
@@ -163,7 +163,7 @@ public final class Endpoints {
    *
    * @param clusters the cluster ID of each endpoint, as 16 hexadecimal digits
    */
-  public static void refuseDifferentClusters(Map<String, String> clusters) {
+  public static void rejectDifferentClusters(Map<String, String> clusters) {
     Map<String, List<String>> endpoints = new LinkedHashMap<>();
     clusters.forEach((endpoint, cluster) -> {
       // A member that is waiting to join a cluster has no cluster ID yet.

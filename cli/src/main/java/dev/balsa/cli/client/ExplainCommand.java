@@ -85,7 +85,7 @@ public final class ExplainCommand implements Callable<Integer> {
     if (clusters.isEmpty()) {
       throw new Failure(ExitCode.UNAVAILABLE, Endpoints.NO_RESPONSE);
     }
-    Endpoints.refuseDifferentClusters(clusters);
+    Endpoints.rejectDifferentClusters(clusters);
     return ExitCode.DONE.number();
   }
 }

@@ -51,11 +51,11 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean json;
 
   /** The status of one member, or the reason why the request failed. */
-  private record Found(String endpoint, @Nullable MemberStatus status, String problem) {}
+  private record EndpointStatus(String endpoint, @Nullable MemberStatus status, String problem) {}
 
   @Override
   public Integer call() {
-    List<Found> all = ask(endpoints.addresses());
+    List<EndpointStatus> all = query(endpoints.addresses());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       all.forEach(found -> out.println(json(found)));
@@ -78,36 +78,36 @@ public final class StatusCommand implements Callable<Integer> {
                   + "and able to reach each other.");
     }
     Map<String, String> clusters = new LinkedHashMap<>();
-    for (Found found : all) {
+    for (EndpointStatus found : all) {
       MemberStatus status = found.status();
       if (status != null) {
         clusters.put(found.endpoint(), status.getCluster());
       }
     }
-    Endpoints.refuseDifferentClusters(clusters);
+    Endpoints.rejectDifferentClusters(clusters);
     return ExitCode.DONE.number();
   }
 
-  private List<Found> ask(List<InetSocketAddress> addresses) {
-    List<CompletableFuture<Found>> asked = new ArrayList<>();
+  private List<EndpointStatus> query(List<InetSocketAddress> addresses) {
+    List<CompletableFuture<EndpointStatus>> asked = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (InetSocketAddress address : addresses) {
-        asked.add(CompletableFuture.supplyAsync(() -> ask(address), threads));
+        asked.add(CompletableFuture.supplyAsync(() -> query(address), threads));
       }
     }
     return asked.stream().map(CompletableFuture::join).toList();
   }
 
-  private Found ask(InetSocketAddress address) {
+  private EndpointStatus query(InetSocketAddress address) {
     try (EtcdClient client = endpoints.client(List.of(address))) {
       MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
-      return new Found(Endpoints.text(address), status, "");
+      return new EndpointStatus(Endpoints.text(address), status, "");
     } catch (ClientException failure) {
-      return new Found(Endpoints.text(address), null, failure.reason());
+      return new EndpointStatus(Endpoints.text(address), null, failure.reason());
     }
   }
 
-  private static Table table(List<Found> all) {
+  private static Table table(List<EndpointStatus> all) {
     Table table =
         new Table(
             "ENDPOINT",
@@ -122,7 +122,7 @@ public final class StatusCommand implements Callable<Integer> {
             "LEASES",
             "WATCHERS",
             "HEARD");
-    for (Found found : all) {
+    for (EndpointStatus found : all) {
       MemberStatus status = found.status();
       if (status == null) {
         table.add(found.endpoint(), "-", found.problem());
@@ -154,7 +154,7 @@ public final class StatusCommand implements Callable<Integer> {
     return status.getWitness() ? status.getRole() + " (witness)" : status.getRole();
   }
 
-  private static String json(Found found) {
+  private static String json(EndpointStatus found) {
     MemberStatus status = found.status();
     JsonWriter object = new JsonWriter().text("endpoint", found.endpoint());
     return (status == null

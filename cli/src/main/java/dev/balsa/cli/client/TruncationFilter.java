@@ -8,25 +8,25 @@ import java.util.List;
 /** Determines which of the entries ever appended to a log have survived truncation. */
 public final class TruncationFilter {
   /** A truncation: removes the entries at or above {@code index} that precede {@code ordinal}. */
-  private record Cut(long ordinal, long index) {}
+  private record Truncation(long ordinal, long index) {}
 
-  private final List<Cut> cuts = new ArrayList<>();
+  private final List<Truncation> truncations = new ArrayList<>();
   private LogId start = LogId.ORIGIN;
-  private long noted;
-  private long asked;
+  private long recordedCount;
+  private long queriedCount;
   private int next;
 
   /** Records the next log item during the first pass. */
-  public void note(LogItem item) {
+  public void record(LogItem item) {
     if (item instanceof LogItem.EntryAppended appended) {
-      if (appended.cuts()) {
-        cuts.add(new Cut(noted, appended.entry().index()));
+      if (appended.truncates()) {
+        truncations.add(new Truncation(recordedCount, appended.entry().index()));
       }
-      noted++;
+      recordedCount++;
     } else if (item instanceof LogItem.StartMoved moved) {
       start = moved.start();
       if (moved.resets()) {
-        cuts.add(new Cut(noted, 0));
+        truncations.add(new Truncation(recordedCount, 0));
       }
     } else if (item instanceof LogItem.SegmentStart segment) {
       start = segment.start().index() > start.index() ? segment.start() : start;
@@ -40,19 +40,19 @@ public final class TruncationFilter {
 
   /** Completes the first pass by propagating deeper truncations to earlier ones. */
   public void finish() {
-    for (int i = cuts.size() - 2; i >= 0; i--) {
-      long index = Math.min(cuts.get(i).index(), cuts.get(i + 1).index());
-      cuts.set(i, new Cut(cuts.get(i).ordinal(), index));
+    for (int i = truncations.size() - 2; i >= 0; i--) {
+      long index = Math.min(truncations.get(i).index(), truncations.get(i + 1).index());
+      truncations.set(i, new Truncation(truncations.get(i).ordinal(), index));
     }
   }
 
   /** Returns whether the next appended entry, in recording order, is still in the log. */
   public boolean keepsNext(long index) {
-    while (next < cuts.size() && cuts.get(next).ordinal() <= asked) {
+    while (next < truncations.size() && truncations.get(next).ordinal() <= queriedCount) {
       next++;
     }
-    asked++;
-    boolean cut = next < cuts.size() && index >= cuts.get(next).index();
+    queriedCount++;
+    boolean cut = next < truncations.size() && index >= truncations.get(next).index();
     return !cut && index > start.index();
   }
 }

@@ -5,7 +5,7 @@ import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.net.tls.CertificateNames;
-import dev.balsa.net.tls.TrialAuthority;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,7 +51,7 @@ public final class CertCommand implements Callable<Integer> {
   private static final int DAYS_MAX = 3650;
 
   /** Backdates the certificates to allow for clock skew. */
-  private static final Duration EARLIER = Duration.ofMinutes(10);
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
   @Spec private CommandSpec spec;
 
@@ -74,7 +74,7 @@ public final class CertCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description = "Cluster name (default: ${DEFAULT-VALUE}).",
-      defaultValue = Cluster.NAME_STANDARD)
+      defaultValue = Cluster.NAME_DEFAULT)
   private String cluster;
 
   @Option(
@@ -93,28 +93,27 @@ public final class CertCommand implements Callable<Integer> {
             "member-" + id, // Clients may also connect from the member's own host.
             new LinkedHashSet<>(List.of(Member.of(id, address).host(), "localhost", "127.0.0.1"))));
     Files.createDirectories(directory);
-    refuseOld("ca.crt");
+    requireAbsent("ca.crt");
     for (String name : hosts.keySet()) {
-      refuseOld(name + ".crt");
-      refuseOld(name + ".key");
+      requireAbsent(name + ".crt");
+      requireAbsent(name + ".key");
     }
-    refuseOld("client.crt");
-    refuseOld("client.key");
+    requireAbsent("client.crt");
+    requireAbsent("client.key");
     Instant now = Instant.now();
-    TrialAuthority authority =
-        TrialAuthority.create(
-            cluster + " trial authority", now.minus(EARLIER), now.plus(Duration.ofDays(days)));
-    authority.write(directory.resolve("ca.crt"));
+    SelfSignedCa ca =
+        SelfSignedCa.create(
+            cluster + " trial authority", now.minus(CLOCK_SKEW), now.plus(Duration.ofDays(days)));
+    ca.write(directory.resolve("ca.crt"));
     for (long id : members.keySet()) {
       String name = "member-" + id;
-      authority
-          .issue(
+      ca.issue(
               cluster + " " + name,
               CertificateNames.member(cluster, id),
               List.copyOf(hosts.getOrDefault(name, Set.of())))
           .write(directory, name);
     }
-    authority.issue(cluster + " client", "", List.of()).write(directory, "client");
+    ca.issue(cluster + " client", "", List.of()).write(directory, "client");
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "Wrote certificates for "
@@ -128,7 +127,7 @@ public final class CertCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private void refuseOld(String name) {
+  private void requireAbsent(String name) {
     if (Files.exists(directory.resolve(name))) {
       throw new Failure(
           ExitCode.FAILED,

@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     })
 final class LogCatCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private LogFolder folder;
+  @Mixin private LogDirectory directory;
 
   @Option(names = "--all", description = "Print every entry with its index, term and kind.")
   private boolean all;
@@ -57,9 +57,9 @@ final class LogCatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    LogScanner scanner = folder.scanner();
+    LogScanner scanner = directory.scanner();
     TruncationFilter truncationFilter = new TruncationFilter();
-    scanner.cat(truncationFilter::note);
+    scanner.cat(truncationFilter::record);
     truncationFilter.finish();
     PrintWriter out = spec.commandLine().getOut();
     print(truncationFilter.start(), out);
@@ -75,7 +75,7 @@ final class LogCatCommand implements Callable<Integer> {
     out.flush();
     LogItem.Damage found = damage;
     if (found != null) {
-      throw folder.damaged(found);
+      throw directory.damaged(found);
     }
     return ExitCode.DONE.number();
   }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
     })
 final class LogVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private LogFolder folder;
+  @Mixin private LogDirectory directory;
 
   @Option(names = "--json", description = "Print the results as one JSON object.")
   private boolean json;
@@ -65,7 +65,7 @@ final class LogVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    LogScanner scanner = folder.scanner();
+    LogScanner scanner = directory.scanner();
     List<Segment> segments = new ArrayList<>();
     scanner.cat(item -> add(item, segments));
     LogScanner.Verdict verdict = scanner.verify();
@@ -78,7 +78,7 @@ final class LogVerifyCommand implements Callable<Integer> {
     out.flush();
     for (LogItem finding : verdict.findings()) {
       if (finding instanceof LogItem.Damage damage) {
-        throw folder.damaged(damage);
+        throw directory.damaged(damage);
       }
     }
     return ExitCode.DONE.number();
@@ -95,7 +95,7 @@ final class LogVerifyCommand implements Callable<Integer> {
       case LogItem.Damage damage -> {
         Segment segment = segment(damage, segments);
         if (segment.verdict.equals("whole")) {
-          segment.verdict = "DAMAGED at byte " + damage.offset() + ": " + damage.why();
+          segment.verdict = "DAMAGED at byte " + damage.offset() + ": " + damage.reason();
         }
       }
       case LogItem.HardStateChanged changed -> {}
@@ -106,12 +106,12 @@ final class LogVerifyCommand implements Callable<Integer> {
         stand.verdict = "whole snapshot, " + found.sizeBytes() + " bytes";
         segments.add(stand);
       }
-      case LogItem.SnapshotUseless useless ->
+      case LogItem.UnusableSnapshot useless ->
           segment(useless, segments).verdict =
               "damaged at byte "
                   + useless.offset()
                   + ": "
-                  + useless.why()
+                  + useless.reason()
                   + "; not needed and will be removed at the next start";
       case LogItem.SegmentEnd end -> {}
     }
@@ -147,7 +147,7 @@ final class LogVerifyCommand implements Callable<Integer> {
               + verdict.start().term()
               + "; earlier entries are covered by a snapshot.");
     }
-    if (verdict.sound()) {
+    if (verdict.isIntact()) {
       out.println(
           "Sound: last entry "
               + verdict.lastIndex()
@@ -162,7 +162,7 @@ final class LogVerifyCommand implements Callable<Integer> {
 
   private static String json(LogScanner.Verdict verdict, List<Segment> segments) {
     return new JsonWriter()
-        .truth("sound", verdict.sound())
+        .bool("sound", verdict.isIntact())
         .number("lastIndex", verdict.lastIndex())
         .number("term", verdict.hardState().term())
         .number("votedFor", verdict.hardState().votedFor())

@@ -7,7 +7,7 @@ import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.process.ExitCode;
 import java.io.Console;
@@ -82,7 +82,7 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description = "Name of the cluster that lost quorum (default: ${DEFAULT-VALUE}).",
-      defaultValue = Cluster.NAME_STANDARD)
+      defaultValue = Cluster.NAME_DEFAULT)
   private String name;
 
   @Option(
@@ -112,19 +112,19 @@ public final class RecoverCommand implements Callable<Integer> {
           "invalid --as: must differ from the name of the former cluster; choose a "
               + "name that has never been used");
     }
-    DirectoryLook look = QuorumRecovery.look(name, directory, id);
+    DirectorySummary look = QuorumRecovery.look(name, directory, id);
     if (look.members().isNone()) {
       throw new Failure(
           ExitCode.USAGE, "Member " + id + " never joined a cluster, so it has no data.");
     }
     Member self = self(look);
-    List<Long> answering = NewCluster.listeningVoters(look);
-    out.println(json ? json(look, answering) : text(look, answering));
+    List<Long> listening = NewCluster.listeningVoters(look);
+    out.println(json ? json(look, listening) : text(look, listening));
     String chosen = newName;
     if (chosen == null) {
       return ExitCode.DONE.number();
     }
-    if (!yes && !agreed(System.console(), chosen, out)) {
+    if (!yes && !confirm(System.console(), chosen, out)) {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
     Cluster cluster = Cluster.of(List.of(self)).name(chosen).directory(directory);
@@ -150,7 +150,7 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   /** Returns this member with the address from {@code --address}, or else its previous address. */
-  private Member self(DirectoryLook look) {
+  private Member self(DirectorySummary look) {
     String chosen = address == null ? look.address(look.identity().memberId()) : address;
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
@@ -170,7 +170,7 @@ public final class RecoverCommand implements Callable<Integer> {
         : members.stream().map(MemberId::text).collect(Collectors.joining(", "));
   }
 
-  private static String json(DirectoryLook look, List<Long> answering) {
+  private static String json(DirectorySummary look, List<Long> listening) {
     return new JsonWriter()
         .number("lastTerm", look.lastTerm())
         .number("lastIndex", look.lastIndex())
@@ -178,15 +178,15 @@ public final class RecoverCommand implements Callable<Integer> {
         .number("term", look.hardState().term())
         .text("lastWrite", look.lastWrite().toString())
         .array("voters", look.members().electorate().stream().map(String::valueOf).toList())
-        .array("answering", answering.stream().map(String::valueOf).toList())
+        .array("answering", listening.stream().map(String::valueOf).toList())
         .end();
   }
 
-  private static long snapshotIndex(DirectoryLook look) {
+  private static long snapshotIndex(DirectorySummary look) {
     return look.snapshot() == null ? 0 : look.snapshot().index();
   }
 
-  private String text(DirectoryLook look, List<Long> answering) {
+  private String text(DirectorySummary look, List<Long> listening) {
     Configuration members = look.members();
     int voters = members.voters().size();
     int majority = members.majority();
@@ -195,7 +195,7 @@ public final class RecoverCommand implements Callable<Integer> {
         "\n",
         "Member " + id + " of cluster " + name + ", data in " + directory,
         "  last known voters        " + texts(members.electorate()),
-        "  other voters listening   " + texts(answering),
+        "  other voters listening   " + texts(listening),
         "  last term                " + look.lastTerm(),
         "  last entry               " + look.lastIndex(),
         "  last written             " + lastWrite + " (file modification time)",
@@ -218,7 +218,7 @@ public final class RecoverCommand implements Callable<Integer> {
         "May appear: writes that were never acknowledged to their clients.");
   }
 
-  private static boolean agreed(@Nullable Console console, String chosen, PrintWriter out) {
+  private static boolean confirm(@Nullable Console console, String chosen, PrintWriter out) {
     if (console == null || !console.isTerminal()) {
       throw new Failure(
           ExitCode.USAGE,

@@ -55,7 +55,7 @@ public final class Failure extends RuntimeException {
   public static Failure of(Throwable thrown) {
     return switch (thrown) {
       case Failure failure -> failure;
-      case BalsaStartException refused -> start(refused);
+      case BalsaStartException rejected -> start(rejected);
       case ClientException.NotDone nothing ->
           make(
               ExitCode.UNAVAILABLE,
@@ -74,17 +74,17 @@ public final class Failure extends RuntimeException {
               ExitCode.UNKNOWN,
               done,
               sentence(done) + " Read the current state instead of retrying.");
-      case ClientException.Rejected refused ->
+      case ClientException.Rejected rejected ->
           new Failure(
               ExitCode.FAILED,
               Faq.REFUSED,
               "Rejected: "
-                  + sentence(refused)
+                  + sentence(rejected)
                   + " No changes were made."
-                  + (KvError.USER_EMPTY.text().equals(refused.getMessage())
+                  + (KvError.USER_EMPTY.text().equals(rejected.getMessage())
                       ? " Log in with --user NAME:PASSWORD."
                       : ""),
-              refused);
+              rejected);
       case RequestException.NotDone nothing ->
           make(ExitCode.UNAVAILABLE, nothing, sentence(nothing));
       case RequestException.Unknown unknown -> make(ExitCode.UNKNOWN, unknown, sentence(unknown));
@@ -122,16 +122,16 @@ public final class Failure extends RuntimeException {
             : "Member " + member + " failed and has stopped: " + cause.getMessage());
   }
 
-  private static Failure start(BalsaStartException refused) {
-    ExitCode code = ExitCode.of(refused.kind());
+  private static Failure start(BalsaStartException rejected) {
+    ExitCode code = ExitCode.of(rejected.kind());
     Faq faq =
-        switch (refused.kind()) {
+        switch (rejected.kind()) {
           case ADDRESS_UNUSABLE -> Faq.ADDRESS_UNUSABLE;
           case DIRECTORY_UNUSABLE -> Faq.DIRECTORY;
           case CERTIFICATES_UNUSABLE -> Faq.CERTIFICATES;
           default -> Faq.of(code);
         };
-    return new Failure(code, faq, sentence(refused), refused);
+    return new Failure(code, faq, sentence(rejected), rejected);
   }
 
   private static Failure io(IOException io) {

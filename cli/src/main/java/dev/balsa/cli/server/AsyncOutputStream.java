@@ -12,12 +12,12 @@ import java.nio.charset.StandardCharsets;
 /**
  * A non-blocking standard output or error stream. A terminal paused with Ctrl-S or a stalled log
  * collector must not block the member's threads, so lines are buffered in a queue of {@value
- * #WAITING_BYTES_MAX} bytes. Lines that do not fit are dropped, and their count is reported once
+ * #BUFFERED_BYTES_MAX} bytes. Lines that do not fit are dropped, and their count is reported once
  * the console accepts output again. Thread-safe.
  */
 public final class AsyncOutputStream extends OutputStream {
   /** The maximum number of bytes buffered per stream. */
-  static final int WAITING_BYTES_MAX = 1 << 20;
+  static final int BUFFERED_BYTES_MAX = 1 << 20;
 
   /** The maximum time to wait for each stream to drain at exit. */
   static final long CLOSE_MILLIS_MAX = 500;
@@ -33,8 +33,8 @@ public final class AsyncOutputStream extends OutputStream {
     this.writer =
         new DroppingExecutor(
             threadName,
-            WAITING_BYTES_MAX,
-            lines -> write(gap(lines).getBytes(StandardCharsets.UTF_8), console));
+            BUFFERED_BYTES_MAX,
+            lines -> write(droppedLinesMessage(lines).getBytes(StandardCharsets.UTF_8), console));
   }
 
   /** Replaces {@link System#out} and {@link System#err} with non-blocking streams. */
@@ -47,7 +47,7 @@ public final class AsyncOutputStream extends OutputStream {
     return new PrintStream(new AsyncOutputStream(threadName, target), true, StandardCharsets.UTF_8);
   }
 
-  static String gap(long lines) {
+  static String droppedLinesMessage(long lines) {
     return "balsa: dropped " + lines + " log lines: console is blocked\n";
   }
 
@@ -55,7 +55,7 @@ public final class AsyncOutputStream extends OutputStream {
   public synchronized void write(int value) {
     line.write(value);
     if (value == '\n' || line.size() >= LINE_BYTES_MAX) {
-      handOn();
+      enqueueLine();
     }
   }
 
@@ -70,7 +70,7 @@ public final class AsyncOutputStream extends OutputStream {
   @Override
   public void flush() {}
 
-  private synchronized void handOn() {
+  private synchronized void enqueueLine() {
     if (line.size() > 0) {
       byte[] bytes = line.toByteArray();
       line.reset();
@@ -85,9 +85,9 @@ public final class AsyncOutputStream extends OutputStream {
 
   /** Waits up to {@value #CLOSE_MILLIS_MAX} milliseconds for all output to be written. */
   void drain() {
-    handOn();
+    enqueueLine();
     try {
-      writer.awaitQuiet(CLOSE_MILLIS_MAX);
+      writer.awaitIdle(CLOSE_MILLIS_MAX);
     } catch (InterruptedException noTimeLeft) {
       Thread.currentThread().interrupt();
     }

@@ -30,7 +30,7 @@ final class AuthFlags {
       return null;
     }
     if (parts.indexOf("jwt") != 0) {
-      throw flags.wrong(Flag.AUTH_TOKEN, "simple, or jwt with options");
+      throw flags.invalid(Flag.AUTH_TOKEN, "simple, or jwt with options");
     }
     Map<String, String> options = new HashMap<>();
     for (String part : parts.subList(1, parts.size())) {
@@ -38,7 +38,7 @@ final class AuthFlags {
       if (pair.length != 2
           || !JWT_OPTIONS.contains(pair[0])
           || options.put(pair[0], pair[1]) != null) {
-        throw flags.wrong(
+        throw flags.invalid(
             Flag.AUTH_TOKEN, "jwt with NAME=VALUE at most once for each of " + JWT_OPTIONS);
       }
     }

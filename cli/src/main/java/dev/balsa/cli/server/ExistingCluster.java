@@ -33,7 +33,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   private static final int JOIN_MILLIS = 5_000;
 
   /** A short timeout, because the other members of a new cluster may not be running yet. */
-  private static final int LOOK_MILLIS = 2_000;
+  private static final int PROBE_MILLIS = 2_000;
 
   private static final int RETRY_MILLIS = 500;
 
@@ -44,8 +44,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
           "--initial-cluster-state existing requires the other members in --initial-cluster");
     }
     for (int attempt = 1; ; attempt++) {
-      Map<MemberUrl, String> silent = new ConcurrentHashMap<>();
-      ClusterDescription cluster = newest(JOIN_MILLIS, silent);
+      Map<MemberUrl, String> errors = new ConcurrentHashMap<>();
+      ClusterDescription cluster = newest(JOIN_MILLIS, errors);
       long id = cluster == null ? 0 : cluster.memberAt(own);
       if (cluster != null && id != 0 && !cluster.started().contains(id)) {
         return identity(cluster, id, !cluster.isInitialVoter(id));
@@ -56,7 +56,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         throw new Failure(
             ExitCode.UNAVAILABLE,
             "Cannot join the cluster because no other member responds: "
-                + silent
+                + errors
                 + ". Check --initial-cluster. A cluster cannot mix etcd and Balsa members.");
       } else {
         throw id != 0
@@ -82,8 +82,8 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
    * Fails if this member has already run in the cluster that it is about to bootstrap. The
    * handshake would also reject the member, but the process would wait forever.
    */
-  void refuseSecondBeginning(long clusterId) {
-    ClusterDescription cluster = newest(LOOK_MILLIS, new ConcurrentHashMap<>());
+  void requireNotBootstrapped(long clusterId) {
+    ClusterDescription cluster = newest(PROBE_MILLIS, new ConcurrentHashMap<>());
     if (cluster == null) {
       return;
     }
@@ -130,22 +130,22 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
   /**
    * Queries all peers concurrently and returns the most recent description, or null.
    *
-   * @param silent receives the error for each peer that does not respond
+   * @param errors receives the error for each peer that does not respond
    */
-  private @Nullable ClusterDescription newest(int timeoutMillis, Map<MemberUrl, String> silent) {
-    List<ClusterDescription> answers = new CopyOnWriteArrayList<>();
+  private @Nullable ClusterDescription newest(int timeoutMillis, Map<MemberUrl, String> errors) {
+    List<ClusterDescription> responses = new CopyOnWriteArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (MemberUrl peer : others) {
         threads.execute(() -> {
           try {
-            answers.add(ClusterDescription.ask(peer, security, timeoutMillis));
+            responses.add(ClusterDescription.fetch(peer, security, timeoutMillis));
           } catch (IOException | IllegalArgumentException e) {
-            silent.put(peer, String.valueOf(e.getMessage()));
+            errors.put(peer, String.valueOf(e.getMessage()));
           }
         });
       }
     }
-    return answers.stream()
+    return responses.stream()
         .max(Comparator.comparingLong(ClusterDescription::appliedIndex))
         .orElse(null);
   }

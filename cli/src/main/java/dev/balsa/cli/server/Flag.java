@@ -39,7 +39,7 @@ enum Flag {
   CLUSTER(
       NUMBERED,
       "NAME",
-      Cluster.NAME_STANDARD,
+      Cluster.NAME_DEFAULT,
       "The unique name of the cluster, the same on each member."),
   JOIN(
       NUMBERED,

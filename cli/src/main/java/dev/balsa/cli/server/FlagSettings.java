@@ -24,7 +24,7 @@ final class FlagSettings {
   static MemberSettings member(Flags flags) {
     int election = electionMillis(flags);
     int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
-    MemberSettings base = MemberSettings.STANDARD.withCommandBytes(requestBytes(flags));
+    MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(requestBytes(flags));
     StoreLimits store = base.store();
     boolean unlimitedHistory =
         FormDefault.UNLIMITED_HISTORY.of(flags)
@@ -45,16 +45,19 @@ final class FlagSettings {
                 flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
                 store.txnDepthMax(),
                 quotaBytes(flags, Runtime.getRuntime().maxMemory()),
-                store.answerBytesMax(),
+                store.responseBytesMax(),
                 store.visitedKeysMax(),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
   }
 
   private static SnapshotLimits snapshots(Flags flags) {
-    SnapshotLimits.Space space = SnapshotLimits.STANDARD.space();
-    return SnapshotLimits.STANDARD
+    SnapshotLimits.Space space = SnapshotLimits.DEFAULT.space();
+    return SnapshotLimits.DEFAULT
         .withLog(size(flags, Flag.SNAPSHOT_EVERY), size(flags, Flag.SNAPSHOT_KEPT))
-        .withFree(size(flags, Flag.SNAPSHOT_FREE_MIN), space.scarceBytes(), space.freeCheckMillis())
+        .withFree(
+            size(flags, Flag.SNAPSHOT_FREE_MIN),
+            space.lowSpaceEveryBytes(),
+            space.freeCheckMillis())
         .withSendBytesPerSecond(size(flags, Flag.SNAPSHOT_RATE))
         .withWriteBytesPerSecond(size(flags, Flag.SNAPSHOT_WRITE_RATE));
   }
@@ -63,7 +66,7 @@ final class FlagSettings {
     String text = flags.text(Flag.SCRUB_EVERY);
     double seconds = text.matches("\\d+\\.?\\d*|\\.\\d+") ? Double.parseDouble(text) : 0;
     if (seconds < 0.1 || seconds > 2_000_000) {
-      throw flags.wrong(Flag.SCRUB_EVERY, "from 0.1 to 2000000 seconds");
+      throw flags.invalid(Flag.SCRUB_EVERY, "from 0.1 to 2000000 seconds");
     }
     return new ScrubLimits(size(flags, Flag.SCRUB_RATE), (int) Math.round(seconds * 1000));
   }
@@ -100,7 +103,7 @@ final class FlagSettings {
 
   private static int requestBytes(Flags flags) {
     return (int)
-        flags.bytes(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_LEAST, REQUEST_BYTES_MAX);
+        flags.bytes(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_MIN, REQUEST_BYTES_MAX);
   }
 
   /**
@@ -119,16 +122,16 @@ final class FlagSettings {
     }
     if (asked == 0) {
       return FormDefault.LARGEST_QUOTA.of(flags)
-          ? Math.min(StoreLimits.STANDARD.storeBytesMax(), most)
-          : MemberSettings.STANDARD.store().storeBytesMax();
+          ? Math.min(StoreLimits.DEFAULT.storeBytesMax(), most)
+          : MemberSettings.DEFAULT.store().storeBytesMax();
     }
     return asked < 0 ? most : asked;
   }
 
   static ServerSettings server(Flags flags) {
-    return ServerSettings.STANDARD
+    return ServerSettings.DEFAULT
         .with(rates(flags))
-        .withRoomFor(requestBytes(flags), requestMillis(flags))
+        .withCapacityFor(requestBytes(flags), requestMillis(flags))
         .with(services(flags))
         .with(grpc(flags));
   }
@@ -137,12 +140,12 @@ final class FlagSettings {
     int requests = flags.integer(Flag.CLIENT_RATE, 0, Integer.MAX_VALUE);
     int burst =
         flags.has(Flag.CLIENT_BURST)
-            ? flags.integer(Flag.CLIENT_BURST, 1, RateLimits.REQUESTS_BURST_MOST)
-            : Math.clamp(2L * requests, 1, RateLimits.REQUESTS_BURST_MOST);
+            ? flags.integer(Flag.CLIENT_BURST, 1, RateLimits.REQUESTS_BURST_MAX)
+            : Math.clamp(2L * requests, 1, RateLimits.REQUESTS_BURST_MAX);
     long bytes = size(flags, Flag.CLIENT_BYTES);
-    return RateLimits.STANDARD
+    return RateLimits.DEFAULT
         .withRequests(requests, burst)
-        .withBytes(bytes, Math.clamp(2 * bytes, 1, RateLimits.BYTES_BURST_MOST));
+        .withBytes(bytes, Math.clamp(2 * bytes, 1, RateLimits.BYTES_BURST_MAX));
   }
 
   /**
@@ -150,7 +153,7 @@ final class FlagSettings {
    * ms.
    */
   private static WatchSettings watches(Flags flags) {
-    WatchSettings standard = ServerSettings.STANDARD.services().watches();
+    WatchSettings standard = ServerSettings.DEFAULT.services().watches();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
     return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
   }
@@ -162,7 +165,7 @@ final class FlagSettings {
         flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
         flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
         flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
-        GrpcSettings.STANDARD.callsMax());
+        GrpcSettings.DEFAULT.callsMax());
   }
 
   private static ServiceSettings services(Flags flags) {

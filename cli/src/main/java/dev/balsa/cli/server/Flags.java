@@ -93,9 +93,9 @@ public final class Flags {
 
   private void check() {
     unused.forEach((name, value) -> {
-      String refusal = UnusedFlags.refusal(name, value);
-      if (refusal != null) {
-        throw new IllegalArgumentException("--" + name + " is not supported: " + refusal);
+      String rejection = UnusedFlags.rejection(name, value);
+      if (rejection != null) {
+        throw new IllegalArgumentException("--" + name + " is not supported: " + rejection);
       }
     });
     for (Flag flag : values.keySet()) {
@@ -138,7 +138,7 @@ public final class Flags {
     try {
       values.put(urls, MemberUrl.parse(url).toString());
     } catch (IllegalArgumentException malformed) {
-      throw wrong(address, "HOST:PORT");
+      throw invalid(address, "HOST:PORT");
     }
   }
 
@@ -272,41 +272,41 @@ public final class Flags {
     return Stream.of(choices)
         .filter(text(flag)::equalsIgnoreCase)
         .findFirst()
-        .orElseThrow(() -> wrong(flag, String.join(" or ", choices)));
+        .orElseThrow(() -> invalid(flag, String.join(" or ", choices)));
   }
 
   boolean isOn(Flag flag) {
     return switch (text(flag).toLowerCase(Locale.ROOT)) {
       case "true", "t", "1", "yes", "on" -> true;
       case "false", "f", "0", "no", "off", "" -> false;
-      default -> throw wrong(flag, "true or false");
+      default -> throw invalid(flag, "true or false");
     };
   }
 
-  long number(Flag flag, long least, long most) {
+  long number(Flag flag, long min, long max) {
     if (text(flag).matches("-?\\d{1,18}")) {
       long number = Long.parseLong(text(flag));
-      if (number >= least && number <= most) {
+      if (number >= min && number <= max) {
         return number;
       }
     }
-    throw wrong(flag, "a number from " + least + " to " + most);
+    throw invalid(flag, "a number from " + min + " to " + max);
   }
 
-  int integer(Flag flag, int least, int most) {
-    return (int) number(flag, least, most);
+  int integer(Flag flag, int min, int max) {
+    return (int) number(flag, min, max);
   }
 
   /** Returns a size such as {@code 65536} or {@code 64KiB}, in bytes. */
-  long bytes(Flag flag, long least, long most) {
+  long bytes(Flag flag, long min, long max) {
     Matcher size = BYTES.matcher(text(flag).toLowerCase(Locale.ROOT));
     if (!size.matches()) {
-      throw wrong(flag, "a size such as 65536, 64KiB, 16MiB or 1GiB");
+      throw invalid(flag, "a size such as 65536, 64KiB, 16MiB or 1GiB");
     }
     BigInteger bytes =
         new BigInteger(size.group(1)).shiftLeft(10 * BYTE_UNITS.indexOf(size.group(2)));
-    if (bytes.bitLength() >= Long.SIZE || bytes.longValue() < least || bytes.longValue() > most) {
-      throw wrong(flag, "from " + least + " to " + most + " bytes");
+    if (bytes.bitLength() >= Long.SIZE || bytes.longValue() < min || bytes.longValue() > max) {
+      throw invalid(flag, "from " + min + " to " + max + " bytes");
     }
     return bytes.longValue();
   }
@@ -327,7 +327,7 @@ public final class Flags {
       end = part.end();
     }
     if (end < text.length() && !text.equals("0")) {
-      throw wrong(flag, "a duration such as 500ms, 5s or 1h30m");
+      throw invalid(flag, "a duration such as 500ms, 5s or 1h30m");
     }
     return Duration.ofNanos(Math.round(nanos));
   }
@@ -362,7 +362,7 @@ public final class Flags {
     List<Member> members = new ArrayList<>();
     for (String entry : list(Flag.MEMBERS)) {
       if (!entry.matches("\\d{1,18}=.+")) {
-        throw wrong(Flag.MEMBERS, "ID=HOST:PORT,...");
+        throw invalid(Flag.MEMBERS, "ID=HOST:PORT,...");
       }
       String[] parts = entry.split("=", 2);
       members.add(Member.of(Long.parseLong(parts[0]), parts[1]));
@@ -378,7 +378,7 @@ public final class Flags {
     return Path.of(has(Flag.DATA_DIR) ? text(Flag.DATA_DIR) : text(Flag.NAME) + ".etcd");
   }
 
-  IllegalArgumentException wrong(Flag flag, String expected) {
+  IllegalArgumentException invalid(Flag flag, String expected) {
     return new IllegalArgumentException(flag + " is " + text(flag) + "; it must be " + expected);
   }
 }

@@ -28,7 +28,7 @@ record FormDefault<T>(T named, T numbered) {
   static final FormDefault<Integer> REQUEST_BASE_MILLIS = new FormDefault<>(5_000, 4_200);
 
   static final FormDefault<Integer> KEY_BYTES_MAX =
-      new FormDefault<>(1 << 20, StoreLimits.STANDARD.keyBytesMax());
+      new FormDefault<>(1 << 20, StoreLimits.DEFAULT.keyBytesMax());
 
   /** Whether the quota is the largest that fits, rather than a quarter of the heap. */
   static final FormDefault<Boolean> LARGEST_QUOTA = new FormDefault<>(true, false);

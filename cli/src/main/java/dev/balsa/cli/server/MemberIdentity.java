@@ -7,7 +7,7 @@ import dev.balsa.QuorumRecovery;
 import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.log.directory.DataDirectoryException;
-import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.member.MemberAssembly;
@@ -58,7 +58,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
             .map(each -> Member.of(each.member(), each.address()))
             .toList();
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
-      DirectoryLook data = QuorumRecovery.look(name, flags.dataDirectory(), number);
+      DirectorySummary data = QuorumRecovery.look(name, flags.dataDirectory(), number);
       String address = data.address(stored.identity().memberId());
       if (!address.isEmpty() && !flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)) {
         alone = List.of(Member.of(number, address));
@@ -88,7 +88,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
   }
 
   /** Rejects an etcd data directory, in which a member would ignore the data and start empty. */
-  static void refuseDirectoryOfEtcd(Path directory) {
+  static void rejectDirectoryOfEtcd(Path directory) {
     if (Files.exists(directory.resolve("member/wal"))
         || Files.exists(directory.resolve("member/snap"))) {
       throw new Failure(
@@ -155,7 +155,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       return existing.join();
     }
     long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
-    existing.refuseSecondBeginning(clusterId);
+    existing.requireNotBootstrapped(clusterId);
     return new MemberIdentity(Cluster.nameOf(clusterId), number, initial.members(), false);
   }
 

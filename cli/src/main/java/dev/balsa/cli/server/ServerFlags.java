@@ -33,13 +33,13 @@ public final class ServerFlags {
    * @throws IllegalArgumentException if a flag is invalid
    */
   public static ServerConfig config(Flags flags) throws IOException, InterruptedException {
-    MemberIdentity.refuseDirectoryOfEtcd(flags.dataDirectory());
+    MemberIdentity.rejectDirectoryOfEtcd(flags.dataDirectory());
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
     List<Listener> listeners = listeners(flags);
     List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
     Security peers = peerSecurity(flags, peerUrls);
-    TlsFlags.warnOfSharedAuthority(
+    TlsFlags.warnOfSharedCa(
         listeners.stream().map(Listener::security).toList(), peers, ServerLog::warn);
     MemberIdentity identity = MemberIdentity.of(flags, peers);
     Cluster cluster = identity.cluster(flags, peers).settings(limits);

@@ -29,7 +29,7 @@ final class UnusedFlags {
   }
 
   /** Returns the reason why this setting is rejected, or null if it is accepted. */
-  static @Nullable String refusal(String name, String value) {
+  static @Nullable String rejection(String name, String value) {
     if (Set.of("", "false", "off").contains(value)) {
       return null;
     }

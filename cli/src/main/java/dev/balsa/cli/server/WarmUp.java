@@ -36,7 +36,7 @@ public final class WarmUp {
               .setCreateRequest(WatchCreateRequest.getDefaultInstance())
               .build());
       watch.next(TIMEOUT);
-    } catch (RuntimeException refused) {
+    } catch (RuntimeException rejected) {
       // Learners and stopping members reject watches, but the classes are loaded anyway.
     }
   }

@@ -156,7 +156,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     }
     return new JsonWriter()
         .number("seed", seed)
-        .truth("passed", passed)
+        .bool("passed", passed)
         .array("faults", faults.stream().map(JsonWriter::quoted).toList())
         .json("judges", judges.end())
         .end();

@@ -55,9 +55,9 @@ public final class CheckHistoryCommand implements Callable<Integer> {
   private List<Path> files = List.of();
 
   /** The verdict on a file, with the reason. */
-  private record Judged(Path file, Word word, int operations, String why) {
+  private record FileResult(Path file, Outcome word, int operations, String reason) {
     String line() {
-      return file + ": " + word.text + (why.isEmpty() ? "" : ": " + why);
+      return file + ": " + word.text + (reason.isEmpty() ? "" : ": " + reason);
     }
 
     String json() {
@@ -65,13 +65,13 @@ public final class CheckHistoryCommand implements Callable<Integer> {
           .text("file", file.toString())
           .text("verdict", word.text)
           .number("operations", operations)
-          .text("why", why)
+          .text("why", reason)
           .end();
     }
   }
 
   /** The verdicts, ordered from best to worst. */
-  private enum Word {
+  private enum Outcome {
     LINEARIZABLE("linearizable"),
     NOT_LINEARIZABLE("not-linearizable"),
     UNDECIDED("undecided"),
@@ -79,7 +79,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
 
     private final String text;
 
-    Word(String text) {
+    Outcome(String text) {
       this.text = text;
     }
   }
@@ -87,21 +87,21 @@ public final class CheckHistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
-    List<Judged> bad = new ArrayList<>();
-    Word worst = Word.LINEARIZABLE;
+    List<FileResult> bad = new ArrayList<>();
+    Outcome worst = Outcome.LINEARIZABLE;
     for (Path file : files) {
-      Judged judged = judge(file);
-      out.println(json ? judged.json() : judged.line());
+      FileResult result = check(file);
+      out.println(json ? result.json() : result.line());
       out.flush();
-      if (judged.word() != Word.LINEARIZABLE) {
-        bad.add(judged);
-        worst = judged.word().compareTo(worst) > 0 ? judged.word() : worst;
+      if (result.word() != Outcome.LINEARIZABLE) {
+        bad.add(result);
+        worst = result.word().compareTo(worst) > 0 ? result.word() : worst;
       }
     }
     if (bad.isEmpty()) {
       return ExitCode.DONE.number();
     }
-    boolean unreadable = worst == Word.UNREADABLE;
+    boolean unreadable = worst == Outcome.UNREADABLE;
     throw new Failure(
         unreadable ? ExitCode.USAGE : ExitCode.FAILED,
         Faq.HISTORY,
@@ -113,40 +113,43 @@ public final class CheckHistoryCommand implements Callable<Integer> {
         null);
   }
 
-  private static Judged judge(Path file) {
+  private static FileResult check(Path file) {
     RecordedHistory history;
     try {
       if (Files.isRegularFile(file) && Files.size(file) > FILE_BYTES_MAX) {
-        return new Judged(
-            file, Word.UNREADABLE, 0, "file is larger than " + FILE_BYTES_MAX + " bytes; split it");
+        return new FileResult(
+            file,
+            Outcome.UNREADABLE,
+            0,
+            "file is larger than " + FILE_BYTES_MAX + " bytes; split it");
       }
       history = RecordedHistory.parse(Files.readAllLines(file));
     } catch (NoSuchFileException missing) {
-      return new Judged(file, Word.UNREADABLE, 0, "no such file; check the path");
+      return new FileResult(file, Outcome.UNREADABLE, 0, "no such file; check the path");
     } catch (CharacterCodingException binary) {
-      return new Judged(file, Word.UNREADABLE, 0, "file is not valid UTF-8 text");
+      return new FileResult(file, Outcome.UNREADABLE, 0, "file is not valid UTF-8 text");
     } catch (IOException | IllegalArgumentException e) {
-      return new Judged(file, Word.UNREADABLE, 0, String.valueOf(e.getMessage()));
+      return new FileResult(file, Outcome.UNREADABLE, 0, String.valueOf(e.getMessage()));
     }
     Verdict verdict =
         new Linearizability(Linearizability.STEPS_MAX).check(history.model(), history.operations());
     int count = history.operations().size();
     return switch (verdict) {
       case Verdict.Linearizable none ->
-          new Judged(file, Word.LINEARIZABLE, count, count + " operations");
+          new FileResult(file, Outcome.LINEARIZABLE, count, count + " operations");
       case Verdict.NotLinearizable no ->
-          new Judged(
+          new FileResult(
               file,
-              Word.NOT_LINEARIZABLE,
+              Outcome.NOT_LINEARIZABLE,
               count,
               object(no.key())
                   + "no ordering of the operations explains "
                   + String.valueOf(history.operations().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
       case Verdict.OutOfSteps out ->
-          new Judged(
+          new FileResult(
               file,
-              Word.UNDECIDED,
+              Outcome.UNDECIDED,
               count,
               object(out.key()) + "gave up after " + out.steps() + " steps");
     };

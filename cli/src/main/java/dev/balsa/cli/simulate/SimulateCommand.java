@@ -61,7 +61,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @ArgGroup(multiplicity = "0..1")
-  private What what = new What();
+  private Mode mode = new Mode();
 
   @Option(
       names = "--from",
@@ -81,7 +81,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean json;
 
   /** The mutually exclusive modes. */
-  private static final class What {
+  private static final class Mode {
     @Option(
         names = "--seeds",
         paramLabel = "N",
@@ -109,20 +109,20 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    boolean many = what.seed == null && what.shrink == null && !what.speed;
+    boolean many = mode.seed == null && mode.shrink == null && !mode.speed;
     if (!many && (from != null || threads != null)) {
       throw new IllegalArgumentException("--from and --threads can only be used with --seeds");
     }
     PrintWriter out = spec.commandLine().getOut();
-    if (what.seed != null) {
-      return one(what.seed, Simulation.replay(what.seed, json ? null : out::println));
+    if (mode.seed != null) {
+      return one(mode.seed, Simulation.replay(mode.seed, json ? null : out::println));
     }
-    if (what.shrink != null) {
+    if (mode.shrink != null) {
       PrintWriter err = spec.commandLine().getErr();
       Consumer<String> step = json ? line -> {} : err::println;
-      return one(what.shrink, Simulation.shrink(what.shrink, step, json ? null : out::println));
+      return one(mode.shrink, Simulation.shrink(mode.shrink, step, json ? null : out::println));
     }
-    return what.speed ? speed() : campaign();
+    return mode.speed ? speed() : campaign();
   }
 
   private int one(long seed, Optional<FailedSeed> broken) {
@@ -193,22 +193,22 @@ public final class SimulateCommand implements Callable<Integer> {
   private int campaign() throws InterruptedException {
     int chosenThreads = threads != null ? threads : Runtime.getRuntime().availableProcessors();
     long first = from != null ? from : ThreadLocalRandom.current().nextLong(1L << 40);
-    Campaign campaign = new Campaign(new Simulation.Options(what.seeds, first, chosenThreads));
+    Campaign campaign = new Campaign(new Simulation.Options(mode.seeds, first, chosenThreads));
     SimulateProgress progress =
         new SimulateProgress(
-            what.seeds, first, spec.commandLine().getOut(), spec.commandLine().getErr(), json);
+            mode.seeds, first, spec.commandLine().getOut(), spec.commandLine().getErr(), json);
     Thread shutdownHook =
         new Thread(
             () -> {
               campaign.stop();
-              progress.over(campaign.report(), true);
+              progress.finish(campaign.report(), true);
             },
             "shutdownHook");
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     progress.begin(chosenThreads);
     Report report = campaign.run(progress);
     if (removed(shutdownHook)) {
-      progress.over(report, false);
+      progress.finish(report, false);
     }
     return finished(report);
   }

@@ -12,7 +12,7 @@ final class SimulateJson {
   private SimulateJson() {}
 
   static String one(long seed, @Nullable FailedSeed failed) {
-    JsonWriter json = new JsonWriter().number("seed", seed).truth("holds", failed == null);
+    JsonWriter json = new JsonWriter().number("seed", seed).bool("holds", failed == null);
     if (failed != null) {
       json.text("property", failed.property()).text("detail", failed.detail());
     }
@@ -22,7 +22,7 @@ final class SimulateJson {
   static String campaign(Report report, long from, double seconds, boolean interrupted) {
     return figures(report, seconds)
         .number("from", from)
-        .truth("interrupted", interrupted)
+        .bool("interrupted", interrupted)
         .array("failures", report.failures().stream().map(each -> one(each.seed(), each)).toList())
         .end();
   }

@@ -22,7 +22,7 @@ final class SimulateProgress implements Simulation.Watcher {
   private final long startNanos = System.nanoTime();
   private long drawnNanos = startNanos;
   private int drawnCells;
-  private boolean over;
+  private boolean finish;
 
   SimulateProgress(long seeds, long from, PrintWriter out, PrintWriter err, boolean json) {
     this(seeds, from, out, err, json, isTerminal(System.console()));
@@ -56,7 +56,7 @@ final class SimulateProgress implements Simulation.Watcher {
 
   @Override
   public synchronized void ended(Report soFar, @Nullable FailedSeed failure) {
-    if (over) {
+    if (finish) {
       return;
     }
     if (failure != null) {
@@ -105,11 +105,11 @@ final class SimulateProgress implements Simulation.Watcher {
    *
    * @param interrupted whether the campaign stopped before running all seeds
    */
-  synchronized void over(Report report, boolean interrupted) {
-    if (over) {
+  synchronized void finish(Report report, boolean interrupted) {
+    if (finish) {
       return;
     }
-    over = true;
+    finish = true;
     clear();
     err.flush();
     double seconds = seconds();

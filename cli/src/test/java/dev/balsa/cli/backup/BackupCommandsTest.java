@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class BackupCommandsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** A state machine that is not available to the command line. */
   public static final class Sum implements Machine<Long, Long, Long> {
@@ -46,7 +46,7 @@ class BackupCommandsTest {
   }
 
   private String path(String name) {
-    return folder.resolve(name).toString();
+    return directory.resolve(name).toString();
   }
 
   private static String done(String... line) {
@@ -55,9 +55,9 @@ class BackupCommandsTest {
     return run.out();
   }
 
-  private static void refused(ExitCode code, String why, String... line) {
+  private static void rejected(ExitCode code, String reason, String... line) {
     Run run = Run.of(line);
-    assertThat(run.err()).contains(why);
+    assertThat(run.err()).contains(reason);
     assertThat(run.code()).isEqualTo(code.number());
   }
 
@@ -70,7 +70,7 @@ class BackupCommandsTest {
         Balsa.cluster(at.get(0))
             .settings(InProcessMember.SETTINGS)
             .machine(Sum::new)
-            .directory(folder.resolve("data"))
+            .directory(directory.resolve("data"))
             .start(1)) {
       former.machine(Sum.class).apply(1L);
       former.raftNode().takeSnapshot().get();
@@ -91,9 +91,9 @@ class BackupCommandsTest {
         "1",
         "--members",
         "1=" + at.get(1) + ",2=" + at.get(2));
-    Backups.restore(folder.resolve("backup"), cluster.directory(folder.resolve("2")), 2);
-    try (Balsa one = cluster.directory(folder.resolve("1")).start(1);
-        Balsa two = cluster.directory(folder.resolve("2")).start(2)) {
+    Backups.restore(directory.resolve("backup"), cluster.directory(directory.resolve("2")), 2);
+    try (Balsa one = cluster.directory(directory.resolve("1")).start(1);
+        Balsa two = cluster.directory(directory.resolve("2")).start(2)) {
       assertThat(one.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       assertThat(two.map("names", String.class).get("k")).isEqualTo("saved");
       assertThat(two.store().view().compactRevision()).isGreaterThan(revision + 1_000_000_000);
@@ -104,7 +104,7 @@ class BackupCommandsTest {
   @SystemTest
   void restoreUndoesWriteAndImportBumpsRevision() throws IOException {
     long last;
-    try (Fixture member = Fixture.start(folder.resolve("data"))) {
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
       member.run("set", "k", "right");
       member.run("set", "k", "wrong");
       last =
@@ -128,8 +128,8 @@ class BackupCommandsTest {
         path("restored"),
         "--to-index",
         Long.toString(last - 1));
-    try (Fixture restored = Fixture.start(folder.resolve("restored"));
-        Fixture imported = Fixture.start(folder.resolve("imported"))) {
+    try (Fixture restored = Fixture.start(directory.resolve("restored"));
+        Fixture imported = Fixture.start(directory.resolve("imported"))) {
       assertThat(restored.run("get", "k").out()).isEqualTo("right\n");
       assertThat(imported.run("get", "k").out()).isEqualTo("wrong\n");
       imported.run("set", "k", "new");
@@ -140,29 +140,29 @@ class BackupCommandsTest {
 
   @Test
   void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
-    String text = Files.writeString(folder.resolve("text"), "no snapshot").toString();
+    String text = Files.writeString(directory.resolve("text"), "no snapshot").toString();
     String target = "--data-dir=" + path("new");
-    refused(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
-    refused(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
-    refused(ExitCode.DAMAGED, "not a backup", "restore", path(""), target);
-    refused(
+    rejected(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
+    rejected(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
+    rejected(ExitCode.DAMAGED, "not a backup", "restore", path(""), target);
+    rejected(
         ExitCode.USAGE,
         "No such file or directory: " + path("absent"),
         "import",
         path("absent"),
         target);
-    refused(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path(""));
-    refused(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
-    refused(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
-    refused(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
-    refused(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
-    refused(
+    rejected(ExitCode.USAGE, "new or empty directory", "import", text, "--data-dir", path(""));
+    rejected(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
+    rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
+    rejected(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
+    rejected(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
+    rejected(
         ExitCode.UNAVAILABLE,
         "is not responding",
         "import",
         "--from",
         "127.0.0.1:" + Ports.reserve(),
         target);
-    assertThat(folder.resolve("new")).doesNotExist();
+    assertThat(directory.resolve("new")).doesNotExist();
   }
 }

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Recovers a cluster after two of three members are permanently lost. */
 class RecoverCommandTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Run recover(Path data, @Nullable String address, String... more) {
     List<String> line =
@@ -61,10 +61,10 @@ class RecoverCommandTest {
       members.add(id + "=127.0.0.1:" + ports.get(id - 1));
     }
     String all = String.join(",", members);
-    Path data = folder.resolve("2");
+    Path data = directory.resolve("2");
     String address = "127.0.0.1:" + ports.get(1);
     String client = "127.0.0.1:" + ports.get(5);
-    try (Server _ = start(1, all, ports, folder.resolve("1"));
+    try (Server _ = start(1, all, ports, directory.resolve("1"));
         Server _ = start(2, all, ports, data)) {
       assertThat(Run.client("set", "k", "kept", "--endpoints", client).code()).isZero();
       assertThat(recover(data, address).code()).isEqualTo(ExitCode.SECOND_COPY.number());
@@ -93,7 +93,7 @@ class RecoverCommandTest {
               4,
               alone + ",4=" + newcomer,
               ports,
-              folder.resolve("4"),
+              directory.resolve("4"),
               "--cluster",
               "balsa-2",
               "--join")) {
@@ -113,12 +113,12 @@ class RecoverCommandTest {
         IntStream.rangeClosed(1, 3)
             .mapToObj(id -> id + "=127.0.0.1:" + ports.get(id - 1))
             .collect(Collectors.joining(","));
-    Path data = folder.resolve("2");
-    Path copy = Files.createDirectory(folder.resolve("copy"));
+    Path data = directory.resolve("2");
+    Path copy = Files.createDirectory(directory.resolve("copy"));
     String first = "127.0.0.1:" + ports.get(4);
     String client = "127.0.0.1:" + ports.get(5);
-    try (Server _ = start(1, all, ports, folder.resolve("1"));
-        Server _ = start(3, all, ports, folder.resolve("3"))) {
+    try (Server _ = start(1, all, ports, directory.resolve("1"));
+        Server _ = start(3, all, ports, directory.resolve("3"))) {
       try (Server _ = start(2, all, ports, data)) {
         assertThat(Run.client("set", "k", "before", "--endpoints", first).code()).isZero();
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
@@ -144,14 +144,14 @@ class RecoverCommandTest {
 
   @Test
   void emptyDirectoryIsRejectedAndStaysEmpty() throws Exception {
-    Path empty = Files.createDirectory(folder.resolve("empty"));
-    for (Path path : List.of(empty, folder.resolve("none"))) {
+    Path empty = Files.createDirectory(directory.resolve("empty"));
+    for (Path path : List.of(empty, directory.resolve("none"))) {
       Run run = recover(path, "127.0.0.1:1", "--as", "balsa-2", "--yes");
       assertThat(run.code()).as(run.err()).isEqualTo(2);
       assertThat(run.err()).contains("contains no member data", "mounted");
     }
     assertThat(empty).isEmptyDirectory();
-    assertThat(folder.resolve("none")).doesNotExist();
+    assertThat(directory.resolve("none")).doesNotExist();
   }
 
   /**
@@ -165,8 +165,8 @@ class RecoverCommandTest {
         IntStream.rangeClosed(1, 3)
             .mapToObj(id -> id + "=127.0.0.1:" + ports.get(id - 1))
             .collect(Collectors.joining(","));
-    Path second = folder.resolve("2");
-    Path third = folder.resolve("3");
+    Path second = directory.resolve("2");
+    Path third = directory.resolve("3");
     String clients = "127.0.0.1:" + ports.get(5) + ",127.0.0.1:" + ports.get(6);
     try (Server _ = start(2, all, ports, second);
         Server _ = start(3, all, ports, third)) {

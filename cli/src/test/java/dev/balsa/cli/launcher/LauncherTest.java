@@ -25,19 +25,19 @@ class LauncherTest {
   private static final String BENCH_BUILD = "-B -Dlauncher -pl bench -am package";
   private static final String PAGE_BUILD = "-B -Dlauncher -pl teaching/page -am package";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Checkout checkout;
 
   @BeforeEach
   void makeCheckout() throws IOException {
-    checkout = Checkout.make(folder.resolve("a checkout with ü"));
+    checkout = Checkout.make(directory.resolve("a checkout with ü"));
   }
 
   @Test
   void exportedVariablesHaveNoEffect() throws Exception {
-    Path noise = Checkout.write(folder.resolve("noise.sh"), "echo noise; cd /\n");
+    Path noise = Checkout.write(directory.resolve("noise.sh"), "echo noise; cd /\n");
     checkout
-        .with("CDPATH", ".:" + folder)
+        .with("CDPATH", ".:" + directory)
         .with("BASH_ENV", noise.toString())
         .with("ENV", noise.toString())
         .with("IFS", "/a")
@@ -45,7 +45,7 @@ class LauncherTest {
         .with("SHELLOPTS", "braceexpand:noglob:noclobber")
         .with("BASH_FUNC_cd%%", "() {  builtin cd \"$@\" && echo entered\n}")
         .with("BASH_FUNC_find%%", "() {  echo found\n}");
-    List<String> lines = checkout.run(folder, "a checkout with ü/balsa", "get", "a key");
+    List<String> lines = checkout.run(directory, "a checkout with ü/balsa", "get", "a key");
     assertThat(lines).contains("<get>", "<a key>");
     assertThat(lines.stream().takeWhile(line -> !line.startsWith("LC_ALL=")))
         .isNotEmpty()
@@ -57,8 +57,8 @@ class LauncherTest {
 
   @Test
   void behavesTheSameUnderBash() throws Exception {
-    checkout.with("CDPATH", ".:" + folder).with("BASH_FUNC_cd%%", "() {  echo entered\n}");
-    List<String> lines = checkout.run(folder, "bash", "a checkout with ü/balsa", "get", "a key");
+    checkout.with("CDPATH", ".:" + directory).with("BASH_FUNC_cd%%", "() {  echo entered\n}");
+    List<String> lines = checkout.run(directory, "bash", "a checkout with ü/balsa", "get", "a key");
     assertThat(lines).contains("<get>", "<a key>").doesNotContain("entered");
     assertThat(checkout.mavenCalls()).hasSize(1);
   }
@@ -67,7 +67,7 @@ class LauncherTest {
   void passesArgumentsUnchanged() throws Exception {
     List<String> lines =
         checkout.run(
-            folder, "a checkout with ü/balsa", "set", "", "*", "two  spaces", "café", "$HOME");
+            directory, "a checkout with ü/balsa", "set", "", "*", "two  spaces", "café", "$HOME");
     int jar = lines.indexOf("<-jar>");
     assertThat(lines.subList(jar + 2, lines.size()))
         .containsExactly("<set>", "<>", "<*>", "<two  spaces>", "<café>", "<$HOME>");
@@ -75,9 +75,9 @@ class LauncherTest {
 
   @Test
   void resolvesSymbolicLinks() throws Exception {
-    Path link = Files.createSymbolicLink(folder.resolve("b"), checkout.root.resolve("balsa"));
-    Path relative = Files.createSymbolicLink(folder.resolve("c"), Path.of("b"));
-    assertThat(checkout.run(folder, link.toString(), "status")).contains("<status>");
+    Path link = Files.createSymbolicLink(directory.resolve("b"), checkout.root.resolve("balsa"));
+    Path relative = Files.createSymbolicLink(directory.resolve("c"), Path.of("b"));
+    assertThat(checkout.run(directory, link.toString(), "status")).contains("<status>");
     assertThat(checkout.run(Path.of("/"), relative.toString(), "status")).contains("<status>");
   }
 
@@ -95,7 +95,7 @@ class LauncherTest {
   }
 
   private String locale(Checkout where) throws IOException, InterruptedException {
-    return where.run(folder, where.root.resolve("balsa").toString(), "status").stream()
+    return where.run(directory, where.root.resolve("balsa").toString(), "status").stream()
         .filter(line -> line.startsWith("LC_ALL="))
         .findFirst()
         .orElseThrow();
@@ -124,7 +124,7 @@ class LauncherTest {
   void releaseUsesBundledJavaAndNeverBuilds() throws Exception {
     checkout.becomeRelease();
     Path program = checkout.root.toRealPath().resolve("lib");
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "page"))
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "page"))
         .contains("<-Dbalsa.page=" + program.resolve("page/index.html") + ">")
         .contains("<" + program.resolve("balsa.jar") + ">");
     assertThat(checkout.mavenCalls()).isEmpty();
@@ -133,16 +133,16 @@ class LauncherTest {
   @Test
   void buildsPageOnDemandAndOnlyAfterChanges() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
-    checkout.run(folder, balsa, "page", "--help");
+    checkout.run(directory, balsa, "page", "--help");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD);
     String page = checkout.root.toRealPath().resolve("target/launcher/page/index.html").toString();
-    assertThat(checkout.run(folder, balsa, "page"))
+    assertThat(checkout.run(directory, balsa, "page"))
         .contains("<-Dbalsa.page=" + page + ">")
         .endsWith("<page>");
-    checkout.run(folder, balsa, "page");
+    checkout.run(directory, balsa, "page");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
     Files.writeString(checkout.root.resolve("teaching/page/src/main/page/page.js"), "changed");
-    checkout.run(folder, balsa, "page");
+    checkout.run(directory, balsa, "page");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD, PAGE_BUILD);
   }
 
@@ -151,18 +151,19 @@ class LauncherTest {
     String bench = checkout.root.resolve("bin/bench").toString();
     Path jar = checkout.root.toRealPath().resolve("target/launcher/bench/bench.jar");
     assertThat(built(checkout)).isTrue();
-    assertThat(checkout.run(folder, bench, "store")).endsWith("<-jar>", "<" + jar + ">", "<store>");
-    checkout.run(folder, bench, "store");
+    assertThat(checkout.run(directory, bench, "store"))
+        .endsWith("<-jar>", "<" + jar + ">", "<store>");
+    checkout.run(directory, bench, "store");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, BENCH_BUILD);
     Files.writeString(checkout.root.resolve("bench/src/main/java/B.java"), "changed");
     assertThat(built(checkout)).isFalse();
-    checkout.run(folder, bench, "store");
+    checkout.run(directory, bench, "store");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, BENCH_BUILD, BENCH_BUILD);
   }
 
   @Test
   void doctorPrebuildsPage() throws Exception {
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "doctor"))
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "doctor"))
         .endsWith("<doctor>");
     assertThat(checkout.mavenCalls()).containsExactly(PROGRAM_BUILD, PAGE_BUILD);
   }
@@ -171,9 +172,9 @@ class LauncherTest {
   void commandsAndServerGetSeparateAotCaches() throws Exception {
     String balsa = checkout.root.resolve("balsa").toString();
     Path output = checkout.root.toRealPath().resolve("target/launcher");
-    assertThat(checkout.run(folder, balsa, "status"))
+    assertThat(checkout.run(directory, balsa, "status"))
         .contains("<-XX:AOTCache=" + output.resolve("balsa.aot") + ">");
-    assertThat(checkout.run(folder, balsa, "etcd"))
+    assertThat(checkout.run(directory, balsa, "etcd"))
         .contains("<-XX:AOTCache=" + output.resolve("server/balsa.aot") + ">");
     assertThat(checkout.mavenCalls()).hasSize(1);
   }
@@ -184,11 +185,11 @@ class LauncherTest {
     Path root = checkout.root.toRealPath();
     Checkout.write(root.resolve("lib/server/balsa.aot"), "cache");
     String balsa = root.resolve("balsa").toString();
-    List<String> etcd = checkout.run(folder, balsa, "etcd", "--id=1");
+    List<String> etcd = checkout.run(directory, balsa, "etcd", "--id=1");
     assertThat(etcd).contains("<@" + root.resolve("bin/server.options") + ">");
-    assertThat(checkout.run(folder, balsa, "node", "--id=1"))
+    assertThat(checkout.run(directory, balsa, "node", "--id=1"))
         .isEqualTo(etcd.stream().map(word -> word.replace("<etcd>", "<node>")).toList());
-    assertThat(checkout.run(folder, balsa, "node", "--node", "1"))
+    assertThat(checkout.run(directory, balsa, "node", "--node", "1"))
         .contains("<-XX:+UseSerialGC>")
         .noneMatch(word -> word.contains("server.options"));
 
@@ -215,10 +216,10 @@ class LauncherTest {
     Checkout.write(
         checkout.root.resolve("before-maven.sh"), "until [ -f proceed ]; do sleep 0.1; done");
     String balsa = checkout.root.resolve("balsa").toString();
-    Process first = checkout.start(folder, balsa, "status");
+    Process first = checkout.start(directory, balsa, "status");
     try {
       Await.until("the first build runs", () -> !checkout.mavenCalls().isEmpty());
-      Process second = checkout.start(folder, balsa, "status");
+      Process second = checkout.start(directory, balsa, "status");
       assertThat(second.inputReader().readLine()).startsWith("Waiting for another build in ");
       Checkout.write(checkout.root.resolve("proceed"), "");
       assertThat(second.inputReader().lines()).contains("<status>");
@@ -239,7 +240,7 @@ class LauncherTest {
             checkout.root.resolve("before-maven.sh"),
             "echo '[INFO] noise'; echo '[ERROR] A.java:[1,9] reached end of file'; exit 1");
     Path log = checkout.root.toRealPath().resolve("target/launcher/build.log");
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "status"))
         .endsWith(
             "[ERROR] A.java:[1,9] reached end of file",
             "Cannot build Balsa: Maven failed. Its output is in " + log,
@@ -252,7 +253,7 @@ class LauncherTest {
   void failedDownloadSuggestsProxyOrMirror() throws Exception {
     Checkout.write(
         checkout.root.resolve("before-maven.sh"), "echo 'wget: Failed to fetch maven.zip'; exit 1");
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "status"))
         .contains("wget: Failed to fetch maven.zip")
         .anyMatch(line -> line.contains("https_proxy") && line.contains("MVNW_REPOURL"))
         .endsWith("exit code 1");
@@ -271,7 +272,7 @@ class LauncherTest {
   @Test
   void reportsUnwritableOutputDirectory() throws Exception {
     Checkout.write(checkout.root.resolve("target"), "a file blocks the directory, even for root");
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "status"))
         .anyMatch(line -> line.contains("target/launcher is not writable"))
         .endsWith("exit code 1");
   }
@@ -279,7 +280,7 @@ class LauncherTest {
   @Test
   void copyOfBuiltCheckoutNeedsNoBuild() throws Exception {
     assertThat(built(checkout)).isTrue();
-    Path copy = folder.resolve("copy");
+    Path copy = directory.resolve("copy");
     try (Stream<Path> files = Files.walk(checkout.root)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(checkout.root.relativize(file).toString()));
@@ -290,15 +291,15 @@ class LauncherTest {
 
   private boolean built(Checkout where) throws IOException, InterruptedException {
     int before = where.mavenCalls().size();
-    List<String> lines = where.run(folder, where.root.resolve("balsa").toString(), "status");
+    List<String> lines = where.run(directory, where.root.resolve("balsa").toString(), "status");
     assertThat(lines).contains("<status>");
     return where.mavenCalls().size() > before;
   }
 
   @Test
   void reportsMissingJdk() throws Exception {
-    Files.delete(folder.resolve("jdk of a test/release"));
-    assertThat(checkout.run(folder, checkout.root.resolve("balsa").toString(), "status"))
+    Files.delete(directory.resolve("jdk of a test/release"));
+    assertThat(checkout.run(directory, checkout.root.resolve("balsa").toString(), "status"))
         .anySatisfy(line -> assertThat(line).contains("Balsa needs JDK 25 or newer"))
         .endsWith("exit code 2");
   }

@@ -47,16 +47,16 @@ class FailureTest {
   }
 
   @Test
-  void corruptionAtRuntimeHasSameExitCodeAsAtStartup(@TempDir Path folder) throws IOException {
-    LogSettings settings = LogSettings.STANDARD.withSizes(4096, 1024);
-    SegmentedLog.open(FileDisk.at(folder), settings).close();
-    Path segment = folder.resolve("0000000001.segment");
+  void corruptionAtRuntimeHasSameExitCodeAsAtStartup(@TempDir Path directory) throws IOException {
+    LogSettings settings = LogSettings.DEFAULT.withSizes(4096, 1024);
+    SegmentedLog.open(FileDisk.at(directory), settings).close();
+    Path segment = directory.resolve("0000000001.segment");
     byte[] bytes = Files.readAllBytes(segment);
     bytes[20] ^= 1;
     Files.write(segment, bytes);
     DamagedLogException damage =
         catchThrowableOfType(
-            DamagedLogException.class, () -> SegmentedLog.open(FileDisk.at(folder), settings));
+            DamagedLogException.class, () -> SegmentedLog.open(FileDisk.at(directory), settings));
     Failure failure =
         Failure.stopped(2, new UncheckedIOException("scrub found corruption", damage));
     assertThat(failure.code()).isEqualTo(ExitCode.DAMAGED);

@@ -35,7 +35,7 @@ class AsyncOutputStreamTest {
           }
         };
     String text = "é".repeat(499) + "x";
-    int fit = AsyncOutputStream.WAITING_BYTES_MAX / 1_000;
+    int fit = AsyncOutputStream.BUFFERED_BYTES_MAX / 1_000;
     try (PrintStream out =
         new PrintStream(new AsyncOutputStream("test", console), true, StandardCharsets.UTF_8)) {
       for (int i = 0; i < fit + 7; i++) {

@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdClusterTest {
   private static final String EXISTING = "--initial-cluster-state=existing";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private EtcdFixture a;
   private EtcdFixture b;
   private EtcdFixture c;
 
   @BeforeEach
   void choosePorts() {
-    List<EtcdFixture> all = EtcdFixture.of(folder, 3);
+    List<EtcdFixture> all = EtcdFixture.of(directory, 3);
     a = all.get(0);
     b = all.get(1);
     c = all.get(2);
@@ -137,7 +137,7 @@ class EtcdClusterTest {
     a.put("k", "v");
 
     c.close();
-    c.directory = folder.resolve("empty");
+    c.directory = directory.resolve("empty");
     assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
     assertThat(c.directory).doesNotExist();
     ServerConfig rejoining = ServerFlags.config(Flags.of(c.arguments(all, "--rejoin"), Map.of()));

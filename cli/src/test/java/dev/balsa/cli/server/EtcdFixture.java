@@ -42,18 +42,18 @@ final class EtcdFixture implements AutoCloseable {
 
   private record Running(Server server, EtcdClient client) {}
 
-  private EtcdFixture(String name, Path folder, List<Integer> ports) {
+  private EtcdFixture(String name, Path directory, List<Integer> ports) {
     this.name = name;
-    this.directory = folder.resolve(name);
+    this.directory = directory.resolve(name);
     this.clientPort = ports.get(0);
     this.peerPort = ports.get(1);
   }
 
   /** Creates members m0, m1 and so on without starting them. */
-  static List<EtcdFixture> of(Path folder, int count) {
+  static List<EtcdFixture> of(Path directory, int count) {
     List<Integer> ports = Ports.reserve(2 * count);
     return IntStream.range(0, count)
-        .mapToObj(i -> new EtcdFixture("m" + i, folder, ports.subList(2 * i, 2 * i + 2)))
+        .mapToObj(i -> new EtcdFixture("m" + i, directory, ports.subList(2 * i, 2 * i + 2)))
         .toList();
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FlagsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static Flags flags(String line) throws IOException {
     return Flags.of(List.of(line.split(" ", -1)), Map.of());
@@ -54,7 +54,8 @@ class FlagsTest {
 
   private Flags file(String text) throws IOException {
     return Flags.of(
-        List.of("--name=flag", "--config-file=" + Files.writeString(folder.resolve("c.yml"), text)),
+        List.of(
+            "--name=flag", "--config-file=" + Files.writeString(directory.resolve("c.yml"), text)),
         Map.of());
   }
 
@@ -107,19 +108,19 @@ class FlagsTest {
         "--initial-cluster default=http://a:1,b=https://b:1 | mix http and https"
       })
   void rejectsInvalidFlagBeforeWritingAnything(String line, String text) {
-    Map<String, String> variables = Map.of("ETCD_DATA_DIR", folder.resolve("data").toString());
+    Map<String, String> variables = Map.of("ETCD_DATA_DIR", directory.resolve("data").toString());
     assertThatThrownBy(() -> ServerFlags.config(Flags.of(List.of(line.split(" ", -1)), variables)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(text);
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test
   void leavesEtcdDataUnmodified() throws IOException {
-    Files.createDirectories(folder.resolve("member/wal"));
-    Flags flags = Flags.of(List.of("--data-dir=" + folder), Map.of());
+    Files.createDirectories(directory.resolve("member/wal"));
+    Flags flags = Flags.of(List.of("--data-dir=" + directory), Map.of());
     assertThatThrownBy(() -> ServerFlags.config(flags)).hasMessageContaining("import");
-    assertThat(folder.toFile().list()).containsExactly("member");
+    assertThat(directory.toFile().list()).containsExactly("member");
   }
 
   @Test

@@ -18,11 +18,11 @@ public final class InProcessMember {
   public static final int ELECTION_MILLIS = 5_000;
 
   private static final int LONG_MILLIS = (int) Await.TIMEOUT.toMillis();
-  private static final NodeLimits NODE = MemberSettings.STANDARD.node();
+  private static final NodeLimits NODE = MemberSettings.DEFAULT.node();
 
   public static final MemberSettings SETTINGS =
-      MemberSettings.STANDARD
-          .with(MemberSettings.STANDARD.consensus().withTimes(ELECTION_MILLIS, 80))
+      MemberSettings.DEFAULT
+          .with(MemberSettings.DEFAULT.consensus().withTimes(ELECTION_MILLIS, 80))
           .with(
               new NodeLimits(
                   NODE.queues(),
@@ -32,7 +32,7 @@ public final class InProcessMember {
                       LONG_MILLIS,
                       NODE.timeouts().retryMillis(),
                       LONG_MILLIS,
-                      NODE.timeouts().handOverTimeoutMillis())));
+                      NODE.timeouts().transferTimeoutMillis())));
 
   private InProcessMember() {}
 
@@ -52,7 +52,7 @@ public final class InProcessMember {
             config.member(),
             config.listeners(),
             config.peerAddresses(),
-            config.settings().withRoomFor(member.store().commandBytesMax(), LONG_MILLIS),
+            config.settings().withCapacityFor(member.store().commandBytesMax(), LONG_MILLIS),
             config.advertisement()));
   }
 }

@@ -55,13 +55,13 @@ class MonitoringTest {
       process_resident_memory_bytes
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private EtcdFixture a;
   private EtcdFixture b;
 
   @BeforeEach
   void choosePorts() {
-    List<EtcdFixture> all = EtcdFixture.of(folder, 2);
+    List<EtcdFixture> all = EtcdFixture.of(directory, 2);
     a = all.get(0);
     b = all.get(1);
   }

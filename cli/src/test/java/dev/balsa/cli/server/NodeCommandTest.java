@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class NodeCommandTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Run node(List<String> options, String... more) {
     List<String> line = new ArrayList<>(List.of("node"));
@@ -33,7 +33,7 @@ class NodeCommandTest {
 
   @Test
   void lc08UnknownNodeExitsWith2AndCreatesNothing() {
-    Path touched = folder.resolve("lab");
+    Path touched = directory.resolve("lab");
     for (String number : List.of("0", "4", "-1")) {
       Run run = Run.of("node", "--node", number, "--dir", touched.toString());
       assertThat(run.code()).isEqualTo(2);
@@ -52,7 +52,7 @@ class NodeCommandTest {
   @Test
   @SystemTest
   void lc08SecondCopyExitsWith3AndReportsPid() throws IOException {
-    try (Fixture fixture = Fixture.start(folder.resolve("data"))) {
+    try (Fixture fixture = Fixture.start(directory.resolve("data"))) {
       Run run = node(Fixture.options(fixture.directory, fixture.ports));
       assertThat(run.code()).as(run.err()).isEqualTo(3);
       assertThat(run.err())
@@ -72,7 +72,7 @@ class NodeCommandTest {
           List.of(
               List.of(busy.getLocalPort(), free.getFirst()),
               List.of(free.getFirst(), busy.getLocalPort()))) {
-        Run run = node(Fixture.options(folder.resolve("data"), ports));
+        Run run = node(Fixture.options(directory.resolve("data"), ports));
         assertThat(run.code()).as(run.err()).isEqualTo(4);
         assertThat(run.err())
             .contains("127.0.0.1:" + busy.getLocalPort(), "balsa faq a-port-is-in-use");
@@ -83,12 +83,12 @@ class NodeCommandTest {
   @Test
   @SystemTest
   void rateLimitedClientGetsRetryDelay() throws IOException {
-    try (Fixture fixture = Fixture.start(folder.resolve("data"), "--client-bytes", "64KiB")) {
+    try (Fixture fixture = Fixture.start(directory.resolve("data"), "--client-bytes", "64KiB")) {
       assertThat(fixture.run("set", "k", "x".repeat(1_500_000)).code()).isZero();
       // The client would have to wait about 28 seconds, which is longer than its timeout.
-      Run refused = fixture.run("set", "--timeout=10", "k", "v");
-      assertThat(refused.code()).as(refused.out()).isEqualTo(7);
-      assertThat(refused.err())
+      Run rejected = fixture.run("set", "--timeout=10", "k", "v");
+      assertThat(rejected.code()).as(rejected.out()).isEqualTo(7);
+      assertThat(rejected.err())
           .contains("client 127.0.0.1 is over its limit of 65536 bytes per second", "Try again");
       assertThat(fixture.run("status").code()).as("status requests are not rate-limited").isZero();
     }
@@ -97,7 +97,7 @@ class NodeCommandTest {
   @Test
   @SystemTest
   void dataOfAnotherMemberExitsWith6() throws IOException {
-    Path data = folder.resolve("data");
+    Path data = directory.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.directory).exists();
     }
@@ -109,7 +109,7 @@ class NodeCommandTest {
   @Test
   @SystemTest
   void differentMemberListExitsWith14() throws IOException {
-    Path data = folder.resolve("data");
+    Path data = directory.resolve("data");
     try (Fixture fixture = Fixture.start(data)) {
       assertThat(fixture.run("set", "k", "v").code()).isZero();
     }
@@ -128,9 +128,9 @@ class NodeCommandTest {
   @Test
   @SystemTest
   void movedDirectoryExitsWith15() throws Exception {
-    Path data = folder.resolve("data");
+    Path data = directory.resolve("data");
     try (Server server = InProcessMember.start(Fixture.options(data, Ports.reserve(2)))) {
-      Files.move(data, folder.resolve("elsewhere"));
+      Files.move(data, directory.resolve("elsewhere"));
       Failure failure = Failure.of(catchThrowable(server::await));
       assertThat(failure.code().number()).isEqualTo(15);
       assertThat(failure.text()).contains(data.toString());
@@ -140,7 +140,7 @@ class NodeCommandTest {
   @Test
   void nonLocalAddressExitsWith2() throws IOException {
     List<String> options =
-        new ArrayList<>(Fixture.options(folder.resolve("data"), Ports.reserve(2)));
+        new ArrayList<>(Fixture.options(directory.resolve("data"), Ports.reserve(2)));
     options.add("--listen");
     options.add("192.0.2.1:7000");
     options.add("--unsafe-without-tls");

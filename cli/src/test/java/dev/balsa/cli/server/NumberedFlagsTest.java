@@ -61,9 +61,9 @@ class NumberedFlagsTest {
   @Test
   void defaultsMatchLibrary() throws Exception {
     ServerConfig config = numbered("--client 127.0.0.1:2");
-    assertThat(config.cluster().memberSettings()).isEqualTo(MemberSettings.STANDARD);
-    assertThat(config.settings()).isEqualTo(ServerSettings.STANDARD);
-    assertThat(config.cluster().name()).isEqualTo(Cluster.NAME_STANDARD);
+    assertThat(config.cluster().memberSettings()).isEqualTo(MemberSettings.DEFAULT);
+    assertThat(config.settings()).isEqualTo(ServerSettings.DEFAULT);
+    assertThat(config.cluster().name()).isEqualTo(Cluster.NAME_DEFAULT);
     assertThat(config.cluster().network().security()).isEqualTo(new Security.LoopbackOnly());
     assertThat(config.listeners())
         .containsExactly(
@@ -72,7 +72,7 @@ class NumberedFlagsTest {
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 2),
                 new Security.LoopbackOnly()));
     assertThat(config.advertisement()).isNull();
-    assertThat(FlagSettings.member(Flags.ofLab(List.of()))).isEqualTo(MemberSettings.STANDARD);
+    assertThat(FlagSettings.member(Flags.ofLab(List.of()))).isEqualTo(MemberSettings.DEFAULT);
   }
 
   @Test
@@ -84,7 +84,7 @@ class NumberedFlagsTest {
     assertThat(member.compaction()).isEqualTo(AutoCompaction.OFF);
     assertThat(member.store().historyBytesMax()).isEqualTo(StoreLimits.HISTORY_UNLIMITED);
     assertThat(config.settings().rates())
-        .isEqualTo(RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1));
+        .isEqualTo(RateLimits.DEFAULT.withRequests(0, 1).withBytes(0, 1));
     assertThat(config.advertisement())
         .isEqualTo(new Advertisement("a", List.of("http://localhost:2379"), List.of()));
   }
@@ -105,7 +105,7 @@ class NumberedFlagsTest {
       assertThat(member.compaction())
           .isEqualTo(AutoCompaction.periodic(Duration.ofHours(1)).keepingHistoryAtQuota());
       assertThat(config.settings().rates())
-          .isEqualTo(RateLimits.STANDARD.withRequests(50, 100).withBytes(1 << 20, 2 << 20));
+          .isEqualTo(RateLimits.DEFAULT.withRequests(50, 100).withBytes(1 << 20, 2 << 20));
       assertThat(config.settings().services().events()).isEqualTo(ServiceSettings.Events.ENABLED);
     }
   }
@@ -114,10 +114,10 @@ class NumberedFlagsTest {
   void limitsCanBeTurnedOff() throws Exception {
     ServerConfig config = numbered("--client-rate 0 --client-bytes 0 --scrub-rate 0");
     assertThat(config.settings().rates())
-        .isEqualTo(RateLimits.STANDARD.withRequests(0, 1).withBytes(0, 1));
+        .isEqualTo(RateLimits.DEFAULT.withRequests(0, 1).withBytes(0, 1));
     assertThat(config.cluster().memberSettings().scrub()).isEqualTo(ScrubLimits.NEVER);
     assertThat(numbered("--client-burst 7").settings().rates())
-        .isEqualTo(RateLimits.STANDARD.withRequests(10_000, 7));
+        .isEqualTo(RateLimits.DEFAULT.withRequests(10_000, 7));
   }
 
   @Test

@@ -17,10 +17,10 @@ class SoftHeapLimitTest {
   }
 
   @Test
-  void estimatesStoreFromLargestFileBeforeStart(@TempDir Path folder) throws IOException {
-    Files.write(folder.resolve("segment"), new byte[10]);
-    Files.write(folder.resolve("snapshot"), new byte[30]);
-    assertThat(SoftHeapLimit.snapshotBytes(folder)).isEqualTo(30);
-    assertThat(SoftHeapLimit.snapshotBytes(folder.resolve("absent"))).isZero();
+  void estimatesStoreFromLargestFileBeforeStart(@TempDir Path directory) throws IOException {
+    Files.write(directory.resolve("segment"), new byte[10]);
+    Files.write(directory.resolve("snapshot"), new byte[30]);
+    assertThat(SoftHeapLimit.snapshotBytes(directory)).isEqualTo(30);
+    assertThat(SoftHeapLimit.snapshotBytes(directory.resolve("absent"))).isZero();
   }
 }

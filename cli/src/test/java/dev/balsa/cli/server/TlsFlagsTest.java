@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsRules;
-import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.cluster.ClusterDescription;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.testing.Await;
@@ -35,15 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SystemTest
 class TlsFlagsTest {
   private final Instant now = Instant.now();
-  private final TrialAuthority authority = authority();
+  private final SelfSignedCa authority = ca();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private EtcdFixture a;
   private EtcdFixture b;
 
   @BeforeEach
   void choosePorts() {
-    List<EtcdFixture> all = EtcdFixture.of(folder, 2);
+    List<EtcdFixture> all = EtcdFixture.of(directory, 2);
     a = all.get(0);
     b = all.get(1);
   }
@@ -55,13 +55,13 @@ class TlsFlagsTest {
 
   @Test
   void warnsOfSharedCaWithoutPeerNameCheck() throws IOException {
-    Path ca = folder.resolve("ca.crt");
+    Path ca = directory.resolve("ca.crt");
     authority.write(ca);
-    Path other = folder.resolve("other.crt");
-    authority().write(other);
+    Path other = directory.resolve("other.crt");
+    ca().write(other);
     Path bundle =
         Files.writeString(
-            folder.resolve("bundle.crt"), Files.readString(other) + Files.readString(ca));
+            directory.resolve("bundle.crt"), Files.readString(other) + Files.readString(ca));
 
     assertThat(warnings(bundle, ca, List.of()))
         .singleElement()
@@ -101,36 +101,36 @@ class TlsFlagsTest {
             TlsRules.Revocation.NOT_LISTED);
     Path unused = Path.of("unused");
     List<String> warnings = new ArrayList<>();
-    TlsFlags.warnOfSharedAuthority(
+    TlsFlags.warnOfSharedCa(
         List.of(new Security.Tls(TlsFiles.of(unused, unused, clientCa))),
         new Security.Tls(new TlsFiles(unused, unused, peerCa, null, rules)),
         warnings::add);
     return warnings;
   }
 
-  private TrialAuthority authority() {
-    return TrialAuthority.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
+  private SelfSignedCa ca() {
+    return SelfSignedCa.create("ca", now.minusSeconds(3600), now.plusSeconds(3600));
   }
 
   /** Starts a member whose certificate names only its host. */
   private void startWithPeerTls(String... more) throws Exception {
-    authority.write(folder.resolve("ca.crt"));
+    authority.write(directory.resolve("ca.crt"));
     issue(authority, "server", "127.0.0.1");
     a.peerScheme = "https";
     a.start(
         Stream.concat(
                 Stream.of(
-                    "--peer-cert-file=" + folder.resolve("server.crt"),
-                    "--peer-key-file=" + folder.resolve("server.key"),
-                    "--peer-trusted-ca-file=" + folder.resolve("ca.crt")),
+                    "--peer-cert-file=" + directory.resolve("server.crt"),
+                    "--peer-key-file=" + directory.resolve("server.key"),
+                    "--peer-trusted-ca-file=" + directory.resolve("ca.crt")),
                 Stream.of(more))
             .toArray(String[]::new));
   }
 
-  private TrialAuthority.Issued issue(TrialAuthority issuer, String name, String host)
+  private SelfSignedCa.Issued issue(SelfSignedCa issuer, String name, String host)
       throws IOException {
-    TrialAuthority.Issued issued = issuer.issue(name, "", List.of(host));
-    issued.write(folder, name);
+    SelfSignedCa.Issued issued = issuer.issue(name, "", List.of(host));
+    issued.write(directory, name);
     return issued;
   }
 
@@ -149,19 +149,19 @@ class TlsFlagsTest {
             TlsRules.Revocation.NOT_LISTED);
     TlsFiles files =
         new TlsFiles(
-            folder.resolve(name + ".crt"),
-            folder.resolve(name + ".key"),
-            folder.resolve("ca.crt"),
+            directory.resolve(name + ".crt"),
+            directory.resolve(name + ".key"),
+            directory.resolve("ca.crt"),
             null,
             rules);
     try {
-      return ClusterDescription.ask(
+      return ClusterDescription.fetch(
               new MemberUrl(true, host, a.peerPort),
               new Security.Tls(files),
               (int) Await.TIMEOUT.toMillis())
           .members()
           .isMember(1);
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       return false;
     }
   }
@@ -170,7 +170,7 @@ class TlsFlagsTest {
   void peerNeedsTrustedCaAllowedNameAndNoRevocation() throws Exception {
     issue(authority, "good", "any");
     issue(authority, "other", "any");
-    issue(authority(), "forged", "any");
+    issue(ca(), "forged", "any");
     String pem =
         authority.revoke(
             List.of(issue(authority, "revoked", "any").certificate()),
@@ -178,7 +178,7 @@ class TlsFlagsTest {
             now.plusSeconds(3600));
     Path der =
         Files.write(
-            folder.resolve("crl"),
+            directory.resolve("crl"),
             Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", "")));
     startWithPeerTls("--peer-cert-allowed-cn=good,forged,revoked", "--peer-crl-file=" + der);
     assertThat(Stream.of("good", "other", "forged", "revoked").filter(this::admits))
@@ -187,7 +187,7 @@ class TlsFlagsTest {
         .as("a host that the server's certificate lacks")
         .isFalse();
     assertThatThrownBy(() ->
-            ClusterDescription.ask(
+            ClusterDescription.fetch(
                 MemberUrl.parse(a.peerUrl()),
                 new Security.UnsafePlaintext(),
                 (int) Await.TIMEOUT.toMillis()))
@@ -202,7 +202,7 @@ class TlsFlagsTest {
             List.of(issue(authority, "revoked", "any").certificate()),
             now.minusSeconds(200_000),
             now.minusSeconds(100_000));
-    startWithPeerTls("--peer-crl-file=" + Files.writeString(folder.resolve("crl"), pem));
+    startWithPeerTls("--peer-crl-file=" + Files.writeString(directory.resolve("crl"), pem));
     assertThat(Stream.of("good", "revoked").filter(this::admits)).containsExactly("good");
   }
 
@@ -247,7 +247,7 @@ class TlsFlagsTest {
     String bare =
         Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(pkcs8, 28, pkcs8.length));
     Files.writeString(
-        folder.resolve("bare.key"),
+        directory.resolve("bare.key"),
         "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted("EC PRIVATE KEY", bare));
     startWithPeerTls();
     assertThat(admits("bare")).isTrue();

@@ -17,10 +17,10 @@ class CheckHistoryCommandTest {
       INFO  jepsen.util - 0\t:ok\t:write\t3
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Path file(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text);
+    return Files.writeString(directory.resolve(name), text);
   }
 
   private static String read(String seen) {
@@ -72,8 +72,9 @@ class CheckHistoryCommandTest {
   void unreadableFileExitsWith2AndOthersAreChecked() throws IOException {
     Path good = file("good.log", WRITTEN);
     Path strange = file("strange.log", WRITTEN + "and so on");
-    Path binary = Files.write(folder.resolve("binary.log"), new byte[] {(byte) 0xff, (byte) 0xfe});
-    Path huge = folder.resolve("huge.log");
+    Path binary =
+        Files.write(directory.resolve("binary.log"), new byte[] {(byte) 0xff, (byte) 0xfe});
+    Path huge = directory.resolve("huge.log");
     try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
       sparse.setLength(CheckHistoryCommand.FILE_BYTES_MAX + 1);
     }
@@ -83,8 +84,8 @@ class CheckHistoryCommandTest {
             strange.toString(),
             binary.toString(),
             huge.toString(),
-            folder.resolve("none.log").toString(),
-            folder.toString(),
+            directory.resolve("none.log").toString(),
+            directory.toString(),
             good.toString());
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out())
@@ -92,7 +93,7 @@ class CheckHistoryCommandTest {
         .contains(binary + ": unreadable: file is not valid UTF-8 text")
         .contains(huge + ": unreadable: file is larger than 67108864 bytes")
         .contains("none.log: unreadable: no such file")
-        .contains(folder + ": unreadable: ")
+        .contains(directory + ": unreadable: ")
         .contains(good + ": linearizable");
     assertThat(run.err()).contains("5 of 6 histories are not linearizable or cannot be read.");
   }

@@ -83,7 +83,7 @@ class SimulateCommandTest {
     SimulateProgress progress = progress(false, false);
     progress.begin(2);
     progress.ended(report, BROKEN);
-    progress.over(report, false);
+    progress.finish(report, false);
     assertThat(err.toString().strip())
         .isEqualTo("seed 7: some property: some detail; replay: balsa simulate --seed 7");
   }
@@ -93,15 +93,15 @@ class SimulateCommandTest {
     SimulateProgress progress = progress(false, true);
     progress.draw(report);
     assertThat(err.toString()).contains("\r[", "###", "seeds/s", "s left");
-    progress.over(report, false);
+    progress.finish(report, false);
     assertThat(err.toString()).endsWith(" \r");
   }
 
   @Test
   void interruptPrintsPartialResults() {
     SimulateProgress progress = progress(false, false);
-    progress.over(report, true);
-    progress.over(report, false);
+    progress.finish(report, true);
+    progress.finish(report, false);
     progress.ended(report, BROKEN);
     assertThat(out.toString().lines()).singleElement().asString().startsWith("Interrupted after ");
     assertThat(err.toString()).isEmpty();

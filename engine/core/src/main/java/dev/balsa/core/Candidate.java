@@ -20,7 +20,7 @@ final class Candidate implements Role {
   /** A set of member IDs, so that a duplicate response counts only once. */
   private final Set<Long> granted = new TreeSet<>();
 
-  private final Set<Long> answered = new TreeSet<>();
+  private final Set<Long> responded = new TreeSet<>();
 
   private Candidate(State state, boolean preVote, boolean byTransfer, long disksNanos) {
     this.state = state;
@@ -28,7 +28,7 @@ final class Candidate implements Role {
     this.byTransfer = byTransfer;
     this.electionDeadlineNanos = freshDeadlineNanos() + disksNanos;
     this.retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
-    answered.add(state.id());
+    responded.add(state.id());
     if (preVote) {
       granted.add(state.id());
     }
@@ -37,21 +37,21 @@ final class Candidate implements Role {
   /** Starts the Pre-Vote phase. A sole voter skips it and starts the election. */
   static Candidate campaign(State state) {
     state.forgetLeader();
-    if (state.membership().isAlone()) {
+    if (state.membership().isSoleVoter()) {
       return elect(state, false, 0);
     }
     if (!state.configuration().votes(state.id())) {
       state.note(Mark.CAMPAIGN_WITHOUT_VOTE);
     }
     Candidate candidate = new Candidate(state, true, false, 0);
-    candidate.ask();
+    candidate.requestVotes();
     return candidate;
   }
 
   /**
    * Starts an election without a Pre-Vote phase, for a leadership transfer (dissertation §3.10).
    */
-  static Candidate takeOver(State state) {
+  static Candidate campaignForTransfer(State state) {
     return elect(state, true, 0);
   }
 
@@ -68,16 +68,16 @@ final class Candidate implements Role {
         timeouts.diskNanos(state.log().writeNanos(state.nowNanos()))
             + timeouts.diskNanos(votersDiskNanos);
     Candidate candidate = new Candidate(state, false, byTransfer, disksNanos);
-    candidate.ask();
+    candidate.requestVotes();
     return candidate;
   }
 
   /** Sends a request to every voter that has not responded. */
-  private void ask() {
+  private void requestVotes() {
     long lastIndex = state.log().lastIndex();
     long lastTerm = state.log().lastTerm();
     for (long to : state.configuration().electorate()) {
-      if (answered.contains(to)) {
+      if (responded.contains(to)) {
         continue;
       }
       if (preVote) {
@@ -87,7 +87,7 @@ final class Candidate implements Role {
       } else {
         state
             .effects()
-            .attest(
+            .sendWhenDurable(
                 new Message.RequestVote(
                     state.id(), to, state.term(), lastIndex, lastTerm, byTransfer));
       }
@@ -107,20 +107,20 @@ final class Candidate implements Role {
         yield new Follower(state, electionDeadlineNanos).on(request);
       }
       case Message.RequestVote request ->
-          Voting.answer(state, request) ? new Follower(state, freshDeadlineNanos()) : this;
-      case Message.PreVoteResponse answer -> {
-        if (preVote && answer.requestTerm() == state.term()) {
-          count(answer.from(), answer.granted());
-          if (answer.granted()) {
-            long diskNanos = answer.diskMillis() * Timeouts.NANOS_PER_MILLI;
+          Voting.respond(state, request) ? new Follower(state, freshDeadlineNanos()) : this;
+      case Message.PreVoteResponse response -> {
+        if (preVote && response.requestTerm() == state.term()) {
+          count(response.from(), response.granted());
+          if (response.granted()) {
+            long diskNanos = response.diskMillis() * Timeouts.NANOS_PER_MILLI;
             votersDiskNanos = Math.max(votersDiskNanos, diskNanos);
           }
         }
         yield this;
       }
-      case Message.RequestVoteResponse answer -> {
+      case Message.RequestVoteResponse response -> {
         if (!preVote) {
-          count(answer.from(), answer.granted());
+          count(response.from(), response.granted());
         }
         yield this;
       }
@@ -134,7 +134,7 @@ final class Candidate implements Role {
   }
 
   private void count(long voter, boolean grants) {
-    answered.add(voter);
+    responded.add(voter);
     if (grants) {
       granted.add(voter);
     }
@@ -153,19 +153,19 @@ final class Candidate implements Role {
       return preVote ? elect(state, false, votersDiskNanos) : new Leader(state);
     }
     if (state.nowNanos() - electionDeadlineNanos >= 0) {
-      return startOver();
+      return restartCampaign();
     }
     if (state.nowNanos() - retryDeadlineNanos >= 0) {
       retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
       if (preVote || state.hardStateDurable()) {
-        ask();
+        requestVotes();
       }
     }
     return this;
   }
 
-  private Role startOver() {
-    if (state.log().writeHangs(state.nowNanos(), state.timeouts().electionNanos())) {
+  private Role restartCampaign() {
+    if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
       state.note(Mark.CAMPAIGN_PUT_OFF);
       electionDeadlineNanos = freshDeadlineNanos();
       retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
@@ -214,7 +214,7 @@ final class Candidate implements Role {
   }
 
   @Override
-  public long lackedIndex() {
+  public long firstMissingIndex() {
     return Long.MAX_VALUE;
   }
 

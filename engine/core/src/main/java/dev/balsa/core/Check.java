@@ -21,10 +21,10 @@ public final class Check {
    * @throws IllegalArgumentException if it is not; the message names the setting, its value and the
    *     range
    */
-  public static void range(String name, long value, long least, long most) {
-    if (value < least || value > most) {
+  public static void range(String name, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          name + " is " + value + "; it must be from " + least + " to " + most);
+          name + " is " + value + "; it must be from " + min + " to " + max);
     }
   }
 }

@@ -134,10 +134,10 @@ public record Configuration(
     }
   }
 
-  private static List<Long> ascending(String what, List<Long> members, int most) {
-    if (members.size() > most) {
+  private static List<Long> ascending(String what, List<Long> members, int max) {
+    if (members.size() > max) {
       throw new IllegalArgumentException(
-          what + " must have at most " + most + " members, not " + members.size() + ": " + members);
+          what + " must have at most " + max + " members, not " + members.size() + ": " + members);
     }
     long before = HardState.NONE;
     for (long member : members) {

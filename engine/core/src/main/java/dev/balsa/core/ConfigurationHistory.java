@@ -14,13 +14,13 @@ final class ConfigurationHistory {
   /**
    * Creates a history from the recovered configurations.
    *
-   * @param began the cluster's initial configuration, used if there is no snapshot
+   * @param initial the cluster's initial configuration, used if there is no snapshot
    */
-  ConfigurationHistory(Configuration began, Recovered recovered) {
+  ConfigurationHistory(Configuration initial, Recovered recovered) {
     SnapshotMeta snapshot = recovered.snapshot();
     known.add(
         snapshot == null
-            ? new ConfigurationAt(0, began)
+            ? new ConfigurationAt(0, initial)
             : new ConfigurationAt(snapshot.index(), snapshot.configuration()));
     for (ConfigurationAt each : recovered.configurations()) {
       if (each.index() > latestIndex()) {
@@ -78,7 +78,7 @@ final class ConfigurationHistory {
   }
 
   /** Returns whether the member belongs to any configuration that precedes the index. */
-  boolean knewBefore(long index, long member) {
+  boolean wasMemberBefore(long index, long member) {
     for (ConfigurationAt each : known) {
       if (each.index() < index && each.configuration().isMember(member)) {
         return true;
@@ -113,7 +113,7 @@ final class ConfigurationHistory {
   }
 
   /** Records the configuration of a snapshot whose last included entry is in the log. */
-  void settle(long index, Configuration configuration) {
+  void recordSnapshot(long index, Configuration configuration) {
     discard(index);
     if (known.get(0).index() < index && known.get(0).configuration().isNone()) {
       known.set(0, new ConfigurationAt(index, configuration));

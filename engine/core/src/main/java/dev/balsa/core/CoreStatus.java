@@ -33,7 +33,7 @@ public record CoreStatus(
     boolean diskFull,
     List<FollowerStatus> followers) {
   /** Returns an immutable copy of this status, with the followers' current values. */
-  public CoreStatus settled() {
+  public CoreStatus immutableCopy() {
     return new CoreStatus(
         role,
         term,

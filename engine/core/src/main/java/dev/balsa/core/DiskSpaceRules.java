@@ -5,27 +5,27 @@ final class DiskSpaceRules {
   /**
    * The number of election timeouts before a leader that was elected with a full disk steps down.
    */
-  private static final int GIVE_WAY_TIMEOUTS = 10;
+  private static final int STEP_DOWN_TIMEOUTS = 10;
 
   private final State state;
   private final ProgressTracker followers;
 
   /** The earliest time at which a leader with a full disk may step down. */
-  private final long givesWayNanos;
+  private final long stepDownNanos;
 
   DiskSpaceRules(State state, ProgressTracker followers) {
     this.state = state;
     this.followers = followers;
     // A server with a full disk is elected only if no other server was. If it stepped down
     // immediately, the cluster might never have a leader.
-    this.givesWayNanos =
+    this.stepDownNanos =
         state.nowNanos()
-            + (state.diskFull() ? GIVE_WAY_TIMEOUTS * state.timeouts().electionNanos() : 0);
+            + (state.diskFull() ? STEP_DOWN_TIMEOUTS * state.timeouts().electionNanos() : 0);
   }
 
   /** Returns whether both the leader and a quorum have disk space for a new entry. */
-  boolean takesProposals() {
-    return !state.diskFull() && followers.quorumHasRoom();
+  boolean acceptsProposals() {
+    return !state.diskFull() && followers.quorumHasSpace();
   }
 
   /**
@@ -33,15 +33,15 @@ final class DiskSpaceRules {
    * only for entries that cannot be committed without it, one message at a time.
    */
   boolean mayStream(Progress follower) {
-    return !follower.diskFull() || (!takesProposals() && follower.nothingInFlight());
+    return !follower.diskFull() || (!acceptsProposals() && follower.nothingInFlight());
   }
 
   /**
    * Returns whether the leader should step down because its disk is full and a responsive,
    * up-to-date voter has space.
    */
-  boolean givesWay() {
-    if (!state.diskFull() || state.nowNanos() - givesWayNanos < 0) {
+  boolean shouldStepDown() {
+    if (!state.diskFull() || state.nowNanos() - stepDownNanos < 0) {
       return false;
     }
     for (int i = 0; i < followers.size(); i++) {

@@ -109,7 +109,7 @@ public sealed interface Effect {
    * @param id the ID of the request
    * @param leader the member to redirect to, or {@link HardState#NONE} if unknown
    */
-  record Refused(long id, Refusal reason, long leader) implements ToClient {}
+  record Refused(long id, Rejection reason, long leader) implements ToClient {}
 
   /**
    * Reports the outcome of a leadership transfer.

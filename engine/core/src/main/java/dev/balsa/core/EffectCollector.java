@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class EffectCollector {
   private final List<Effect> observed = new ArrayList<>();
-  private final List<Effect> answered = new ArrayList<>();
-  private final List<Effect> cold = new ArrayList<>();
-  private final List<Message> attested = new ArrayList<>();
+  private final List<Effect> responses = new ArrayList<>();
+  private final List<Effect> logReads = new ArrayList<>();
+  private final List<Message> deferredMessages = new ArrayList<>();
   private final List<Effect> sent = new ArrayList<>();
   private final List<Effect> reads = new ArrayList<>();
   private Effect.@Nullable RestoreSnapshot restore;
@@ -27,16 +27,16 @@ final class EffectCollector {
    * Sends a message after all writes up to this turn are durable (rule 1). Used for granted votes,
    * vote requests and acknowledgments of entries.
    */
-  void attest(Message message) {
-    attested.add(message);
+  void sendWhenDurable(Message message) {
+    deferredMessages.add(message);
   }
 
   void observe(Effect.ToObserver effect) {
     observed.add(effect);
   }
 
-  void answer(Effect.ToClient effect) {
-    answered.add(effect);
+  void respond(Effect.ToClient effect) {
+    responses.add(effect);
   }
 
   void sendSnapshot(long to, SnapshotMeta meta) {
@@ -56,7 +56,7 @@ final class EffectCollector {
   }
 
   void readLog(Effect.ReadLog effect) {
-    cold.add(effect);
+    logReads.add(effect);
   }
 
   /**
@@ -68,25 +68,25 @@ final class EffectCollector {
     List<Effect> effects =
         new ArrayList<>(
             observed.size()
-                + answered.size()
-                + attested.size()
-                + cold.size()
+                + responses.size()
+                + deferredMessages.size()
+                + logReads.size()
                 + sent.size()
                 + reads.size()
                 + 3);
     move(observed, effects);
-    move(answered, effects);
+    move(responses, effects);
     boolean writes = hardState != null || log.hasUnwritten() || log.startChanged();
-    if (writes || (!attested.isEmpty() && log.durableWrite() < log.lastWrite())) {
+    if (writes || (!deferredMessages.isEmpty() && log.durableWrite() < log.lastWrite())) {
       LogId start = log.startChanged() ? log.start() : null;
-      List<Entry> entries = log.handOver(nowNanos);
-      effects.add(new Effect.Persist(log.lastWrite(), hardState, start, entries, attested));
+      List<Entry> entries = log.submitWrite(nowNanos);
+      effects.add(new Effect.Persist(log.lastWrite(), hardState, start, entries, deferredMessages));
     } else {
-      for (Message message : attested) {
+      for (Message message : deferredMessages) {
         effects.add(new Effect.Send(message));
       }
     }
-    move(cold, effects);
+    move(logReads, effects);
     move(sent, effects);
     if (restore != null) {
       effects.add(restore);
@@ -97,7 +97,7 @@ final class EffectCollector {
       commit = null;
     }
     move(reads, effects);
-    attested.clear();
+    deferredMessages.clear();
     return effects;
   }
 

@@ -38,11 +38,11 @@ final class Follower implements Role {
   private long promisedIndex;
   private long echoedRound;
   private long latestPrevLogIndex;
-  private boolean answerDue;
-  private boolean answerNow;
-  private boolean answerWithWrite;
-  private boolean answeredBeforeDisk;
-  private boolean leftToOthers;
+  private boolean responseDue;
+  private boolean respondNow;
+  private boolean respondWithWrite;
+  private boolean respondedBeforeDurable;
+  private boolean campaignDeferred;
 
   /**
    * Creates a follower that starts an election at the deadline unless it first receives
@@ -66,12 +66,12 @@ final class Follower implements Role {
     switch (message) {
       case Message.AppendEntries request -> append(request);
       case Message.RequestVote request -> {
-        if (Voting.answer(state, request)) {
-          rearm();
+        if (Voting.respond(state, request)) {
+          resetElectionTimer();
         }
       }
       case Message.TimeoutNow request -> {
-        return obey(request);
+        return onTimeoutNow(request);
       }
       case Message.PreVote ignored -> {}
       case Message.PreVoteResponse ignored -> {}
@@ -82,29 +82,29 @@ final class Follower implements Role {
   }
 
   /** Starts an election immediately at the leader's request (dissertation §3.10). */
-  private Role obey(Message.TimeoutNow request) {
+  private Role onTimeoutNow(Message.TimeoutNow request) {
     if (state.leader() != request.from()
         || !state.membership().mayCampaign(state.commitIndex())
-        || state.log().writeHangs(state.nowNanos(), state.timeouts().electionNanos())) {
+        || state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
       state.note(Mark.TIMEOUT_NOW_IGNORED);
       return this;
     }
     state.note(Mark.TIMEOUT_NOW_OBEYED);
-    return Candidate.takeOver(state);
+    return Candidate.campaignForTransfer(state);
   }
 
   private void append(Message.AppendEntries request) {
     state.follow(request.from());
     state.leaderHeardAt(state.nowNanos());
-    state.voteWithholding().make(request.from());
+    state.voteWithholding().renew(request.from());
     if (lacksAcknowledged(request)) {
       state.effects().observe(new Effect.EntriesLost(request.matchIndex(), request.from()));
       return;
     }
-    rearm();
+    resetElectionTimer();
     RaftLog log = state.log();
     if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {
-      refuse(request);
+      reject(request);
       return;
     }
     int known = known(request.entries());
@@ -112,9 +112,9 @@ final class Follower implements Role {
     verifiedIndex = Math.max(verifiedIndex, request.prevLogIndex() + taken);
     boolean isNew = taken > known;
     state.commitTo(Math.min(request.leaderCommit(), verifiedIndex));
-    answerWithWrite |= isNew;
-    answerDue = true;
-    answerNow |= request.round() > echoedRound;
+    respondWithWrite |= isNew;
+    responseDue = true;
+    respondNow |= request.round() > echoedRound;
     echoedRound = Math.max(echoedRound, request.round());
     latestPrevLogIndex = request.prevLogIndex();
   }
@@ -152,7 +152,7 @@ final class Follower implements Role {
     if (known == entries.size()) {
       return known;
     }
-    if (!state.takesRoomFor(entries.get(known))) {
+    if (!state.reserveSpaceFor(entries.get(known))) {
       state.note(Mark.ENTRIES_DO_NOT_FIT);
       return known;
     }
@@ -170,7 +170,7 @@ final class Follower implements Role {
     }
     log.append(entries.get(known));
     for (int i = known + 1; i < entries.size(); i++) {
-      if (!state.takesRoomFor(entries.get(i))) {
+      if (!state.reserveSpaceFor(entries.get(i))) {
         state.note(Mark.ENTRIES_DO_NOT_FIT);
         return i;
       }
@@ -179,7 +179,7 @@ final class Follower implements Role {
     return entries.size();
   }
 
-  private void refuse(Message.AppendEntries request) {
+  private void reject(Message.AppendEntries request) {
     RaftLog log = state.log();
     boolean gap = request.prevLogIndex() > log.lastIndex();
     state.note(gap ? Mark.APPEND_GAP : Mark.APPEND_CONFLICT);
@@ -205,11 +205,11 @@ final class Follower implements Role {
 
   @Override
   public Role rules() {
-    answer();
+    respond();
     if (state.nowNanos() - electionDeadlineNanos < 0) {
       return this;
     }
-    if (state.voteWithholding().isAgainst(state.id())) {
+    if (state.voteWithholding().forbidsVoteFor(state.id())) {
       // Voting for itself would also violate the promise. Only a restarted sole voter reaches this
       // point.
       electionDeadlineNanos = state.voteWithholding().untilNanos();
@@ -217,54 +217,54 @@ final class Follower implements Role {
     }
     if (!state.membership().mayCampaign(state.commitIndex())) {
       state.forgetLeader();
-      rearm();
+      resetElectionTimer();
       return this;
     }
-    if (state.log().writeHangs(state.nowNanos(), state.timeouts().electionNanos())) {
+    if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
       state.note(Mark.CAMPAIGN_PUT_OFF);
       state.forgetLeader();
-      rearm();
+      resetElectionTimer();
       return this;
     }
-    if (state.diskFull() && !leftToOthers && !state.membership().isAlone()) {
+    if (state.diskFull() && !campaignDeferred && !state.membership().isSoleVoter()) {
       // Prefer a leader with disk space. If there is none, a leader with a full disk can still
       // serve reads.
       state.note(Mark.CAMPAIGN_LEFT_TO_OTHERS);
       state.forgetLeader();
-      leftToOthers = true;
+      campaignDeferred = true;
       electionDeadlineNanos = state.nowNanos() + 2 * state.timeouts().electionNanos();
       return this;
     }
     return Candidate.campaign(state);
   }
 
-  private void answer() {
+  private void respond() {
     if (state.leader() == HardState.NONE) {
       // The response to the leader's next request will cover all durable entries.
       return;
     }
     long stored = Math.min(verifiedIndex, state.log().durableIndex());
     long durable = state.hardStateDurable() ? stored : 0;
-    if (answerNow || (answerDue && !answerWithWrite)) {
-      if (stored < verifiedIndex && !answerWithWrite && !answeredBeforeDisk) {
+    if (respondNow || (responseDue && !respondWithWrite)) {
+      if (stored < verifiedIndex && !respondWithWrite && !respondedBeforeDurable) {
         state.note(Mark.ANSWERED_BEFORE_DISK);
-        answeredBeforeDisk = true;
+        respondedBeforeDurable = true;
       }
-      answer(durable);
+      respond(durable);
     } else if (durable > promisedIndex) {
       state.note(Mark.ACKNOWLEDGED_LATE);
-      answer(durable);
+      respond(durable);
     }
-    if (answerWithWrite) {
-      state.effects().attest(success(verifiedIndex));
+    if (respondWithWrite) {
+      state.effects().sendWhenDurable(success(verifiedIndex));
       promisedIndex = verifiedIndex;
     }
-    answerDue = false;
-    answerNow = false;
-    answerWithWrite = false;
+    responseDue = false;
+    respondNow = false;
+    respondWithWrite = false;
   }
 
-  private void answer(long durable) {
+  private void respond(long durable) {
     state.effects().send(success(durable));
     promisedIndex = Math.max(promisedIndex, durable);
   }
@@ -299,11 +299,11 @@ final class Follower implements Role {
     }
   }
 
-  private void rearm() {
+  private void resetElectionTimer() {
     long waitNanos = state.timeouts().randomElectionNanos();
     electionDeadlineNanos = state.nowNanos() + waitNanos;
     earlyDeadlineNanos = state.nowNanos() + state.timeouts().shortenedNanos(waitNanos);
-    leftToOthers = false;
+    campaignDeferred = false;
   }
 
   @Override
@@ -329,14 +329,14 @@ final class Follower implements Role {
     }
     if (state.log().holds(meta.index(), meta.term())) {
       state.note(Mark.SNAPSHOT_KNOWN);
-      state.log().configurations().settle(meta.index(), meta.configuration());
+      state.log().configurations().recordSnapshot(meta.index(), meta.configuration());
       state.commitTo(meta.index());
     } else {
       state.note(Mark.SNAPSHOT_INSTALLED);
       state.install(meta);
     }
     verifiedIndex = Math.max(verifiedIndex, meta.index());
-    answerNow = true;
+    respondNow = true;
   }
 
   @Override
@@ -348,7 +348,7 @@ final class Follower implements Role {
   }
 
   @Override
-  public long lackedIndex() {
+  public long firstMissingIndex() {
     return Long.MAX_VALUE;
   }
 

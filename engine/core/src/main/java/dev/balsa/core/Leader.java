@@ -28,7 +28,7 @@ final class Leader implements Role {
    * The end of this leader's last pause. Missing responses from before this time do not indicate a
    * lost quorum.
    */
-  private long runsSinceNanos;
+  private long runningSinceNanos;
 
   private boolean oldTermNoted;
   private final DiskSpaceRules space;
@@ -45,7 +45,7 @@ final class Leader implements Role {
     }
     this.firstOwnIndex = log.lastIndex() + 1;
     this.heartbeatDeadlineNanos = state.nowNanos();
-    this.runsSinceNanos = state.nowNanos();
+    this.runningSinceNanos = state.nowNanos();
     this.followers = new ProgressTracker(state, firstOwnIndex);
     this.space = new DiskSpaceRules(state, followers);
     this.replication = new Replication(state, space);
@@ -62,7 +62,7 @@ final class Leader implements Role {
   }
 
   /** Accepts or rejects a client request. */
-  void take(Event.FromClient request) {
+  void handle(Event.FromClient request) {
     switch (request) {
       case Event.Propose proposal -> propose(proposal);
       case Event.ChangeMembership wanted -> change(wanted);
@@ -72,29 +72,29 @@ final class Leader implements Role {
   }
 
   private void propose(Event.Propose proposal) {
-    if (state.transfer().refuses(proposal.id())) {
+    if (state.transfer().rejects(proposal.id())) {
       return;
     }
-    if (!space.takesProposals()) {
+    if (!space.acceptsProposals()) {
       state.note(Mark.PROPOSAL_WITHOUT_SPACE);
-      state.refuse(proposal.id(), Refusal.NO_SPACE);
+      state.reject(proposal.id(), Rejection.NO_SPACE);
       return;
     }
     Settings settings = state.settings();
     long bytes = 0;
     for (Bytes command : proposal.commands()) {
       if (command.length() > settings.commandBytesMax()) {
-        state.refuse(proposal.id(), Refusal.TOO_LARGE);
+        state.reject(proposal.id(), Rejection.TOO_LARGE);
         return;
       }
       bytes += Entry.OVERHEAD_BYTES + command.length();
     }
     if (bytes > settings.uncommittedBytesMax() && proposal.commands().size() > 1) {
-      state.refuse(proposal.id(), Refusal.TOO_LARGE);
+      state.reject(proposal.id(), Rejection.TOO_LARGE);
       return;
     }
     if (uncommittedBytes > 0 && uncommittedBytes + bytes > settings.uncommittedBytesMax()) {
-      state.refuse(proposal.id(), Refusal.OVERLOADED);
+      state.reject(proposal.id(), Rejection.OVERLOADED);
       return;
     }
     uncommittedBytes += bytes;
@@ -107,17 +107,17 @@ final class Leader implements Role {
       forwarder.awaits(log.lastIndex());
     }
     int count = proposal.commands().size();
-    state.effects().answer(new Effect.Proposed(proposal.id(), first, count, state.term()));
+    state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
   }
 
   private void change(Event.ChangeMembership event) {
-    if (state.transfer().refuses(event.id())) {
+    if (state.transfer().rejects(event.id())) {
       return;
     }
-    if (space.takesProposals()) {
+    if (space.acceptsProposals()) {
       change.propose(event);
     } else {
-      state.refuse(event.id(), Refusal.NO_SPACE);
+      state.reject(event.id(), Rejection.NO_SPACE);
     }
   }
 
@@ -133,9 +133,9 @@ final class Leader implements Role {
 
   private void read(Event.Read read) {
     if (read.byLease() && !state.settings().leases()) {
-      state.refuse(read.id(), Refusal.LEASES_OFF);
+      state.reject(read.id(), Rejection.LEASES_OFF);
     } else if (reads.size() + lease.size() >= state.settings().readsMax()) {
-      state.refuse(read.id(), Refusal.OVERLOADED);
+      state.reject(read.id(), Rejection.OVERLOADED);
     } else if (read.byLease() && hasCommittedInTerm()) {
       lease.add(read.id());
     } else {
@@ -157,9 +157,9 @@ final class Leader implements Role {
   @Override
   public Role on(Message message) {
     switch (message) {
-      case Message.AppendEntriesResponse answer -> answered(answer);
+      case Message.AppendEntriesResponse response -> onAppendEntriesResponse(response);
       case Message.RequestVote request -> {
-        boolean granted = Voting.answer(state, request);
+        boolean granted = Voting.respond(state, request);
         Check.that(!granted, "a leader must not grant a vote in its own term");
       }
       case Message.AppendEntries ignored -> Check.that(false, "two leaders in one term");
@@ -171,26 +171,26 @@ final class Leader implements Role {
     return this;
   }
 
-  private void answered(Message.AppendEntriesResponse answer) {
-    if (answer.round() > round
-        || answer.matchIndex() > log.lastIndex()
-        || answer.prevLogIndex() > log.lastIndex()) {
+  private void onAppendEntriesResponse(Message.AppendEntriesResponse response) {
+    if (response.round() > round
+        || response.matchIndex() > log.lastIndex()
+        || response.prevLogIndex() > log.lastIndex()) {
       state.note(Mark.ANSWER_BEYOND_LOG);
       return;
     }
-    Progress follower = followers.find(answer.from());
+    Progress follower = followers.find(response.from());
     if (follower == null) {
       state.note(Mark.STRANGER);
       return;
     }
-    follower.heard(state.nowNanos(), state.commitIndex(), answer);
-    lease.promised(follower, answer);
-    if (answer.success()) {
-      follower.hasPriority(answer.priority());
-      if (follower.accepted(answer.prevLogIndex(), answer.matchIndex(), log.start().index())) {
+    follower.recordResponse(state.nowNanos(), state.commitIndex(), response);
+    lease.promised(follower, response);
+    if (response.success()) {
+      follower.setPriority(response.priority());
+      if (follower.accepted(response.prevLogIndex(), response.matchIndex(), log.start().index())) {
         state.note(Mark.FOLLOWER_RESUMED);
       }
-    } else if (!follower.refused(answer, log)) {
+    } else if (!follower.rejected(response, log)) {
       state.note(Mark.REFUSAL_LATE);
     }
   }
@@ -226,13 +226,13 @@ final class Leader implements Role {
   }
 
   @Override
-  public long lackedIndex() {
-    return followers.lackedIndex();
+  public long firstMissingIndex() {
+    return followers.firstMissingIndex();
   }
 
   @Override
   public List<FollowerStatus> followers() {
-    return followers.heard();
+    return followers.responding();
   }
 
   @Nullable Progress progress(long member) {
@@ -243,33 +243,33 @@ final class Leader implements Role {
   public Role rules() {
     if (state.nowNanos() - heartbeatDeadlineNanos >= state.timeouts().electionNanos() / 2) {
       state.note(Mark.LEADER_LATE);
-      runsSinceNanos = state.nowNanos();
+      runningSinceNanos = state.nowNanos();
     }
     state.leaderHeardAt(followers.quorumContactNanos());
-    if (!state.membership().isAlone()) {
-      if (state.nowNanos() - silentSinceNanos() >= state.timeouts().electionNanos()) {
+    if (!state.membership().isSoleVoter()) {
+      if (state.nowNanos() - quorumCheckStartNanos() >= state.timeouts().electionNanos()) {
         return stepDown(Mark.LEADER_WITHOUT_MAJORITY);
       }
-      if (writeHangs() && followers.anyHasFasterDisk()) {
+      if (isWriteStalled() && followers.anyHasFasterDisk()) {
         return stepDown(Mark.LEADER_DISK_HANGS);
       }
-      if (space.givesWay()) {
+      if (space.shouldStepDown()) {
         return stepDown(Mark.LEADER_DISK_FULL);
       }
     }
     advanceCommitIndex();
     change.rules();
     lease.serve(followers, reads);
-    boolean readsWait = hasCommittedInTerm() && reads.wantsRound();
+    boolean readsWait = hasCommittedInTerm() && reads.needsRound();
     if (readsWait || state.nowNanos() - heartbeatDeadlineNanos >= 0) {
       beginRound();
     }
     followers.release(round);
     // The remaining members receive the commit index in this turn and then elect a new leader
     // (dissertation §4.2.2).
-    boolean isOver = change.isOver();
+    boolean isOver = change.isLeaderRemoved();
     replication.replicate(followers, round, isOver);
-    state.transfer().hand(followers, round, lease);
+    state.transfer().sendTimeoutNow(followers, round, lease);
     reads.confirmed(followers.quorumRound(round), state.effects());
     return isOver ? stepDown(Mark.LEADER_LEFT) : this;
   }
@@ -278,17 +278,17 @@ final class Leader implements Role {
    * Returns the start of the CheckQuorum timeout: the last contact with a majority or the end of
    * the last pause.
    */
-  private long silentSinceNanos() {
-    return later(state.leaderContactNanos(), runsSinceNanos);
+  private long quorumCheckStartNanos() {
+    return later(state.leaderContactNanos(), runningSinceNanos);
   }
 
   /**
    * Returns whether a write has stalled for so long that a server with a faster disk should be
    * leader.
    */
-  boolean writeHangs() {
-    return log.writeHangs(state.nowNanos(), hangNanos())
-        && state.nowNanos() - runsSinceNanos >= hangNanos();
+  boolean isWriteStalled() {
+    return log.isWriteStalled(state.nowNanos(), stallNanos())
+        && state.nowNanos() - runningSinceNanos >= stallNanos();
   }
 
   private Role stepDown(Mark mark) {
@@ -301,7 +301,7 @@ final class Leader implements Role {
    * Returns the maximum election timeout, which is the time the other servers need to replace the
    * leader.
    */
-  private long hangNanos() {
+  private long stallNanos() {
     return 2 * state.timeouts().electionNanos();
   }
 
@@ -330,7 +330,7 @@ final class Leader implements Role {
     lease.roundBegins(round);
     if (hasCommittedInTerm()) {
       reads.roundBegins(round, state.commitIndex());
-      priorityTransfer.look(followers);
+      priorityTransfer.evaluate(followers);
     }
   }
 
@@ -340,10 +340,11 @@ final class Leader implements Role {
     if (replication.commitWaits()) {
       deadline = earlier(deadline, replication.commitDeadlineNanos());
     }
-    if (!state.membership().isAlone()) {
-      deadline = earlier(deadline, silentSinceNanos() + state.timeouts().electionNanos());
-      if (log.durableWrite() < log.lastWrite() && !writeHangs()) {
-        deadline = earlier(deadline, later(log.writeBeganNanos(), runsSinceNanos) + hangNanos());
+    if (!state.membership().isSoleVoter()) {
+      deadline = earlier(deadline, quorumCheckStartNanos() + state.timeouts().electionNanos());
+      if (log.durableWrite() < log.lastWrite() && !isWriteStalled()) {
+        deadline =
+            earlier(deadline, later(log.writeBeganNanos(), runningSinceNanos) + stallNanos());
       }
     }
     return deadline;
@@ -365,6 +366,6 @@ final class Leader implements Role {
   @Override
   public void leave() {
     lease.moveTo(reads);
-    reads.refuseAll(state);
+    reads.rejectAll(state);
   }
 }

@@ -45,16 +45,17 @@ final class Lease {
   }
 
   /** Records the promise in a follower's response. */
-  void promised(Progress follower, Message.AppendEntriesResponse answer) {
+  void promised(Progress follower, Message.AppendEntriesResponse response) {
     if (beginsNanos.length == 0
-        || answer.promiseMillis() == 0
-        || answer.round() == 0
-        || round - answer.round() >= ROUNDS) {
+        || response.promiseMillis() == 0
+        || response.round() == 0
+        || round - response.round() >= ROUNDS) {
       return;
     }
     long drift = state.settings().leaseDriftPermille();
-    long trustedNanos = answer.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);
-    follower.promised(beginsNanos[(int) (answer.round() % ROUNDS)] + trustedNanos);
+    long trustedNanos =
+        response.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);
+    follower.promised(beginsNanos[(int) (response.round() % ROUNDS)] + trustedNanos);
   }
 
   /** Disables the lease for the rest of the term. */
@@ -79,8 +80,8 @@ final class Lease {
 
   private boolean mayHold() {
     return !givenUp
-        && !state.transfer().isUnderWay()
-        && !state.log().writeHangs(state.nowNanos(), state.timeouts().electionNanos());
+        && !state.transfer().isInProgress()
+        && !state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos());
   }
 
   /** Queues a read until the end of the turn, when all events have been processed. */

@@ -6,9 +6,9 @@ import java.util.Arrays;
  * A FIFO queue of longs in a ring buffer, with amortized constant-time operations and no boxing.
  */
 final class LongQueue {
-  private static final int CAPACITY_AT_START = 16;
+  private static final int INITIAL_CAPACITY = 16;
 
-  private long[] ring = new long[CAPACITY_AT_START];
+  private long[] ring = new long[INITIAL_CAPACITY];
   private int head;
   private int size;
 

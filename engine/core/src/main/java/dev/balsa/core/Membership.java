@@ -21,22 +21,22 @@ final class Membership {
   private final long id;
   private final ConfigurationHistory configurations;
   private final EffectCollector effects;
-  private Configuration toldInForce;
-  private long toldIndex;
-  private boolean toldCommitted;
-  private long toldCommitIndex;
+  private Configuration reportedConfiguration;
+  private long reportedIndex;
+  private boolean reportedCommitted;
+  private long reportedCommitIndex;
   private long removedAtIndex;
-  private boolean removedTold;
+  private boolean removalReported;
 
   Membership(
       long id, ConfigurationHistory configurations, EffectCollector effects, long commitIndex) {
     this.id = id;
     this.configurations = configurations;
     this.effects = effects;
-    this.toldInForce = configurations.latest();
-    this.toldIndex = configurations.latestIndex();
-    this.toldCommitted = toldIndex <= commitIndex;
-    this.toldCommitIndex = commitIndex;
+    this.reportedConfiguration = configurations.latest();
+    this.reportedIndex = configurations.latestIndex();
+    this.reportedCommitted = reportedIndex <= commitIndex;
+    this.reportedCommitIndex = commitIndex;
   }
 
   /** Returns whether this server may start an election. */
@@ -45,7 +45,7 @@ final class Membership {
   }
 
   /** Returns whether this server is the sole voter. */
-  boolean isAlone() {
+  boolean isSoleVoter() {
     Configuration latest = configurations.latest();
     return latest.voters().size() == 1 && latest.isQuorum(member -> member == id);
   }
@@ -64,7 +64,7 @@ final class Membership {
   }
 
   /** Handles a report that the committed configuration at the index excludes this server. */
-  void toldAbsent(long index) {
+  void onRemovalReported(long index) {
     if (index > 0 && index >= configurations.latestIndex()) {
       remove(index);
     }
@@ -87,39 +87,40 @@ final class Membership {
 
   /** Reports the configuration changes of this turn. */
   void endTurn(long commitIndex) {
-    if (commitIndex > toldCommitIndex) {
-      for (ConfigurationAt each : configurations.between(toldCommitIndex, commitIndex)) {
+    if (commitIndex > reportedCommitIndex) {
+      for (ConfigurationAt each : configurations.between(reportedCommitIndex, commitIndex)) {
         // A snapshot may repeat a configuration that was already reported as committed.
-        if (!toldCommitted || !each.configuration().equals(toldInForce)) {
-          tell(each, true);
+        if (!reportedCommitted || !each.configuration().equals(reportedConfiguration)) {
+          report(each, true);
         }
-        toldIndex = each.index();
+        reportedIndex = each.index();
       }
-      toldCommitIndex = commitIndex;
+      reportedCommitIndex = commitIndex;
       ConfigurationAt committed = configurations.asOf(commitIndex);
       if (committed.index() == configurations.latestIndex()
           && !committed.configuration().isMember(id)
-          && configurations.knewBefore(committed.index(), id)) {
+          && configurations.wasMemberBefore(committed.index(), id)) {
         remove(committed.index());
       }
     }
-    if (configurations.latestIndex() != toldIndex || !configurations.latest().equals(toldInForce)) {
-      tell(configurations.asOf(Long.MAX_VALUE), configurations.latestIndex() <= commitIndex);
-      removedTold &= isRemoved();
+    if (configurations.latestIndex() != reportedIndex
+        || !configurations.latest().equals(reportedConfiguration)) {
+      report(configurations.asOf(Long.MAX_VALUE), configurations.latestIndex() <= commitIndex);
+      removalReported &= isRemoved();
     }
   }
 
-  private void tell(ConfigurationAt each, boolean committed) {
-    toldInForce = each.configuration();
-    toldIndex = each.index();
-    toldCommitted = committed;
+  private void report(ConfigurationAt each, boolean committed) {
+    reportedConfiguration = each.configuration();
+    reportedIndex = each.index();
+    reportedCommitted = committed;
     effects.observe(new Effect.ConfigurationChanged(each.index(), each.configuration(), committed));
   }
 
   private void remove(long index) {
     removedAtIndex = index;
-    if (!removedTold) {
-      removedTold = true;
+    if (!removalReported) {
+      removalReported = true;
       effects.observe(new Effect.Removed(index));
     }
   }

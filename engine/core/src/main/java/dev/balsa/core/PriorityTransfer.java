@@ -22,7 +22,7 @@ final class PriorityTransfer {
   }
 
   /** Called once per round to select the preferred leader and start a transfer when it is due. */
-  void look(ProgressTracker followers) {
+  void evaluate(ProgressTracker followers) {
     @Nullable Progress best = null;
     for (int i = 0; i < followers.size(); i++) {
       Progress follower = followers.at(i);
@@ -31,7 +31,7 @@ final class PriorityTransfer {
       }
     }
     commitIndexBefore = state.commitIndex();
-    if (best == null || state.transfer().isUnderWay()) {
+    if (best == null || state.transfer().isInProgress()) {
       preferred = HardState.NONE;
       return;
     }
@@ -54,6 +54,6 @@ final class PriorityTransfer {
         && follower.matchIndex() >= commitIndexBefore
         && state.configuration().votes(follower.member())
         && !follower.diskFull()
-        && !follower.isSilent(state.nowNanos(), state.timeouts().electionNanos());
+        && !follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
   }
 }

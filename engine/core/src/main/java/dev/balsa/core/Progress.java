@@ -19,7 +19,7 @@ final class Progress {
   private final long member;
   private final long windowBytesMax;
 
-  // HeardFollowers exposes these fields to other threads without synchronization. Publishing a
+  // RespondingFollowers exposes these fields to other threads without synchronization. Publishing a
   // status publishes the values of that turn; later values may or may not be visible.
   private long matchIndex;
   private long contactNanos;
@@ -28,7 +28,7 @@ final class Progress {
   /** The last time the follower made progress or had all committed entries. */
   private long advancedNanos;
 
-  private boolean answered;
+  private boolean responded;
 
   private boolean streaming = true;
   private boolean probeWanted;
@@ -99,7 +99,7 @@ final class Progress {
   }
 
   /** Returns whether the follower has not responded for at least the given duration. */
-  boolean isSilent(long nowNanos, long nanos) {
+  boolean isUnresponsive(long nowNanos, long nanos) {
     return nowNanos - contactNanos >= nanos;
   }
 
@@ -122,7 +122,7 @@ final class Progress {
     return priority;
   }
 
-  void hasPriority(int newPriority) {
+  void setPriority(int newPriority) {
     priority = newPriority;
   }
 
@@ -138,19 +138,19 @@ final class Progress {
    * Records a response. Any response in the current term shows that the follower is reachable and
    * recognizes this leader.
    */
-  void heard(long nowNanos, long commitIndex, Message.AppendEntriesResponse answer) {
-    if (!answered || matchIndex >= commitIndex) {
+  void recordResponse(long nowNanos, long commitIndex, Message.AppendEntriesResponse response) {
+    if (!responded || matchIndex >= commitIndex) {
       advancedNanos = nowNanos;
     }
-    answered = true;
+    responded = true;
     contactNanos = nowNanos;
-    diskFull = answer.diskFull();
-    diskNanos = answer.diskMillis() * Timeouts.NANOS_PER_MILLI;
-    echoedRound = Math.max(echoedRound, answer.round());
+    diskFull = response.diskFull();
+    diskNanos = response.diskMillis() * Timeouts.NANOS_PER_MILLI;
+    echoedRound = Math.max(echoedRound, response.round());
   }
 
-  boolean hasAnswered() {
-    return answered;
+  boolean hasResponded() {
+    return responded;
   }
 
   /** Returns the status for observers. May be called from any thread. */
@@ -242,7 +242,7 @@ final class Progress {
    * Handles a rejection: the logs differ at its {@code prevLogIndex} and cannot match above its
    * hint. Returns false if the rejection is stale.
    */
-  boolean refused(Message.AppendEntriesResponse rejection, RaftLog log) {
+  boolean rejected(Message.AppendEntriesResponse rejection, RaftLog log) {
     long prevLogIndex = rejection.prevLogIndex();
     boolean late =
         isInstalling()
@@ -272,7 +272,7 @@ final class Progress {
   }
 
   /** Returns the first index that the follower is not known to have. */
-  long lackedIndex() {
+  long firstMissingIndex() {
     return Math.max(matchIndex, installIndex) + 1;
   }
 

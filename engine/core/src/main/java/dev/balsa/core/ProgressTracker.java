@@ -32,7 +32,7 @@ final class ProgressTracker {
   private @Nullable Progress[] voters = new @Nullable Progress[0];
 
   private @Nullable Progress[] outgoing = new @Nullable Progress[0];
-  private HeardFollowers heard = new HeardFollowers(all);
+  private RespondingFollowers responding = new RespondingFollowers(all);
   private final long[] values = new long[Configuration.VOTERS_MAX];
 
   ProgressTracker(State state, long nextIndex) {
@@ -69,7 +69,7 @@ final class ProgressTracker {
     }
     voters = half(configuration.voters());
     outgoing = half(configuration.outgoing());
-    heard = new HeardFollowers(all);
+    responding = new RespondingFollowers(all);
   }
 
   private boolean hasDeparted(Progress follower) {
@@ -99,15 +99,15 @@ final class ProgressTracker {
   }
 
   /** Returns the members that have responded to this leader. */
-  List<FollowerStatus> heard() {
-    int answered = 0;
+  List<FollowerStatus> responding() {
+    int responded = 0;
     for (int i = 0; i < all.size(); i++) {
-      answered += all.get(i).hasAnswered() ? 1 : 0;
+      responded += all.get(i).hasResponded() ? 1 : 0;
     }
-    if (answered != heard.size()) {
-      heard = new HeardFollowers(all);
+    if (responded != responding.size()) {
+      responding = new RespondingFollowers(all);
     }
-    return heard;
+    return responding;
   }
 
   /** Returns the number of followers, including recently removed members. */
@@ -143,12 +143,12 @@ final class ProgressTracker {
         each.committedNanos = nowNanos;
       }
       // Every message that starts a later round contains the commit index.
-      boolean knows =
+      boolean notified =
           each.follower.matchIndex() >= each.index
               && each.follower.echoedRound() > each.committedRound;
       boolean late = nowNanos - each.committedNanos >= state.timeouts().electionNanos();
-      if (each.committed && (knows || late)) {
-        state.note(knows ? Mark.DEPARTED_KNOWS : Mark.DEPARTED_SILENT);
+      if (each.committed && (notified || late)) {
+        state.note(notified ? Mark.DEPARTED_KNOWS : Mark.DEPARTED_SILENT);
         departed.remove(i);
       }
     }
@@ -157,7 +157,7 @@ final class ProgressTracker {
   /**
    * Returns whether the member is this server or has responded within the minimum election timeout.
    */
-  boolean isHeard(long member) {
+  boolean isResponsive(long member) {
     if (member == state.id()) {
       return true;
     }
@@ -186,7 +186,7 @@ final class ProgressTracker {
     long own = state.log().writeNanos(state.nowNanos());
     for (Progress follower : all) {
       if (state.configuration().votes(follower.member())
-          && isHeard(follower.member())
+          && isResponsive(follower.member())
           && !follower.diskFull()
           && MUCH_FASTER * follower.diskNanos() < own) {
         return true;
@@ -196,7 +196,7 @@ final class ProgressTracker {
   }
 
   /** Returns whether a quorum has disk space. The caller checks the local disk. */
-  boolean quorumHasRoom() {
+  boolean quorumHasSpace() {
     return reached(follower -> follower.diskFull() ? 0 : 1, 1) == 1;
   }
 
@@ -243,12 +243,12 @@ final class ProgressTracker {
    * Returns the lowest index missing from any follower that has responded within an election
    * timeout.
    */
-  long lackedIndex() {
+  long firstMissingIndex() {
     long lacked = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
       Progress follower = at(i);
-      if (!follower.isSilent(state.nowNanos(), state.timeouts().electionNanos())) {
-        lacked = Math.min(lacked, follower.lackedIndex());
+      if (!follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos())) {
+        lacked = Math.min(lacked, follower.firstMissingIndex());
       }
     }
     return lacked;

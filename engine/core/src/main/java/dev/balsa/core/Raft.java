@@ -11,8 +11,8 @@ import java.util.List;
 public final class Raft implements ConsensusCore {
   private final State state;
   private Role role;
-  private RoleName toldRole = RoleName.FOLLOWER;
-  private long toldTerm;
+  private RoleName reportedRole = RoleName.FOLLOWER;
+  private long reportedTerm;
 
   /**
    * Creates a server, which starts as a follower (§5.2).
@@ -34,20 +34,20 @@ public final class Raft implements ConsensusCore {
       long nowNanos) {
     this.state = new State(id, configuration, settings, seed, recovered, nowNanos);
     // A sole voter does not need to wait for a leader.
-    long wait = state.membership().isAlone() ? 1 : state.timeouts().randomElectionNanos();
+    long wait = state.membership().isSoleVoter() ? 1 : state.timeouts().randomElectionNanos();
     this.role = new Follower(state, nowNanos + wait);
-    this.toldTerm = state.term();
+    this.reportedTerm = state.term();
   }
 
   @Override
   public List<Effect> step(long nowNanos, List<Event> events) {
     state.startTurn(nowNanos);
     for (int i = 0; i < events.size(); i++) {
-      take(events.get(i));
+      handle(events.get(i));
     }
     decide();
     state.transfer().settle();
-    List<Effect> effects = state.endTurn(role.lackedIndex());
+    List<Effect> effects = state.endTurn(role.firstMissingIndex());
     Check.that(deadlineNanos() - nowNanos > 0, "the deadline must be in the future after a turn");
     return effects;
   }
@@ -55,7 +55,7 @@ public final class Raft implements ConsensusCore {
   @Override
   public long deadlineNanos() {
     long deadline = role.deadlineNanos();
-    if (state.transfer().isUnderWay() && state.transfer().deadlineNanos() - deadline < 0) {
+    if (state.transfer().isInProgress() && state.transfer().deadlineNanos() - deadline < 0) {
       deadline = state.transfer().deadlineNanos();
     }
     return deadline;
@@ -81,14 +81,14 @@ public final class Raft implements ConsensusCore {
         role.followers());
   }
 
-  private void take(Event event) {
+  private void handle(Event event) {
     switch (event) {
       case Event.Received received -> receive(received.message());
       case Event.FromClient request -> {
         if (role instanceof Leader leader) {
-          leader.take(request);
+          leader.handle(request);
         } else {
-          state.refuse(request.id(), Refusal.NOT_LEADER);
+          state.reject(request.id(), Rejection.NOT_LEADER);
         }
       }
       case Event.Persisted persisted ->
@@ -100,7 +100,7 @@ public final class Raft implements ConsensusCore {
       }
       case Event.LogRead read -> role.logRead(read);
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
-      case Event.DiskHasRoom room -> state.diskHasRoom();
+      case Event.DiskHasRoom room -> state.diskHasSpace();
       case Event.SnapshotTaken taken ->
           state.snapshotTaken(taken.meta(), Math.min(taken.discardIndex(), role.neededIndex()));
       case Event.SnapshotReceived received -> {
@@ -130,7 +130,7 @@ public final class Raft implements ConsensusCore {
       return;
     }
     if (message instanceof Message.PreVote request) {
-      Voting.answer(state, request);
+      Voting.respond(state, request);
       return;
     }
     if (message instanceof Message.RequestVote request
@@ -138,13 +138,13 @@ public final class Raft implements ConsensusCore {
         && Voting.ignores(state, request)) {
       return;
     }
-    if (message instanceof Message.PreVoteResponse answer) {
-      state.membership().toldAbsent(answer.absentSince());
+    if (message instanceof Message.PreVoteResponse response) {
+      state.membership().onRemovalReported(response.absentSince());
     }
     if (message.term() > state.term()) {
       enterTermOf(message);
     } else if (message.term() < state.term() && !(message instanceof Message.PreVoteResponse)) {
-      answerPastTerm(message);
+      rejectStaleTerm(message);
       return;
     }
     become(role.on(message));
@@ -172,7 +172,7 @@ public final class Raft implements ConsensusCore {
    * Rejects a request with a stale term, which informs its sender of the current term (§5.1). Stale
    * responses are dropped.
    */
-  private void answerPastTerm(Message message) {
+  private void rejectStaleTerm(Message message) {
     if (message instanceof Message.AppendEntries request) {
       state.note(Mark.APPEND_FROM_OLD_TERM);
       // The sender may now be leader of the current term and must not mistake this response for an
@@ -195,10 +195,10 @@ public final class Raft implements ConsensusCore {
       role.leave();
       role = next;
     }
-    if (role.name() != toldRole || state.term() != toldTerm) {
-      toldRole = role.name();
-      toldTerm = state.term();
-      state.effects().observe(new Effect.RoleChanged(toldRole, toldTerm));
+    if (role.name() != reportedRole || state.term() != reportedTerm) {
+      reportedRole = role.name();
+      reportedTerm = state.term();
+      state.effects().observe(new Effect.RoleChanged(reportedRole, reportedTerm));
     }
   }
 

@@ -18,12 +18,12 @@ final class RaftLog {
    * order.
    */
 
-  private static final int CAPACITY_AT_START = 64;
+  private static final int INITIAL_CAPACITY = 64;
 
   /**
    * The divisor that gives the share of the cache that is retained even if no follower needs it.
    */
-  private static final int KEPT_PART = 64;
+  private static final int RETAINED_DIVISOR = 64;
 
   private final TermRuns terms;
   private final ConfigurationHistory configurations;
@@ -36,7 +36,7 @@ final class RaftLog {
    * A ring buffer: entry i is in slot i modulo the length, for i from {@code firstRecentIndex} to
    * {@code lastIndex}.
    */
-  private @Nullable Entry[] recent = new @Nullable Entry[CAPACITY_AT_START];
+  private @Nullable Entry[] recent = new @Nullable Entry[INITIAL_CAPACITY];
 
   private long firstRecentIndex;
   private long lastIndex;
@@ -57,18 +57,18 @@ final class RaftLog {
   /**
    * Creates a log from the recovered state.
    *
-   * @param began the cluster's initial configuration
+   * @param initial the cluster's initial configuration
    */
-  RaftLog(Configuration began, Recovered recovered, long recentBytesMax) {
+  RaftLog(Configuration initial, Recovered recovered, long recentBytesMax) {
     this.terms = new TermRuns(recovered.terms());
-    this.configurations = new ConfigurationHistory(began, recovered);
+    this.configurations = new ConfigurationHistory(initial, recovered);
     this.start = recovered.start();
     this.recentBytesMax = recentBytesMax;
-    this.keptBytes = recentBytesMax / KEPT_PART;
+    this.keptBytes = recentBytesMax / RETAINED_DIVISOR;
     this.lastIndex = recovered.lastIndex() - recovered.recent().size();
     this.firstRecentIndex = lastIndex + 1;
     for (Entry entry : recovered.recent()) {
-      remember(entry);
+      cache(entry);
     }
     this.durableIndex = lastIndex;
     this.firstUnwrittenIndex = lastIndex + 1;
@@ -137,7 +137,7 @@ final class RaftLog {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       configurations.append(entry.index(), entry.configuration());
     }
-    remember(entry);
+    cache(entry);
   }
 
   /**
@@ -204,7 +204,7 @@ final class RaftLog {
       terms.discard(upToIndex);
     }
     while (firstRecentIndex <= upToIndex) {
-      forgetFirst();
+      evictFirst();
     }
     sliced = List.of();
   }
@@ -217,7 +217,7 @@ final class RaftLog {
     LogId newStart = meta.logStart();
     Check.that(newStart.index() > start.index(), "the start of the log must advance");
     while (firstRecentIndex <= lastIndex) {
-      forgetFirst();
+      evictFirst();
     }
     terms.truncate(1);
     configurations.reset(meta.index(), meta.configuration());
@@ -238,7 +238,7 @@ final class RaftLog {
   }
 
   /** Starts the next numbered write and returns its entries. */
-  List<Entry> handOver(long nowNanos) {
+  List<Entry> submitWrite(long nowNanos) {
     List<Entry> entries = hasUnwritten() ? slice(firstUnwrittenIndex, Long.MAX_VALUE) : List.of();
     firstUnwrittenIndex = lastIndex + 1;
     startChanged = false;
@@ -276,7 +276,7 @@ final class RaftLog {
   }
 
   /** Returns whether the current write has been in progress for at least the given duration. */
-  boolean writeHangs(long nowNanos, long nanos) {
+  boolean isWriteStalled(long nowNanos, long nanos) {
     return !startsInFlightNanos.isEmpty() && nowNanos - writeBeganNanos() >= nanos;
   }
 
@@ -297,27 +297,27 @@ final class RaftLog {
   }
 
   /**
-   * Evicts durable entries up to an index from the cache. Entries below {@code lackedIndex} are
-   * evicted until only a small share of the cache is in use; others only while the cache exceeds
-   * its limit.
+   * Evicts durable entries up to an index from the cache. Entries below {@code firstMissingIndex}
+   * are evicted until only a small share of the cache is in use; others only while the cache
+   * exceeds its limit.
    *
-   * @param lackedIndex the lowest index that some follower is missing
+   * @param firstMissingIndex the lowest index that some follower is missing
    */
-  void evict(long upToIndex, long lackedIndex) {
+  void evict(long upToIndex, long firstMissingIndex) {
     long last = Math.min(upToIndex, durableIndex);
     while (firstRecentIndex <= last
-        && recentBytes > (firstRecentIndex < lackedIndex ? keptBytes : recentBytesMax)) {
-      forgetFirst();
+        && recentBytes > (firstRecentIndex < firstMissingIndex ? keptBytes : recentBytesMax)) {
+      evictFirst();
     }
   }
 
-  private void forgetFirst() {
+  private void evictFirst() {
     recentBytes -= recent(firstRecentIndex).sizeBytes();
     recent[slot(firstRecentIndex)] = null;
     firstRecentIndex++;
   }
 
-  private void remember(Entry entry) {
+  private void cache(Entry entry) {
     if (entry.index() - firstRecentIndex == recent.length) {
       @Nullable Entry[] old = recent;
       recent = new @Nullable Entry[2 * old.length];

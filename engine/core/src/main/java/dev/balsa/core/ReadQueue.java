@@ -28,7 +28,7 @@ final class ReadQueue {
   }
 
   /** Returns whether a round should be started for pending reads. */
-  boolean wantsRound() {
+  boolean needsRound() {
     return withoutRound > 0 && rounds.size() < ROUNDS_MAX;
   }
 
@@ -56,13 +56,13 @@ final class ReadQueue {
   }
 
   /** Rejects all pending reads because leadership was lost. */
-  void refuseAll(State state) {
+  void rejectAll(State state) {
     if (ids.isEmpty()) {
       return;
     }
     state.note(Mark.READS_LOST);
     while (!ids.isEmpty()) {
-      state.refuse(ids.removeFirst(), Refusal.LEADERSHIP_LOST);
+      state.reject(ids.removeFirst(), Rejection.LEADERSHIP_LOST);
     }
   }
 }

@@ -43,35 +43,35 @@ final class Reconfiguration {
   void propose(Event.ChangeMembership event) {
     Configuration now = state.configuration();
     if (!leader.hasCommittedInTerm()) {
-      state.refuse(event.id(), Refusal.NOT_READY);
+      state.reject(event.id(), Rejection.NOT_READY);
       return;
     }
     if (!isCommitted() || now.isJoint()) {
-      state.refuse(event.id(), Refusal.CHANGE_IN_PROGRESS);
+      state.reject(event.id(), Rejection.CHANGE_IN_PROGRESS);
       return;
     }
     MembershipTarget change = event.change();
     Configuration removal = change.removal(now);
-    boolean removes = !removal.equals(now) && canDecide(removal.voters());
+    boolean removes = !removal.equals(now) && hasResponsiveMajority(removal.voters());
     Configuration first = removes ? removal : change.firstStep(now);
     if (first.equals(now)) {
-      state.refuse(event.id(), Refusal.NO_CHANGE);
+      state.reject(event.id(), Rejection.NO_CHANGE);
       return;
     }
     // The required later steps of a change are no larger than the first.
     if (!fits(first)) {
-      state.refuse(event.id(), Refusal.TOO_LARGE);
+      state.reject(event.id(), Rejection.TOO_LARGE);
       return;
     }
-    if (!first.isStable() && !couldDecide(change.voters(), now)) {
-      state.refuse(event.id(), Refusal.WOULD_LOSE_QUORUM);
+    if (!first.isStable() && !mayHaveMajority(change.voters(), now)) {
+      state.reject(event.id(), Rejection.WOULD_LOSE_QUORUM);
       return;
     }
     if (now.isStaging()) {
       state.note(Mark.CHANGE_REPLACED);
     }
     long index = leader.append(first);
-    state.effects().answer(new Effect.Proposed(event.id(), index, 1, state.term()));
+    state.effects().respond(new Effect.Proposed(event.id(), index, 1, state.term()));
   }
 
   private boolean fits(Configuration configuration) {
@@ -93,10 +93,10 @@ final class Reconfiguration {
    * Returns whether a majority of the target voters are either responsive or new, and thus not
    * known to be down.
    */
-  private boolean couldDecide(List<Long> voters, Configuration now) {
+  private boolean mayHaveMajority(List<Long> voters, Configuration now) {
     int count = 0;
     for (long voter : voters) {
-      if (followers.isHeard(voter) || !now.votes(voter)) {
+      if (followers.isResponsive(voter) || !now.votes(voter)) {
         count++;
       }
     }
@@ -110,8 +110,8 @@ final class Reconfiguration {
       return;
     }
     List<Long> voters = now.isJoint() ? now.voters() : votersOfNextStep(now);
-    boolean isReady = !voters.isEmpty() && !isOver();
-    if (!isReady || !isCommitted() || !leader.hasCommittedInTerm() || leader.writeHangs()) {
+    boolean isReady = !voters.isEmpty() && !isLeaderRemoved();
+    if (!isReady || !isCommitted() || !leader.hasCommittedInTerm() || leader.isWriteStalled()) {
       return;
     }
     if (now.isJoint()) {
@@ -119,7 +119,7 @@ final class Reconfiguration {
       return;
     }
     Configuration joint = MembershipTarget.joint(now, voters);
-    if (canDecide(voters) && fits(joint)) {
+    if (hasResponsiveMajority(voters) && fits(joint)) {
       state.note(joint.isStaging() ? Mark.CHANGE_IN_PART : Mark.CHANGE_CAUGHT_UP);
       leader.append(joint);
     } else if (!waitNoted) {
@@ -128,10 +128,10 @@ final class Reconfiguration {
     }
   }
 
-  private boolean canDecide(List<Long> voters) {
+  private boolean hasResponsiveMajority(List<Long> voters) {
     int count = 0;
     for (long voter : voters) {
-      if (followers.isHeard(voter)) {
+      if (followers.isResponsive(voter)) {
         count++;
       }
     }
@@ -189,14 +189,16 @@ final class Reconfiguration {
     leaving.removeAll(step);
     // Prefer to retain the leader, because removing it causes an election.
     leaving.sort(
-        Comparator.comparing(followers::isHeard).thenComparing(id -> id == state.id()).reversed());
+        Comparator.comparing(followers::isResponsive)
+            .thenComparing(id -> id == state.id())
+            .reversed());
     int least = Math.min(staging.voters().size(), staging.next().size());
     step.addAll(leaving.subList(0, Math.max(0, least - step.size())));
     return List.copyOf(step);
   }
 
   /** Returns whether a committed, non-joint configuration excludes this leader from the voters. */
-  boolean isOver() {
+  boolean isLeaderRemoved() {
     Configuration now = state.configuration();
     return !now.isJoint() && !now.votes(state.id()) && isCommitted();
   }

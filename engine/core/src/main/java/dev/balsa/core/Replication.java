@@ -33,10 +33,10 @@ final class Replication {
   /**
    * Sends the messages that are due.
    *
-   * @param tellCommit whether to send the commit index to all followers immediately
+   * @param sendCommit whether to send the commit index to all followers immediately
    */
-  void replicate(ProgressTracker followers, long round, boolean tellCommit) {
-    boolean commitDue = tellCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
+  void replicate(ProgressTracker followers, long round, boolean sendCommit) {
+    boolean commitDue = sendCommit || (commitWaits && state.nowNanos() - commitDeadlineNanos >= 0);
     boolean someLackCommit = false;
     for (int i = 0; i < followers.size(); i++) {
       replicate(followers.at(i), round, commitDue);
@@ -84,9 +84,9 @@ final class Replication {
       }
       sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
     }
-    boolean tellCommit =
+    boolean sendCommit =
         follower.lacksCommit(state.commitIndex()) && (commitDue || follower.awaitsCommit());
-    if (follower.isDue(round) || tellCommit) {
+    if (follower.isDue(round) || sendCommit) {
       state.effects().send(appendEntries(follower, List.of(), round));
       follower.sentEmpty(round, state.commitIndex());
     }

@@ -38,7 +38,7 @@ sealed interface Role permits Follower, Candidate, Leader {
   long neededIndex();
 
   /** Returns the lowest index that a responsive follower is missing, which should stay cached. */
-  long lackedIndex();
+  long firstMissingIndex();
 
   /** Returns the members that have responded to this leader; empty in other roles. */
   default List<FollowerStatus> followers() {

@@ -47,7 +47,7 @@ public record Settings(
   private static final long GIB = 1 << 30;
 
   /** The default settings, which suit a single data center. */
-  public static final Settings STANDARD =
+  public static final Settings DEFAULT =
       new Settings(400, 80, 1536 * KIB, MIB, 8 * MIB, 64 * MIB, 64 * MIB, 100_000);
 
   /**

@@ -37,11 +37,11 @@ final class State {
   /**
    * Creates the state of a starting server.
    *
-   * @param began the cluster's initial configuration
+   * @param initial the cluster's initial configuration
    */
   State(
       long id,
-      Configuration began,
+      Configuration initial,
       Settings settings,
       long seed,
       Recovered recovered,
@@ -49,7 +49,7 @@ final class State {
     this.id = id;
     this.settings = settings;
     this.timeouts = new Timeouts(settings, seed);
-    this.log = new RaftLog(began, recovered, settings.recentBytesMax());
+    this.log = new RaftLog(initial, recovered, settings.recentBytesMax());
     this.term = recovered.hardState().term();
     this.votedFor = recovered.hardState().votedFor();
     this.snapshot = recovered.snapshot();
@@ -167,7 +167,7 @@ final class State {
    * Returns whether a leader other than the given server was active within the minimum election
    * timeout (dissertation §4.2.3).
    */
-  boolean leaderIsAliveBeside(long server) {
+  boolean hasActiveLeaderOtherThan(long server) {
     return leader != HardState.NONE
         && leader != server
         && nowNanos - leaderContactNanos < timeouts.electionNanos();
@@ -204,7 +204,7 @@ final class State {
     spareBytes = newSpareBytes;
   }
 
-  void diskHasRoom() {
+  void diskHasSpace() {
     diskFull = false;
   }
 
@@ -212,7 +212,7 @@ final class State {
    * Returns whether the entry fits on the disk. If the disk is nearly full, also reserves the
    * space.
    */
-  boolean takesRoomFor(Entry entry) {
+  boolean reserveSpaceFor(Entry entry) {
     if (!diskFull) {
       return true;
     }
@@ -259,8 +259,8 @@ final class State {
     effects.observe(new Effect.Noted(mark));
   }
 
-  void refuse(long request, Refusal reason) {
-    effects.answer(new Effect.Refused(request, reason, leader));
+  void reject(long request, Rejection reason) {
+    effects.respond(new Effect.Refused(request, reason, leader));
   }
 
   /** Returns whether a candidate's log is at least as up-to-date as this server's (§5.4.1). */
@@ -277,9 +277,9 @@ final class State {
   /**
    * Returns the effects of this turn.
    *
-   * @param lackedIndex the lowest index that some follower is missing
+   * @param firstMissingIndex the lowest index that some follower is missing
    */
-  List<Effect> endTurn(long lackedIndex) {
+  List<Effect> endTurn(long firstMissingIndex) {
     long index = Math.min(commitIndex, log.durableIndex());
     // Wait until the term is durable, so that a snapshot cannot survive a crash that loses the term
     // in which its entries were committed.
@@ -288,7 +288,7 @@ final class State {
       effects.commit(index);
     }
     membership.endTurn(committedHereIndex);
-    log.evict(commitIndex, lackedIndex);
+    log.evict(commitIndex, firstMissingIndex);
     HardState hardState = hardStateChanged ? new HardState(term, votedFor) : null;
     List<Effect> decided = effects.endTurn(hardState, log, nowNanos);
     if (hardStateChanged) {

@@ -9,10 +9,10 @@ import java.util.List;
  * log.
  */
 public final class TermRuns {
-  private static final int CAPACITY_AT_START = 8;
+  private static final int INITIAL_CAPACITY = 8;
 
-  private long[] terms = new long[CAPACITY_AT_START];
-  private long[] firstIndexes = new long[CAPACITY_AT_START];
+  private long[] terms = new long[INITIAL_CAPACITY];
+  private long[] firstIndexes = new long[INITIAL_CAPACITY];
   private int count;
 
   /** Creates an instance from runs in ascending order. */

@@ -13,7 +13,7 @@ final class Timeouts {
   static final int DISK_TIMEOUTS_MAX = 10;
 
   /** The number of priority levels that add one election timeout of delay. */
-  private static final int RELUCTANCE = 5;
+  private static final int PRIORITY_LEVELS_PER_TIMEOUT = 5;
 
   /**
    * The divisor for the random part of a shortened timeout. At ten heartbeats per election timeout,
@@ -23,14 +23,14 @@ final class Timeouts {
 
   private final long electionNanos;
   private final long heartbeatNanos;
-  private final long reluctanceNanos;
+  private final long priorityDelayNanos;
   private long seed;
 
   Timeouts(Settings settings, long seed) {
     this.electionNanos = settings.electionTimeoutMillis() * NANOS_PER_MILLI;
     this.heartbeatNanos = settings.heartbeatMillis() * NANOS_PER_MILLI;
-    this.reluctanceNanos =
-        electionNanos * (Settings.PRIORITY_MAX - settings.priority()) / RELUCTANCE;
+    this.priorityDelayNanos =
+        electionNanos * (Settings.PRIORITY_MAX - settings.priority()) / PRIORITY_LEVELS_PER_TIMEOUT;
     this.seed = seed;
   }
 
@@ -53,12 +53,12 @@ final class Timeouts {
    * (exclusive) (§5.2), plus a delay for low priority.
    */
   long randomElectionNanos() {
-    return electionNanos + reluctanceNanos + (random() >>> 1) % electionNanos;
+    return electionNanos + priorityDelayNanos + (random() >>> 1) % electionNanos;
   }
 
   /** Reduces the random part of a timeout from {@link #randomElectionNanos}. */
   long shortenedNanos(long waitNanos) {
-    long leastNanos = electionNanos + reluctanceNanos;
+    long leastNanos = electionNanos + priorityDelayNanos;
     return leastNanos + (waitNanos - leastNanos) / SHORTENING;
   }
 

@@ -73,8 +73,8 @@ public final class Trace {
               + "/"
               + proposed.term()
               + (proposed.count() == 1 ? "" : " count=" + proposed.count());
-      case Effect.Refused refused ->
-          "refused #" + refused.id() + " " + word(refused.reason()) + leader(refused.leader());
+      case Effect.Refused rejected ->
+          "refused #" + rejected.id() + " " + word(rejected.reason()) + leader(rejected.leader());
       case Effect.Transferred transferred ->
           "transferred #"
               + transferred.id()
@@ -239,7 +239,7 @@ public final class Trace {
   }
 
   /** Returns the trace name of a rejection reason. */
-  public static String word(Refusal reason) {
+  public static String word(Rejection reason) {
     return switch (reason) {
       case NOT_LEADER -> "not-leader";
       case LEADERSHIP_LOST -> "leadership-lost";

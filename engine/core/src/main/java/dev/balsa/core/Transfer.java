@@ -25,13 +25,13 @@ final class Transfer {
   private long target = HardState.NONE;
   private long term;
   private long deadlineNanos;
-  private long toldRound;
+  private long timeoutNowRound;
 
   Transfer(State state) {
     this.state = state;
   }
 
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return target != HardState.NONE;
   }
 
@@ -72,32 +72,32 @@ final class Transfer {
 
   private boolean isFit(Progress follower) {
     return !follower.diskFull()
-        && !follower.isSilent(state.nowNanos(), state.timeouts().electionNanos());
+        && !follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
   }
 
   /**
    * Rejects a proposal or membership change if a transfer is in progress, because it might never
    * commit. Returns whether it was rejected.
    */
-  boolean refuses(long proposal) {
-    if (isUnderWay()) {
+  boolean rejects(long proposal) {
+    if (isInProgress()) {
       state.note(Mark.PROPOSAL_HELD);
-      state.refuse(proposal, Refusal.HANDING_OVER);
+      state.reject(proposal, Rejection.HANDING_OVER);
     }
-    return isUnderWay();
+    return isInProgress();
   }
 
   /** Starts a transfer that a client requested, or rejects the request. */
   void request(Event.TransferLeadership event, ProgressTracker followers) {
-    if (isUnderWay()) {
-      state.refuse(event.id(), Refusal.HANDING_OVER);
+    if (isInProgress()) {
+      state.reject(event.id(), Rejection.HANDING_OVER);
       return;
     }
     Progress chosen = choose(event.to(), followers);
     if (chosen == null) {
-      state.refuse(event.id(), Refusal.NO_SUCH_TARGET);
-    } else if (chosen.isSilent(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.refuse(event.id(), Refusal.TARGET_SILENT);
+      state.reject(event.id(), Rejection.NO_SUCH_TARGET);
+    } else if (chosen.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos())) {
+      state.reject(event.id(), Rejection.TARGET_SILENT);
     } else {
       begin(chosen.member());
       requested = true;
@@ -107,23 +107,25 @@ final class Transfer {
 
   /** Starts a transfer without a client request. */
   void begin(long newTarget) {
-    Check.that(!isUnderWay(), "a transfer is already in progress");
+    Check.that(!isInProgress(), "a transfer is already in progress");
     state.note(Mark.TRANSFER_BEGUN);
     requested = false;
     target = newTarget;
     term = state.term();
     deadlineNanos = state.nowNanos() + state.timeouts().electionNanos();
-    toldRound = 0;
+    timeoutNowRound = 0;
   }
 
   /**
    * Sends TimeoutNow once the target has the entire log, which it needs to win the election.
    * Repeats it in each round in case it is lost.
    */
-  void hand(ProgressTracker followers, long round, Lease lease) {
-    Progress follower = isUnderWay() ? followers.find(target) : null;
-    if (follower != null && follower.matchIndex() == state.log().lastIndex() && toldRound < round) {
-      toldRound = round;
+  void sendTimeoutNow(ProgressTracker followers, long round, Lease lease) {
+    Progress follower = isInProgress() ? followers.find(target) : null;
+    if (follower != null
+        && follower.matchIndex() == state.log().lastIndex()
+        && timeoutNowRound < round) {
+      timeoutNowRound = round;
       lease.giveUp();
       state.effects().send(new Message.TimeoutNow(state.id(), target, state.term()));
     }
@@ -131,25 +133,25 @@ final class Transfer {
 
   /** Completes the transfer if its outcome is known. Called at the end of each turn. */
   void settle() {
-    if (!isUnderWay()) {
+    if (!isInProgress()) {
       return;
     }
     long leader = state.leader();
     if (leader == target) {
-      over(TransferOutcome.DONE, Mark.TRANSFER_DONE);
+      finish(TransferOutcome.DONE, Mark.TRANSFER_DONE);
     } else if (leader != HardState.NONE && leader != state.id()) {
-      over(TransferOutcome.ANOTHER_LEADS, Mark.TRANSFER_ELSEWHERE);
+      finish(TransferOutcome.ANOTHER_LEADS, Mark.TRANSFER_ELSEWHERE);
     } else if (state.nowNanos() - deadlineNanos >= 0
         || (leader == state.id() && state.term() > term)) {
-      over(TransferOutcome.TIMED_OUT, Mark.TRANSFER_TIMED_OUT);
+      finish(TransferOutcome.TIMED_OUT, Mark.TRANSFER_TIMED_OUT);
     }
   }
 
-  private void over(TransferOutcome outcome, Mark mark) {
+  private void finish(TransferOutcome outcome, Mark mark) {
     state.note(mark);
     target = HardState.NONE;
     if (requested) {
-      state.effects().answer(new Effect.Transferred(request, outcome, state.leader()));
+      state.effects().respond(new Effect.Transferred(request, outcome, state.leader()));
     }
   }
 }

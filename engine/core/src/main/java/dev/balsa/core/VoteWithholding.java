@@ -21,13 +21,13 @@ final class VoteWithholding {
   }
 
   /** Renews the promise after contact with the leader. */
-  void make(long newLeader) {
+  void renew(long newLeader) {
     leader = newLeader;
     untilNanos = state.nowNanos() + state.timeouts().electionNanos();
   }
 
   /** Returns whether a vote for the server would violate the promise. */
-  boolean isAgainst(long server) {
+  boolean forbidsVoteFor(long server) {
     return leases && server != leader && state.nowNanos() - untilNanos < 0;
   }
 

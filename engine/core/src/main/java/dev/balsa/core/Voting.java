@@ -11,7 +11,7 @@ final class Voting {
    *
    * @return whether the vote was granted
    */
-  static boolean answer(State state, Message.RequestVote request) {
+  static boolean respond(State state, Message.RequestVote request) {
     boolean granted = false;
     if (state.votedFor() == request.from()) {
       state.note(Mark.VOTE_REPEATED);
@@ -29,12 +29,12 @@ final class Voting {
       granted = true;
       state.voteFor(request.from());
     }
-    Message answer =
+    Message response =
         new Message.RequestVoteResponse(state.id(), request.from(), state.term(), granted);
     if (granted) {
-      state.effects().attest(answer);
+      state.effects().sendWhenDurable(response);
     } else {
-      state.effects().send(answer);
+      state.effects().send(response);
     }
     return granted;
   }
@@ -44,8 +44,8 @@ final class Voting {
    * (dissertation §4.2.3) or to protect its lease (§6.4.1).
    */
   static boolean ignores(State state, Message.RequestVote request) {
-    boolean alive = state.leaderIsAliveBeside(request.from());
-    boolean promised = state.voteWithholding().isAgainst(request.from());
+    boolean alive = state.hasActiveLeaderOtherThan(request.from());
+    boolean promised = state.voteWithholding().forbidsVoteFor(request.from());
     if (!alive && !promised) {
       return false;
     }
@@ -61,7 +61,7 @@ final class Voting {
    * Responds with whether a vote would be granted in the next term (dissertation §9.6). Does not
    * change the term, the vote or the election timer.
    */
-  static void answer(State state, Message.PreVote request) {
+  static void respond(State state, Message.PreVote request) {
     boolean granted = false;
     long absentSince = state.membership().absentSince(request.from(), state.commitIndex());
     if (absentSince > 0) {
@@ -69,12 +69,12 @@ final class Voting {
     }
     if (request.term() < state.term()) {
       state.note(Mark.PRE_VOTE_REFUSED_TERM);
-    } else if (state.leaderIsAliveBeside(request.from())) {
+    } else if (state.hasActiveLeaderOtherThan(request.from())) {
       state.note(Mark.PRE_VOTE_IGNORED);
       if (absentSince == 0) {
         return;
       }
-    } else if (state.voteWithholding().isAgainst(request.from())) {
+    } else if (state.voteWithholding().forbidsVoteFor(request.from())) {
       state.note(Mark.PRE_VOTE_IGNORED_BY_PROMISE);
       if (absentSince == 0) {
         return;

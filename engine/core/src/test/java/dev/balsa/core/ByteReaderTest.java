@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ByteReaderTest {
-  private static void refused(Bytes bytes, Consumer<ByteReader> read, String text) {
+  private static void rejected(Bytes bytes, Consumer<ByteReader> read, String text) {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> read.accept(new ByteReader("a thing", bytes)))
         .withMessage(text);
@@ -49,7 +49,7 @@ class ByteReaderTest {
     ByteReader in = new ByteReader("a thing", bytes(9, 0, 0, 0, 7, 9).slice(1, 5));
     assertThat(in.size("size")).isEqualTo(7);
     in.end();
-    refused(
+    rejected(
         bytes(9, 1, 9).slice(1, 2),
         part -> part.unsignedShort("port"),
         "a thing of 1 bytes is truncated in port, at byte 0");
@@ -57,23 +57,23 @@ class ByteReaderTest {
 
   @Test
   void rejectsOutOfRangeValues() {
-    refused(bytes(2), in -> in.bool("flag"), "flag is 2; it must be 0 or 1");
-    refused(
+    rejected(bytes(2), in -> in.bool("flag"), "flag is 2; it must be 0 or 1");
+    rejected(
         bytes(255, 255, 255, 255),
         in -> in.size("size"),
         "size is 4294967295; the maximum is 2147483647");
-    refused(
+    rejected(
         bytes(255, 255, 255, 255, 255, 255, 255, 255, 255, 2),
         in -> in.varint("term"),
         "a thing of 10 bytes has more than 64 bits for term, at byte 10");
-    refused(
+    rejected(
         bytes(3, 0, 0),
         in -> in.bytes("key"),
         "a thing of 3 bytes declares 3 for key, which exceeds the remaining bytes, at " + "byte 1");
-    refused(
+    rejected(
         bytes(0, 0, 0, 2, 0),
         in -> in.elements("pairs", 1),
         "pairs declares 2 elements of at least 1 bytes; 1 bytes remain");
-    refused(bytes(0, 0), ByteReader::end, "a thing of 2 bytes has 2 trailing bytes, at byte 0");
+    rejected(bytes(0, 0), ByteReader::end, "a thing of 2 bytes has 2 trailing bytes, at byte 0");
   }
 }

@@ -18,21 +18,21 @@ class ConfigurationTest {
 
   @Test
   void listsAreAscendingAndBounded() {
-    refused(() -> new Configuration(NONE, NONE, List.of(1L), NONE, List.of()));
-    refused(() -> of(ids(1, 10), NONE, NONE, NONE));
-    refused(() -> of(List.of(1L), ids(1, 10), NONE, NONE));
-    refused(() -> of(List.of(1L), NONE, NONE, ids(1, 10)));
-    refused(() -> of(List.of(1L), NONE, ids(2, 18), NONE));
-    refused(() -> of(List.of(1L), NONE, List.of(3L, 2L), NONE));
+    rejected(() -> new Configuration(NONE, NONE, List.of(1L), NONE, List.of()));
+    rejected(() -> of(ids(1, 10), NONE, NONE, NONE));
+    rejected(() -> of(List.of(1L), ids(1, 10), NONE, NONE));
+    rejected(() -> of(List.of(1L), NONE, NONE, ids(1, 10)));
+    rejected(() -> of(List.of(1L), NONE, ids(2, 18), NONE));
+    rejected(() -> of(List.of(1L), NONE, List.of(3L, 2L), NONE));
     assertThatCode(() -> of(ids(1, 9), ids(1, 9), ids(10, 25), NONE)).doesNotThrowAnyException();
     assertThat(Configuration.NONE.isNone()).isTrue();
   }
 
   @Test
   void validatesLearnersAndTargetVoters() {
-    refused(() -> of(List.of(1L, 2L), NONE, NONE, List.of(1L)));
-    refused(() -> of(List.of(1L), NONE, List.of(1L), NONE));
-    refused(() -> of(List.of(1L), NONE, List.of(2L), List.of(1L, 2L)));
+    rejected(() -> of(List.of(1L, 2L), NONE, NONE, List.of(1L)));
+    rejected(() -> of(List.of(1L), NONE, List.of(1L), NONE));
+    rejected(() -> of(List.of(1L), NONE, List.of(2L), List.of(1L, 2L)));
     Configuration demotes = of(List.of(1L, 2L), NONE, List.of(2L), List.of(1L, 3L));
     assertThat(demotes.isStaging()).isTrue();
     assertThat(demotes.votes(2)).isTrue();
@@ -51,11 +51,11 @@ class ConfigurationTest {
     Configuration configuration = new Configuration(List.of(1L), NONE, List.of(2L), NONE, some);
     assertThat(configuration.address(2)).isEqualTo("b:2");
     assertThat(configuration.address(3)).isEmpty();
-    refused(() -> new Configuration(List.of(1L), NONE, NONE, NONE, some));
-    refused(() ->
+    rejected(() -> new Configuration(List.of(1L), NONE, NONE, NONE, some));
+    rejected(() ->
         new Configuration(List.of(1L, 2L), NONE, NONE, NONE, List.of(some.get(1), some.get(0))));
-    refused(() -> new Address(1, ""));
-    refused(() -> new Address(1, "x".repeat(Configuration.ADDRESS_BYTES_MAX + 1)));
+    rejected(() -> new Address(1, ""));
+    rejected(() -> new Address(1, "x".repeat(Configuration.ADDRESS_BYTES_MAX + 1)));
     assertThatCode(() -> new Address(1, "x".repeat(Configuration.ADDRESS_BYTES_MAX)))
         .doesNotThrowAnyException();
   }
@@ -82,7 +82,7 @@ class ConfigurationTest {
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 2000; i++) {
       Configuration configuration = draw(random);
-      State state = new State(1, configuration, Settings.STANDARD, 1, Recovered.NOTHING, 0);
+      State state = new State(1, configuration, Settings.DEFAULT, 1, Recovered.NOTHING, 0);
       ProgressTracker followers = new ProgressTracker(state, 1);
       TreeMap<Long, Long> values = new TreeMap<>();
       values.put(1L, 0L);
@@ -111,7 +111,7 @@ class ConfigurationTest {
       assertThat(entry.configuration()).isEqualTo(configuration);
       for (int end = 0; end < bytes.length(); end++) {
         Bytes part = bytes.slice(0, end);
-        refused(() -> ConfigurationCodec.decode(part));
+        rejected(() -> ConfigurationCodec.decode(part));
       }
     }
   }
@@ -136,7 +136,7 @@ class ConfigurationTest {
     assertThatThrownBy(() ->
             new Entry(7, 1, EntryKind.CONFIGURATION, ConfigurationCodec.encode(Configuration.NONE)))
         .hasMessage("the configuration in entry 7 has no voters");
-    refused(() -> new Entry(7, 1, EntryKind.CONFIGURATION, Bytes.EMPTY));
+    rejected(() -> new Entry(7, 1, EntryKind.CONFIGURATION, Bytes.EMPTY));
   }
 
   @Test
@@ -189,7 +189,7 @@ class ConfigurationTest {
     return LongStream.rangeClosed(first, last).boxed().toList();
   }
 
-  private static void refused(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
+  private static void rejected(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
     assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class);
   }
 }

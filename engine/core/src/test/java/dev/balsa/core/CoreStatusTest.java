@@ -4,7 +4,7 @@ import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.configuration;
 import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -100,7 +100,7 @@ class CoreStatusTest {
     server.persisted();
     server.receive(ok(2, 1, 1, 0, 1));
     assertThat(status(server).followers()).containsExactly(new FollowerStatus(2, 1, false, 0));
-    server.receive(refused(3, 1, 1, 0, 0, 0), full(1, 1));
+    server.receive(rejected(3, 1, 1, 0, 0, 0), full(1, 1));
     assertThat(status(server).followers())
         .containsExactly(new FollowerStatus(2, 1, true, 0), new FollowerStatus(3, 0, false, 0));
     server.receive(append(2, 5, 0, 0, 0, 1));
@@ -112,7 +112,7 @@ class CoreStatusTest {
   void followerListIsLiveUntilCopied() {
     OneServer server = OneServer.of(3).settled();
     CoreStatus live = status(server);
-    CoreStatus settled = live.settled();
+    CoreStatus settled = live.immutableCopy();
     server.receive(full(1, 1));
     assertThat(live.followers().getFirst().diskFull()).isTrue();
     assertThat(settled.followers().getFirst().diskFull()).isFalse();

@@ -167,11 +167,11 @@ public final class OneServer {
   public OneServer candidate() {
     campaigning();
     if (raft.role() == RoleName.PRE_CANDIDATE) {
-      Message[] answers = new Message[voters / 2];
-      for (int i = 0; i < answers.length; i++) {
-        answers[i] = new Message.PreVoteResponse(i + 2, 1, raft.term(), raft.term(), true);
+      Message[] responses = new Message[voters / 2];
+      for (int i = 0; i < responses.length; i++) {
+        responses[i] = new Message.PreVoteResponse(i + 2, 1, raft.term(), raft.term(), true);
       }
-      receive(answers);
+      receive(responses);
     }
     return this;
   }
@@ -180,11 +180,11 @@ public final class OneServer {
   public OneServer leader() {
     candidate();
     persisted();
-    Message[] answers = new Message[voters / 2];
-    for (int i = 0; i < answers.length; i++) {
-      answers[i] = granted(i + 2, raft.term());
+    Message[] responses = new Message[voters / 2];
+    for (int i = 0; i < responses.length; i++) {
+      responses[i] = granted(i + 2, raft.term());
     }
-    receive(answers);
+    receive(responses);
     return this;
   }
 
@@ -228,7 +228,7 @@ public final class OneServer {
     return new Message.AppendEntriesResponse(from, 1, term, round, true, prev, match, 0, 0);
   }
 
-  public static Message refused(
+  public static Message rejected(
       long from, long term, long round, long prev, long hintIndex, long hintTerm) {
     return new Message.AppendEntriesResponse(
         from, 1, term, round, false, prev, 0, hintTerm, hintIndex);

@@ -65,7 +65,7 @@ class RaftLogTest {
     for (int i = 4; i < 200; i++) {
       log.append(entry(i, 1));
     }
-    log.handOver(0);
+    log.submitWrite(0);
     log.evict(199, 1);
     assertThat(log.firstRecentIndex()).as("not durable, stays").isEqualTo(4);
     log.persisted(1, 20);
@@ -83,7 +83,7 @@ class RaftLogTest {
     for (int i = 1; i < 100; i++) {
       log.append(entry(i, 1));
     }
-    log.handOver(0);
+    log.submitWrite(0);
     log.persisted(1, 20);
     log.evict(99, 50);
     assertThat(log.firstRecentIndex()).isEqualTo(50);
@@ -95,13 +95,13 @@ class RaftLogTest {
   void writesAreNumberedAndCompleteInOrder() {
     RaftLog log = log(1024);
     log.append(entry(1, 1));
-    assertThat(log.handOver(5)).containsExactly(entry(1, 1));
+    assertThat(log.submitWrite(5)).containsExactly(entry(1, 1));
     log.append(entry(2, 1));
-    assertThat(log.handOver(9)).containsExactly(entry(2, 1));
-    assertThat(log.handOver(9)).isEmpty();
+    assertThat(log.submitWrite(9)).containsExactly(entry(2, 1));
+    assertThat(log.submitWrite(9)).isEmpty();
     assertThat(log.lastWrite()).isEqualTo(3);
-    assertThat(log.writeHangs(14, 10)).isFalse();
-    assertThat(log.writeHangs(15, 10)).isTrue();
+    assertThat(log.isWriteStalled(14, 10)).isFalse();
+    assertThat(log.isWriteStalled(15, 10)).isTrue();
     log.persisted(2, 20);
     assertThat(log.durableIndex()).isEqualTo(2);
     log.persisted(1, 20);
@@ -114,18 +114,18 @@ class RaftLogTest {
   @Test
   void measuresLatencyPerWrite() {
     RaftLog log = log(1024);
-    log.handOver(100);
-    log.handOver(110);
+    log.submitWrite(100);
+    log.submitWrite(110);
     assertThat(log.writeNanos(130)).isEqualTo(30);
     log.persisted(1, 150);
     assertThat(log.writeNanos(160)).as("the previous write is still the slowest").isEqualTo(50);
-    assertThat(log.writeHangs(199, 50)).isFalse();
-    assertThat(log.writeHangs(200, 50)).isTrue();
+    assertThat(log.isWriteStalled(199, 50)).isFalse();
+    assertThat(log.isWriteStalled(200, 50)).isTrue();
     log.persisted(2, 220);
     assertThat(log.writeNanos(999)).isEqualTo(70);
-    assertThat(log.writeHangs(999, 50)).isFalse();
-    log.handOver(1000);
-    assertThat(log.writeHangs(1049, 50)).as("the time between writes does not count").isFalse();
+    assertThat(log.isWriteStalled(999, 50)).isFalse();
+    log.submitWrite(1000);
+    assertThat(log.isWriteStalled(1049, 50)).as("the time between writes does not count").isFalse();
   }
 
   @Test
@@ -133,7 +133,7 @@ class RaftLogTest {
     RaftLog log = log(1024, 1, 1);
     log.append(entry(3, 1));
     log.append(entry(4, 1));
-    log.handOver(0);
+    log.submitWrite(0);
     assertThat(log.truncate(4)).isTrue();
     log.append(entry(4, 2));
     assertThat(log.hasUnwritten()).isTrue();
@@ -142,7 +142,7 @@ class RaftLogTest {
     assertThat(log.truncate(2)).as("nothing in flight").isFalse();
     assertThat(log.durableIndex()).isEqualTo(1);
     log.append(entry(2, 3));
-    assertThat(log.handOver(0)).containsExactly(entry(2, 3));
+    assertThat(log.submitWrite(0)).containsExactly(entry(2, 3));
   }
 
   @Test
@@ -194,14 +194,14 @@ class RaftLogTest {
   void resetDiscardsLogAndInFlightWrites() {
     RaftLog log = log(1024, 1, 1);
     log.append(entry(3, 4));
-    log.handOver(0);
+    log.submitWrite(0);
     log.reset(new SnapshotMeta(9, 5, new Configuration(List.of(1L))));
     assertThat(log.lastIndex()).isEqualTo(9);
     assertThat(log.lastTerm()).isEqualTo(5);
     assertThat(log.durableIndex()).isEqualTo(9);
     assertThat(log.startChanged()).isTrue();
     log.append(entry(10, 5));
-    assertThat(log.handOver(0)).containsExactly(entry(10, 5));
+    assertThat(log.submitWrite(0)).containsExactly(entry(10, 5));
     assertThat(log.startChanged()).isFalse();
     log.persisted(1, 20);
     assertThat(log.durableIndex()).isEqualTo(9);
@@ -215,7 +215,7 @@ class RaftLogTest {
     for (int index = 3; index <= 12; index++) {
       log.append(entry(index, 1));
     }
-    log.handOver(0);
+    log.submitWrite(0);
     log.reset(new SnapshotMeta(9, 5, new Configuration(List.of(1L))));
     log.append(entry(10, 5));
     log.persisted(1, 20);

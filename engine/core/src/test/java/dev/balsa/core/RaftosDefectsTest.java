@@ -4,7 +4,7 @@ import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.granted;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static dev.balsa.core.OneServer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +51,7 @@ class RaftosDefectsTest {
     List<String> lines =
         server.on(
             new Event.Propose(1, List.of(Bytes.utf8("x"))),
-            new Event.Received(refused(3, 5, 1, 1, 0, 0)),
+            new Event.Received(rejected(3, 5, 1, 1, 0, 0)),
             new Event.Propose(2, List.of(Bytes.utf8("y"))));
     assertThat(lines).noneMatch(line -> line.contains("AppendEntries"));
     assertThat(lines).contains("refused #2 not-leader leader=none");
@@ -168,7 +168,7 @@ class RaftosDefectsTest {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.receive(ok(2, 1, 1, 1, 2));
-    assertThat(server.receive(refused(2, 1, 1, 1, 0, 0)))
+    assertThat(server.receive(rejected(2, 1, 1, 1, 0, 0)))
         .containsExactly("noted late refusal ignored");
     assertThat(server.propose(2, "y"))
         .contains("send AppendEntries 1->2 term=1 prev=2/1 [3/1 y] commit=1 round=1");
@@ -182,7 +182,7 @@ class RaftosDefectsTest {
       terms[0] = 1;
       OneServer server = OneServer.of(2, terms).leader();
       String probe = "send AppendEntries 1->2 term=5 prev=1/1 commit=0 round=1";
-      assertThat(server.receive(refused(2, 5, 1, length + 1, length + 1, 3))).contains(probe);
+      assertThat(server.receive(rejected(2, 5, 1, length + 1, length + 1, 3))).contains(probe);
     }
   }
 

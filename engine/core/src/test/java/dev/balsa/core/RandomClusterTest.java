@@ -25,10 +25,10 @@ class RandomClusterTest {
   private static final long ONE = Long.getLong("balsa.seed", 0);
 
   /** Paths that are unreachable if all peers follow the protocol. Other tests cover them. */
-  private static final Set<Mark> NEVER_MET = Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY);
+  private static final Set<Mark> UNREACHABLE = Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY);
 
   /** Paths so rare that a run may miss them. Other tests cover them. */
-  private static final Set<Mark> HARDLY_MET = Set.of(Mark.CHANGE_WAITS);
+  private static final Set<Mark> RARELY_REACHED = Set.of(Mark.CHANGE_WAITS);
 
   @Test
   void everySeedIsSafeAndRecovers() {
@@ -41,9 +41,9 @@ class RandomClusterTest {
       run(seed, marks);
       if (seed == SEEDS_FOR_ALL_MARKS) {
         Set<Mark> expected = EnumSet.allOf(Mark.class);
-        expected.removeAll(NEVER_MET);
-        expected.removeAll(HARDLY_MET);
-        marks.removeAll(HARDLY_MET);
+        expected.removeAll(UNREACHABLE);
+        expected.removeAll(RARELY_REACHED);
+        marks.removeAll(RARELY_REACHED);
         assertThat(marks).as("rare paths that were taken").containsExactlyElementsOf(expected);
       }
     }

@@ -3,7 +3,7 @@ package dev.balsa.core;
 import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static dev.balsa.core.OneServer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,7 +80,7 @@ class ReplicationTest {
   void nextMessageDetectsGap() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "lost");
-    assertThat(server.receive(refused(2, 1, 1, 2, 1, 1)))
+    assertThat(server.receive(rejected(2, 1, 1, 2, 1, 1)))
         .contains("send AppendEntries 1->2 term=1 prev=1/1 commit=1 round=1");
     assertThat(server.propose(2, "y")).noneMatch(line -> line.contains("AppendEntries 1->2"));
     assertThat(server.receive(ok(2, 1, 1, 1, 1)))
@@ -95,18 +95,18 @@ class ReplicationTest {
     server.propose(1, "x");
     server.receive(ok(2, 1, 1, 1, 2));
     server.receive(ok(2, 1, 1, 0, 1));
-    assertThat(server.receive(refused(2, 1, 1, 2, 0, 0)))
+    assertThat(server.receive(rejected(2, 1, 1, 2, 0, 0)))
         .containsExactly("noted late refusal ignored");
   }
 
   @Test
   void ignoresStaleRejectionsWhileProbing() {
     OneServer server = OneServer.of(2, 1, 1, 2, 2, 3, 3).leader();
-    assertThat(server.receive(refused(2, 4, 1, 6, 4, 2)))
+    assertThat(server.receive(rejected(2, 4, 1, 6, 4, 2)))
         .contains("send AppendEntries 1->2 term=4 prev=4/2 commit=0 round=1");
-    assertThat(server.receive(refused(2, 4, 1, 6, 2, 1), refused(2, 4, 1, 3, 2, 1)))
+    assertThat(server.receive(rejected(2, 4, 1, 6, 2, 1), rejected(2, 4, 1, 3, 2, 1)))
         .containsExactly("noted late refusal ignored", "noted late refusal ignored");
-    assertThat(server.receive(refused(2, 4, 1, 4, 2, 1)))
+    assertThat(server.receive(rejected(2, 4, 1, 4, 2, 1)))
         .contains("send AppendEntries 1->2 term=4 prev=2/1 commit=0 round=1");
   }
 
@@ -114,7 +114,7 @@ class ReplicationTest {
   void repeatsLostProbeWithHeartbeat() {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
-    server.receive(refused(2, 1, 1, 2, 1, 1));
+    server.receive(rejected(2, 1, 1, 2, 1, 1));
     assertThat(server.on()).isEmpty();
     assertThat(server.elapse(20))
         .contains("send AppendEntries 1->2 term=1 prev=1/1 commit=1 round=2");
@@ -141,7 +141,7 @@ class ReplicationTest {
     assertThat(server.elapse(1)).contains("noted follower silent, entries stop streaming");
     assertThat(server.elapse(20))
         .contains("send AppendEntries 1->2 term=2 prev=4/2 commit=0 round=3");
-    assertThat(server.receive(refused(2, 2, 3, 4, 3, 1)))
+    assertThat(server.receive(rejected(2, 2, 3, 4, 3, 1)))
         .contains("send AppendEntries 1->2 term=2 prev=3/1 commit=0 round=3");
     assertThat(server.receive(ok(2, 2, 3, 3, 3)))
         .contains("send AppendEntries 1->2 term=2 prev=3/1 [4/2 no-op] commit=0 round=3");
@@ -153,13 +153,13 @@ class ReplicationTest {
     server.propose(1, "lost");
     server.propose(2, "y");
     server.propose(3, "z");
-    server.receive(refused(2, 1, 1, 2, 1, 1));
+    server.receive(rejected(2, 1, 1, 2, 1, 1));
     assertThat(server.receive(ok(2, 1, 1, 1, 1))).anyMatch(line -> line.contains("2/1 lost"));
-    assertThat(server.receive(refused(2, 1, 1, 3, 1, 1))).noneMatch(line -> line.contains("1->2"));
+    assertThat(server.receive(rejected(2, 1, 1, 3, 1, 1))).noneMatch(line -> line.contains("1->2"));
 
     // The next heartbeat detects a second loss.
     server.elapse(20);
-    assertThat(server.receive(refused(2, 1, 2, 4, 1, 1)))
+    assertThat(server.receive(rejected(2, 1, 2, 4, 1, 1)))
         .contains("send AppendEntries 1->2 term=1 prev=1/1 commit=1 round=2");
   }
 
@@ -275,7 +275,7 @@ class ReplicationTest {
   @Test
   void readsEvictedEntriesFromDisk() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
-    server.receive(refused(2, 2, 1, 4, 1, 1));
+    server.receive(rejected(2, 2, 1, 4, 1, 1));
     assertThat(server.receive(ok(2, 2, 1, 1, 1)))
         .containsExactly(
             "noted follower found, entries stream again",
@@ -292,7 +292,7 @@ class ReplicationTest {
   @Test
   void retriesEmptyDiskReadInNextRound() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
-    server.receive(refused(2, 2, 1, 4, 1, 1));
+    server.receive(rejected(2, 2, 1, 4, 1, 1));
     server.receive(ok(2, 2, 1, 1, 1));
     assertThat(server.on(new Event.LogRead(2, 2, List.of())))
         .containsExactly("noted entries for a follower are not on disk");
@@ -303,7 +303,7 @@ class ReplicationTest {
   @Test
   void dropsStaleDiskRead() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
-    server.receive(refused(2, 2, 1, 4, 1, 1));
+    server.receive(rejected(2, 2, 1, 4, 1, 1));
     server.receive(ok(2, 2, 1, 1, 1));
     Event read = new Event.LogRead(2, 2, List.of(entry(2, 1)));
     // The follower turns out to have the entry that is being read.

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests leadership and election timeouts when writes take longer than an election timeout. */
 class SlowDiskTest {
-  private static Message says(long from, long round, int diskMillis) {
+  private static Message response(long from, long round, int diskMillis) {
     return new Message.AppendEntriesResponse(
         from, 1, 1, round, true, 1, 1, 0, 0, false, 0, Settings.PRIORITY_MAX, diskMillis);
   }
@@ -22,7 +22,7 @@ class SlowDiskTest {
   private static void write(OneServer leader, int millis, int otherDisksMillis) {
     for (int i = 0; i < millis / 20; i++) {
       leader.elapse(20);
-      leader.receive(says(2, 1, otherDisksMillis), says(3, 1, otherDisksMillis));
+      leader.receive(response(2, 1, otherDisksMillis), response(3, 1, otherDisksMillis));
     }
   }
 
@@ -42,7 +42,7 @@ class SlowDiskTest {
     leader.propose(1, "x");
     write(leader, 1000, 260);
     assertThat(leader.raft().role()).isEqualTo(RoleName.LEADER);
-    leader.receive(says(2, 1, 249));
+    leader.receive(response(2, 1, 249));
     assertThat(leader.raft().role()).isEqualTo(RoleName.FOLLOWER);
   }
 

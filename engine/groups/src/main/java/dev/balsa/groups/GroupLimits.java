@@ -13,7 +13,7 @@ import dev.balsa.core.Check;
  */
 public record GroupLimits(int groupsMax, int sharePercent) {
   /** The default limits. */
-  public static final GroupLimits STANDARD = new GroupLimits(10_000, 25);
+  public static final GroupLimits DEFAULT = new GroupLimits(10_000, 25);
 
   /**
    * Validates the limits.

@@ -101,7 +101,7 @@ public final class GroupLogs implements AutoCloseable {
     if (opened == null) {
       String marker = FileFormats.JOURNAL + CREATED;
       FileDisk files = openDisk(directory.path().resolve(FileFormats.JOURNAL), marker);
-      LogSettings settings = LogSettings.STANDARD.withOwner(directory.identity().directoryId());
+      LogSettings settings = LogSettings.DEFAULT.withOwner(directory.identity().directoryId());
       opened = Journal.open(files, settings, new GroupDisks());
       journal = opened;
       mark(marker);
@@ -116,8 +116,8 @@ public final class GroupLogs implements AutoCloseable {
     }
 
     @Override
-    public void refuses(int group, DamagedLogException why) throws IOException {
-      rejections.put(group, why);
+    public void markRejected(int group, DamagedLogException reason) throws IOException {
+      rejections.put(group, reason);
       mark(marker(group, REJECTED));
     }
   }
@@ -127,7 +127,7 @@ public final class GroupLogs implements AutoCloseable {
   }
 
   private FileDisk openDisk(Path path, String createdMarker) throws IOException {
-    DataDirectory.make(path);
+    DataDirectory.createDirectory(path);
     FileDisk files = FileDisk.at(path, volume);
     if (isMarked(createdMarker)
         && files.list().stream().noneMatch(name -> SegmentHeader.idOf(name) > 0)) {

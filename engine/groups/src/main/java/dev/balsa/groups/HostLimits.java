@@ -15,7 +15,7 @@ import dev.balsa.core.Check;
  *     members; 0 (never) to 3,600,000; the default is 5,000. Allow more than ten election timeouts,
  *     so that the member with the highest priority becomes leader first. Groups that use leases
  *     never quiesce
- * @param sleepMillisMax the maximum interval between heartbeats of a quiesced group; 100 to
+ * @param quiescedMillisMax the maximum interval between heartbeats of a quiesced group; 100 to
  *     3,600,000; the default is 60,000
  * @param gridMillis the timer granularity. Deadlines are rounded up to a multiple of it, so that
  *     groups send their messages together; 1 to 50; the default is 10
@@ -25,10 +25,10 @@ public record HostLimits(
     int logThreads,
     int applierThreads,
     int quietMillis,
-    int sleepMillisMax,
+    int quiescedMillisMax,
     int gridMillis) {
   /** The default limits. */
-  public static final HostLimits STANDARD = new HostLimits(10_000, 4, 1, 5_000, 60_000, 10);
+  public static final HostLimits DEFAULT = new HostLimits(10_000, 4, 1, 5_000, 60_000, 10);
 
   /**
    * Validates the limits.
@@ -40,25 +40,25 @@ public record HostLimits(
     Check.range("logThreads", logThreads, 1, 64);
     Check.range("applierThreads", applierThreads, 1, 64);
     Check.range("quietMillis", quietMillis, 0, 3_600_000);
-    Check.range("sleepMillisMax", sleepMillisMax, 100, 3_600_000);
+    Check.range("quiescedMillisMax", quiescedMillisMax, 100, 3_600_000);
     Check.range("gridMillis", gridMillis, 1, 50);
   }
 
   /** Returns a copy with the given maximum number of groups. */
   public HostLimits withGroupsMax(int newGroupsMax) {
     return new HostLimits(
-        newGroupsMax, logThreads, applierThreads, quietMillis, sleepMillisMax, gridMillis);
+        newGroupsMax, logThreads, applierThreads, quietMillis, quiescedMillisMax, gridMillis);
   }
 
   /** Returns a copy with the given thread counts. */
   public HostLimits withThreads(int newLogThreads, int newApplierThreads) {
     return new HostLimits(
-        groupsMax, newLogThreads, newApplierThreads, quietMillis, sleepMillisMax, gridMillis);
+        groupsMax, newLogThreads, newApplierThreads, quietMillis, quiescedMillisMax, gridMillis);
   }
 
   /** Returns a copy with the given quiescence intervals, in milliseconds. */
-  public HostLimits withSleep(int newQuietMillis, int newSleepMillisMax) {
+  public HostLimits withQuiescence(int newQuietMillis, int newQuiescedMillisMax) {
     return new HostLimits(
-        groupsMax, logThreads, applierThreads, newQuietMillis, newSleepMillisMax, gridMillis);
+        groupsMax, logThreads, applierThreads, newQuietMillis, newQuiescedMillisMax, gridMillis);
   }
 }

@@ -54,7 +54,7 @@ public final class MultiRaft implements AutoCloseable {
    * @see #start(DataDirectory, NetSettings, HostLimits, GroupLimits, NetListener)
    */
   public static MultiRaft start(DataDirectory directory, NetSettings network) {
-    return start(directory, network, HostLimits.STANDARD, GroupLimits.STANDARD, NetListener.NONE);
+    return start(directory, network, HostLimits.DEFAULT, GroupLimits.DEFAULT, NetListener.NONE);
   }
 
   /**

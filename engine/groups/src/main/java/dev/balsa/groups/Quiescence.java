@@ -47,23 +47,23 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
   private static final long FOLLOWER_FACTOR = 2;
 
   /** The content of a heartbeat; the group is idle while this stays the same. */
-  private record Calm(long leader, long term, long index) {}
+  private record IdleState(long leader, long term, long index) {}
 
   private final ConsensusCore core;
   private final long member;
   private final HostLimits limits;
-  private final long sleepNanos;
+  private final long quiescedNanos;
   private final LongPredicate connected;
   private Configuration configuration;
-  private final Set<Long> asked = new TreeSet<>();
-  private final Set<Long> answered = new TreeSet<>();
-  private @Nullable Calm calm;
-  private @Nullable Calm invitation;
-  private long calmSinceNanos;
+  private final Set<Long> heartbeatRecipients = new TreeSet<>();
+  private final Set<Long> acknowledged = new TreeSet<>();
+  private @Nullable IdleState idleState;
+  private @Nullable IdleState quiesceRequest;
+  private long idleSinceNanos;
   private long round;
-  private volatile boolean asleep;
-  private long turnedNanos;
-  private long stoodStillNanos;
+  private volatile boolean quiesced;
+  private long lastTurnNanos;
+  private long pausedNanos;
   private long wakeNanos = Long.MAX_VALUE;
 
   /**
@@ -84,7 +84,7 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
     this.member = member;
     this.configuration = configuration;
     this.limits = limits;
-    this.sleepNanos = (long) (limits.sleepMillisMax() * 1e6 * (1 + spread) / 2);
+    this.quiescedNanos = (long) (limits.quiescedMillisMax() * 1e6 * (1 + spread) / 2);
     this.connected = connected;
   }
 
@@ -109,24 +109,24 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
 
   @Override
   public List<Effect> step(long nowNanos, List<Event> events) {
-    if (asleep) {
+    if (quiesced) {
       if (events.isEmpty() && nowNanos < wakeNanos) {
         return List.of();
       }
-      boolean alone = events.isEmpty();
+      boolean timerOnly = events.isEmpty();
       wake(nowNanos);
       // After a timer wake-up, the group may quiesce again after one idle round.
-      calmSinceNanos = alone ? nowNanos - quietNanos() : nowNanos;
+      idleSinceNanos = timerOnly ? nowNanos - quietNanos() : nowNanos;
     }
-    turnedNanos = nowNanos;
-    List<Effect> effects = core.step(nowNanos - stoodStillNanos, events);
-    look(nowNanos, events, effects);
+    lastTurnNanos = nowNanos;
+    List<Effect> effects = core.step(nowNanos - pausedNanos, events);
+    trackActivity(nowNanos, events, effects);
     return effects;
   }
 
   @Override
   public long deadlineNanos() {
-    return asleep ? wakeNanos : core.deadlineNanos() + stoodStillNanos;
+    return quiesced ? wakeNanos : core.deadlineNanos() + pausedNanos;
   }
 
   @Override
@@ -138,37 +138,37 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
     return limits.quietMillis() * 1_000_000L;
   }
 
-  private void sleep(long nanos) {
-    asleep = true;
-    wakeNanos = turnedNanos + nanos;
+  private void quiesce(long nanos) {
+    quiesced = true;
+    wakeNanos = lastTurnNanos + nanos;
   }
 
   private void wake(long nowNanos) {
-    stoodStillNanos += nowNanos - turnedNanos;
-    asleep = false;
+    pausedNanos += nowNanos - lastTurnNanos;
+    quiesced = false;
     wakeNanos = Long.MAX_VALUE;
-    asked.clear();
-    answered.clear();
+    heartbeatRecipients.clear();
+    acknowledged.clear();
   }
 
   /** Returns whether the group is quiesced. May be called from any thread. */
-  public boolean isAsleep() {
-    return asleep;
+  public boolean isQuiesced() {
+    return quiesced;
   }
 
   /** Wakes the group for a client request, which is not a core event. A turn follows. */
   @Override
   public void requested(long nowNanos) {
-    if (asleep) {
+    if (quiesced) {
       wake(nowNanos);
     }
-    disturbed(nowNanos);
+    resetIdleState(nowNanos);
   }
 
   /** Records the leader's request to quiesce; {@link #turned} decides whether to comply. */
   @Override
   public void received(long from, PeerMessage.Quiesce message) {
-    invitation = new Calm(from, message.term(), message.index());
+    quiesceRequest = new IdleState(from, message.term(), message.index());
   }
 
   /**
@@ -177,49 +177,49 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
    */
   @Override
   public void turned(Transport transport) {
-    Calm invited = invitation;
-    invitation = null;
-    Calm seen = calm;
-    if (asleep || seen == null) {
+    IdleState requested = quiesceRequest;
+    quiesceRequest = null;
+    IdleState seen = idleState;
+    if (quiesced || seen == null) {
       return;
     }
     if (seen.leader() == member) {
-      if (turnedNanos - calmSinceNanos >= quietNanos() && allAgree()) {
-        for (long to : asked) {
+      if (lastTurnNanos - idleSinceNanos >= quietNanos() && allAgree()) {
+        for (long to : heartbeatRecipients) {
           transport.send(to, new PeerMessage.Quiesce(seen.term(), seen.index()));
         }
-        sleep(sleepNanos);
+        quiesce(quiescedNanos);
       }
-    } else if (seen.equals(invited)) {
-      sleep(FOLLOWER_FACTOR * limits.sleepMillisMax() * 1_000_000L);
+    } else if (seen.equals(requested)) {
+      quiesce(FOLLOWER_FACTOR * limits.quiescedMillisMax() * 1_000_000L);
     }
   }
 
   private boolean allAgree() {
-    if (!configuration.isStable() || !configuration.members().containsAll(asked)) {
+    if (!configuration.isStable() || !configuration.members().containsAll(heartbeatRecipients)) {
       return false;
     }
     for (long each : configuration.members()) {
-      if (each != member && !answered.contains(each) && connected.test(each)) {
+      if (each != member && !acknowledged.contains(each) && connected.test(each)) {
         return false;
       }
     }
     long voters =
         configuration.voters().stream()
-            .filter(each -> each == member || answered.contains(each))
+            .filter(each -> each == member || acknowledged.contains(each))
             .count();
     return 2 * voters > configuration.voters().size();
   }
 
-  private void disturbed(long nowNanos) {
-    calm = null;
-    calmSinceNanos = nowNanos;
-    asked.clear();
-    answered.clear();
+  private void resetIdleState(long nowNanos) {
+    idleState = null;
+    idleSinceNanos = nowNanos;
+    heartbeatRecipients.clear();
+    acknowledged.clear();
   }
 
   /** Checks whether a turn contained only heartbeats with the same content as before. */
-  private void look(long nowNanos, List<Event> events, List<Effect> effects) {
+  private void trackActivity(long nowNanos, List<Event> events, List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.ConfigurationChanged changed) {
         configuration = changed.configuration();
@@ -233,58 +233,60 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
       quiet = effects.get(i) instanceof Effect.Send send && quiet(nowNanos, send.message());
     }
     if (!quiet) {
-      disturbed(nowNanos);
+      resetIdleState(nowNanos);
     }
   }
 
   private boolean quiet(long nowNanos, Event.Received received) {
     Message message = received.message();
     if (message instanceof AppendEntries heartbeat) {
-      return heard(nowNanos, heartbeat);
+      return recordHeartbeat(nowNanos, heartbeat);
     }
-    Calm seen = calm;
-    if (!(message instanceof AppendEntriesResponse answer) || seen == null || !isWell(answer)) {
+    IdleState seen = idleState;
+    if (!(message instanceof AppendEntriesResponse response)
+        || seen == null
+        || !isHealthy(response)) {
       return false;
     }
-    if (answer.round() == round) {
-      answered.add(answer.from());
+    if (response.round() == round) {
+      acknowledged.add(response.from());
     }
-    return answer.term() == seen.term() && answer.matchIndex() == seen.index();
+    return response.term() == seen.term() && response.matchIndex() == seen.index();
   }
 
-  private static boolean isWell(AppendEntriesResponse answer) {
-    return answer.success() && !answer.diskFull();
+  private static boolean isHealthy(AppendEntriesResponse response) {
+    return response.success() && !response.diskFull();
   }
 
   private boolean quiet(long nowNanos, Message sent) {
-    if (sent instanceof AppendEntriesResponse answer) {
-      Calm seen = calm;
-      return seen != null && isWell(answer) && answer.matchIndex() == seen.index();
+    if (sent instanceof AppendEntriesResponse response) {
+      IdleState seen = idleState;
+      return seen != null && isHealthy(response) && response.matchIndex() == seen.index();
     }
     if (!connected.test(sent.to())) {
       // A leader keeps probing an unreachable member for the end of its log.
       return true;
     }
-    if (!(sent instanceof AppendEntries heartbeat) || !heard(nowNanos, heartbeat)) {
+    if (!(sent instanceof AppendEntries heartbeat) || !recordHeartbeat(nowNanos, heartbeat)) {
       return false;
     }
     if (heartbeat.round() != round) {
       round = heartbeat.round();
-      asked.clear();
-      answered.clear();
+      heartbeatRecipients.clear();
+      acknowledged.clear();
     }
-    asked.add(heartbeat.to());
+    heartbeatRecipients.add(heartbeat.to());
     return true;
   }
 
-  private boolean heard(long nowNanos, AppendEntries heartbeat) {
+  private boolean recordHeartbeat(long nowNanos, AppendEntries heartbeat) {
     if (!heartbeat.entries().isEmpty() || heartbeat.leaderCommit() != heartbeat.prevLogIndex()) {
       return false;
     }
-    Calm says = new Calm(heartbeat.from(), heartbeat.term(), heartbeat.prevLogIndex());
-    if (!says.equals(calm)) {
-      disturbed(nowNanos);
-      calm = says;
+    IdleState current = new IdleState(heartbeat.from(), heartbeat.term(), heartbeat.prevLogIndex());
+    if (!current.equals(idleState)) {
+      resetIdleState(nowNanos);
+      idleState = current;
     }
     return true;
   }

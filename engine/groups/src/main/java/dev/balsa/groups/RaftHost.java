@@ -11,9 +11,9 @@ import dev.balsa.node.Transport;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
+import dev.balsa.node.turns.DedicatedThreads;
 import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
-import dev.balsa.node.turns.OwnThreads;
 import dev.balsa.node.turns.Scheduler;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The threads are daemon threads named {@code balsa-<name>-consensus} and so on. Thread-safe.
  */
 public final class RaftHost implements AutoCloseable {
-  private static final int ALONE = 1;
+  private static final int SINGLE_THREAD = 1;
 
   private final HostLimits limits;
   private final String name;
@@ -54,17 +54,17 @@ public final class RaftHost implements AutoCloseable {
   private RaftHost(HostLimits limits, String name) {
     this.limits = limits;
     this.name = name;
-    this.snapshotWriter = OwnThreads.snapshotWriter("balsa-" + name + "-snapshot-writer");
+    this.snapshotWriter = DedicatedThreads.snapshotWriter("balsa-" + name + "-snapshot-writer");
     for (Scheduler.Duty duty : Scheduler.Duty.values()) {
       int count =
           switch (duty) {
             case LOG -> limits.logThreads();
             case APPLIER -> limits.applierThreads();
-            case CONSENSUS, SNAPSHOTS, SEGMENTS -> ALONE;
+            case CONSENSUS, SNAPSHOTS, SEGMENTS -> SINGLE_THREAD;
           };
       List<SharedThread> all = new ArrayList<>();
       for (int i = 1; i <= count; i++) {
-        String thread = "balsa-" + name + "-" + duty.word() + (count == 1 ? "" : "-" + i);
+        String thread = "balsa-" + name + "-" + duty.threadSuffix() + (count == 1 ? "" : "-" + i);
         all.add(new SharedThread(thread, clock, limits.gridMillis() * 1_000_000L));
       }
       threads.put(duty, List.copyOf(all));
@@ -95,18 +95,18 @@ public final class RaftHost implements AutoCloseable {
       Transport transport,
       StateMachine stateMachine,
       NodeObserver... observers) {
-    claim();
+    reserveSlot();
     SharedThreads scheduler = new SharedThreads(started.getAndIncrement());
     RaftNode node = null;
     try {
       node = RaftNode.start(settings, log, transport, stateMachine, List.of(observers), scheduler);
       return node;
     } finally {
-      settle(node, scheduler);
+      finishStart(node, scheduler);
     }
   }
 
-  private void claim() {
+  private void reserveSlot() {
     synchronized (nodes) {
       checkOpen();
       nodes.keySet().removeIf(RaftNode::isTerminated);
@@ -120,7 +120,7 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  private void settle(@Nullable RaftNode node, SharedThreads scheduler) {
+  private void finishStart(@Nullable RaftNode node, SharedThreads scheduler) {
     synchronized (nodes) {
       starting--;
       if (node != null) {
@@ -179,7 +179,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     boolean isAsleep() {
-      return quiescence != null && quiescence.isAsleep();
+      return quiescence != null && quiescence.isQuiesced();
     }
   }
 
@@ -197,7 +197,7 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /** Returns the number of nodes whose groups are quiesced. */
-  public int asleep() {
+  public int quiescedGroups() {
     synchronized (nodes) {
       return (int) nodes.values().stream().filter(SharedThreads::isAsleep).count();
     }

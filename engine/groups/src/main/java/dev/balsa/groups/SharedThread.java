@@ -40,12 +40,12 @@ final class SharedThread {
   private final long gridNanos;
   private final Parker parker = new Parker();
   private final ConcurrentLinkedQueue<Runner> ready = new ConcurrentLinkedQueue<>();
-  private final PriorityQueue<Alarm> alarms =
-      new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos));
+  private final PriorityQueue<Timer> timers =
+      new PriorityQueue<>(Comparator.comparingLong(Timer::nanos));
   private final AtomicInteger agents = new AtomicInteger();
   private volatile boolean closing;
 
-  private record Alarm(long nanos, Runner runner) {}
+  private record Timer(long nanos, Runner runner) {}
 
   /**
    * Creates a thread.
@@ -108,7 +108,7 @@ final class SharedThread {
 
   private void run() {
     while (true) {
-      if (turnDue(clock.nanos()) + turnReady() > 0) {
+      if (runExpired(clock.nanos()) + runReady() > 0) {
         continue;
       }
       parker.announce();
@@ -117,7 +117,7 @@ final class SharedThread {
           if (closing && agents.get() == 0) {
             return;
           }
-          Alarm next = alarms.peek();
+          Timer next = timers.peek();
           long waitNanos = next == null ? Long.MAX_VALUE : next.nanos() - clock.nanos();
           if (waitNanos > 0) {
             parker.park(waitNanos);
@@ -129,18 +129,18 @@ final class SharedThread {
     }
   }
 
-  private int turnDue(long nowNanos) {
+  private int runExpired(long nowNanos) {
     int due = 0;
-    for (Alarm alarm = alarms.peek();
-        alarm != null && alarm.nanos() <= nowNanos;
-        alarm = alarms.peek()) {
-      alarms.remove();
-      due += alarm.runner().alarm(alarm.nanos(), nowNanos) ? 1 : 0;
+    for (Timer timer = timers.peek();
+        timer != null && timer.nanos() <= nowNanos;
+        timer = timers.peek()) {
+      timers.remove();
+      due += timer.runner().alarm(timer.nanos(), nowNanos) ? 1 : 0;
     }
     return due;
   }
 
-  private int turnReady() {
+  private int runReady() {
     int turned = 0;
     while (turned < TURNS_MAX) {
       Runner next = ready.poll();
@@ -184,8 +184,8 @@ final class SharedThread {
     }
 
     @Override
-    public String whereabouts() {
-      return AgentRunner.whereabouts(thread);
+    public String describeLocation() {
+      return AgentRunner.describeLocation(thread);
     }
 
     /** An idle agent may have no timer, so wake it to recheck its deadline. */
@@ -221,7 +221,7 @@ final class SharedThread {
       if (closed) {
         return;
       }
-      // Callbacks that clients attach to a future may interrupt this thread; see OwnThread.
+      // Callbacks that clients attach to a future may interrupt this thread; see DedicatedThread.
       if (Thread.interrupted()) {
         LOGGER.log(System.Logger.Level.DEBUG, "ignored an interrupt of {0}", thread.getName());
       }
@@ -247,7 +247,7 @@ final class SharedThread {
       long nanos = Math.ceilDiv(deadline, gridNanos) * gridNanos;
       if (nanos < alarmNanos) {
         alarmNanos = nanos;
-        alarms.add(new Alarm(nanos, this));
+        timers.add(new Timer(nanos, this));
       }
     }
 

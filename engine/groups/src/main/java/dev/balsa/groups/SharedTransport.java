@@ -81,9 +81,9 @@ public final class SharedTransport implements AutoCloseable {
     connections.peers(members);
   }
 
-  /** Isolates this member from the given members; see {@link TcpTransport#cutOff}. */
+  /** Isolates this member from the given members; see {@link TcpTransport#partitionFrom}. */
   public void cutOff(Set<Long> members) {
-    connections.cutOff(members);
+    connections.partitionFrom(members);
   }
 
   /** Closes all connections; see {@link TcpTransport#close}. Idempotent. */

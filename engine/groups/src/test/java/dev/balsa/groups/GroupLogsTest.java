@@ -46,12 +46,12 @@ class GroupLogsTest {
     }
   }
 
-  private Path folder(int group) {
+  private Path directory(int group) {
     return temporary.resolve("groups").resolve(Integer.toString(group));
   }
 
-  private static void empty(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static void empty(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         Files.delete(file);
       }
@@ -97,18 +97,18 @@ class GroupLogsTest {
   void rejectsOnlyGroupWithMissingLog() throws IOException {
     write(1, 19);
     write(2, 20);
-    empty(folder(1));
+    empty(directory(1));
     try (GroupLogs data = open()) {
-      DataDirectoryException refusal =
+      DataDirectoryException rejection =
           catchThrowableOfType(
               DataDirectoryException.class, () -> data.openLog(1, Workload.SETTINGS));
-      assertThat(refusal.problem()).isEqualTo(new Problem.LogMissing());
-      assertThat(refusal).hasMessageContaining("groups/1").hasMessageContaining("lost its log");
+      assertThat(rejection.problem()).isEqualTo(new Problem.LogMissing());
+      assertThat(rejection).hasMessageContaining("groups/1").hasMessageContaining("lost its log");
     }
     assertThat(term(2)).isEqualTo(20);
-    empty(folder(2));
-    Files.delete(folder(1));
-    Files.delete(folder(2));
+    empty(directory(2));
+    Files.delete(directory(1));
+    Files.delete(directory(2));
     Files.delete(temporary.resolve("groups"));
     assertThatThrownBy(() -> term(2)).isInstanceOf(DataDirectoryException.class);
   }
@@ -117,7 +117,7 @@ class GroupLogsTest {
   @Test
   void replaysWritesFromJournal() throws IOException {
     write(1, 19);
-    Path segment = folder(1).resolve(SegmentHeader.fileName(1));
+    Path segment = directory(1).resolve(SegmentHeader.fileName(1));
     byte[] before = Files.readAllBytes(segment);
     write(1, 20);
     byte[] recovered = Files.readAllBytes(segment);
@@ -131,9 +131,9 @@ class GroupLogsTest {
   void permanentlyRejectsGroupMissingDuringReplay() throws IOException {
     write(2, 20);
     write(1, 19);
-    Files.move(folder(1), temporary.resolve("aside"));
+    Files.move(directory(1), temporary.resolve("aside"));
     assertThat(term(2)).isEqualTo(20);
-    Files.move(temporary.resolve("aside"), folder(1));
+    Files.move(temporary.resolve("aside"), directory(1));
     for (int start = 0; start < 2; start++) {
       assertThatThrownBy(() -> term(1))
           .isInstanceOf(DamagedLogException.class)
@@ -157,8 +157,8 @@ class GroupLogsTest {
   void rejectsLogOfAnotherGroup() throws IOException {
     write(1, 19);
     write(2, 20);
-    Files.move(folder(1), temporary.resolve("aside"));
-    Files.move(folder(2), folder(1));
+    Files.move(directory(1), temporary.resolve("aside"));
+    Files.move(directory(2), directory(1));
     assertThatThrownBy(() -> term(1))
         .isInstanceOf(DamagedLogException.class)
         .hasMessageContaining("it belongs to group 2, not 1");

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupsOverTcpTest {
   private static final int GROUPS = 30;
   private static final LogSettings LOG =
-      LogSettings.STANDARD.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
-  private static final HostLimits LIMITS = HostLimits.STANDARD.withSleep(1_000, 600_000);
+      LogSettings.DEFAULT.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
+  private static final HostLimits LIMITS = HostLimits.DEFAULT.withQuiescence(1_000, 600_000);
   private static final Configuration VOTERS = new Configuration(List.of(1L, 2L, 3L));
   private static final Bytes POISON = Bytes.utf8("poison");
 
@@ -82,7 +82,7 @@ class GroupsOverTcpTest {
                 data,
                 members.settings(data.identity()),
                 LIMITS,
-                GroupLimits.STANDARD,
+                GroupLimits.DEFAULT,
                 NetListener.NONE),
             new ArrayList<>());
     sites.put(member, site);
@@ -118,19 +118,21 @@ class GroupsOverTcpTest {
   }
 
   private void writeToAll(long member, String word) throws Exception {
-    List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+    List<CompletableFuture<Bytes>> responses = new ArrayList<>();
     for (int group = 0; group < GROUPS; group++) {
-      answers.add(node(member, group).propose(Bytes.utf8(word + " in " + group)));
+      responses.add(node(member, group).propose(Bytes.utf8(word + " in " + group)));
     }
     for (int group = 0; group < GROUPS; group++) {
-      assertThat(Await.result(answers.get(group)).utf8()).isEqualTo(word + " in " + group);
+      assertThat(Await.result(responses.get(group)).utf8()).isEqualTo(word + " in " + group);
     }
   }
 
-  private void awaitSleep() {
+  private void awaitQuiescence() {
     Await.until(
         "all groups are quiesced",
-        () -> sites.values().stream().allMatch(site -> site.groups().host().asleep() == GROUPS));
+        () ->
+            sites.values().stream()
+                .allMatch(site -> site.groups().host().quiescedGroups() == GROUPS));
   }
 
   @Test
@@ -138,18 +140,18 @@ class GroupsOverTcpTest {
     openAll();
     writeToAll(1, "first");
     writeToAll(2, "second");
-    awaitSleep();
+    awaitQuiescence();
     long frames = site(1).groups().transport().status().get(2L).framesOut();
     writeToAll(3, "third");
     assertThat(site(1).groups().transport().status().get(2L).framesOut()).isGreaterThan(frames);
-    awaitSleep();
+    awaitQuiescence();
     close(3);
     // A write that is forwarded before the loss is noticed would have an unknown outcome.
     Await.until(
         "member 1 follows member 3 in no group",
         () -> site(1).nodes().stream().noneMatch(node -> node.status().leader() == 3));
     writeToAll(1, "fourth");
-    awaitSleep();
+    awaitQuiescence();
     open(3);
     Await.until(
         "member 3 has caught up",
@@ -189,7 +191,7 @@ class GroupsOverTcpTest {
   void replacesLeaderThatLeavesOneQuiescedGroup() throws Exception {
     openAll();
     writeToAll(1, "first");
-    awaitSleep();
+    awaitQuiescence();
     long leader = node(1, 5).status().leader();
     long other = leader == 1 ? 2 : 1;
     long elsewhere = node(1, 6).status().term();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SystemTest
 class MultiRaftTest {
-  private static final LogSettings LOG = LogSettings.STANDARD.withSizes(64 << 10, 16 << 10);
+  private static final LogSettings LOG = LogSettings.DEFAULT.withSizes(64 << 10, 16 << 10);
 
   @TempDir Path root;
   private final Members members = new Members(2);
@@ -59,7 +59,7 @@ class MultiRaftTest {
       throws IOException {
     NodeSettings settings =
         NodeSettings.of(id, new Configuration(List.of(id)), group)
-            .withLimits(NodeLimits.STANDARD.withTimeouts(120_000, 120_000));
+            .withLimits(NodeLimits.DEFAULT.withTimeouts(120_000, 120_000));
     return member.startGroup(group, settings, LOG, machine);
   }
 
@@ -106,8 +106,7 @@ class MultiRaftTest {
     assertThatThrownBy(() -> open("stale", 2))
         .isInstanceOfSatisfying(
             DataDirectoryException.class,
-            e ->
-                assertThat(e.problem()).isInstanceOf(DataDirectoryException.Problem.Retired.class));
+            e -> assertThat(e.problem()).isInstanceOf(DataDirectoryException.Problem.Fenced.class));
   }
 
   @Test
@@ -141,8 +140,8 @@ class MultiRaftTest {
         MultiRaft.start(
             directory,
             members.settings(directory.identity()),
-            HostLimits.STANDARD.withGroupsMax(1),
-            GroupLimits.STANDARD,
+            HostLimits.DEFAULT.withGroupsMax(1),
+            GroupLimits.DEFAULT,
             NetListener.NONE)) {
       startGroup(member, 1, 7, new ListMachine());
       assertThatThrownBy(() -> startGroup(member, 1, 8, new ListMachine()))

@@ -14,8 +14,8 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
-import dev.balsa.node.driver.TurnedCluster;
-import dev.balsa.node.turns.OwnThreads;
+import dev.balsa.node.driver.SteppedCluster;
+import dev.balsa.node.turns.DedicatedThreads;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +29,15 @@ class QuiescenceTest {
   private static final int QUIET_MILLIS = 4_000;
   private static final int SLEEP_MILLIS_MAX = 8_000;
   private static final HostLimits LIMITS =
-      HostLimits.STANDARD.withSleep(QUIET_MILLIS, SLEEP_MILLIS_MAX);
-  private static final HostLimits DEEP = LIMITS.withSleep(QUIET_MILLIS, 3_600_000);
+      HostLimits.DEFAULT.withQuiescence(QUIET_MILLIS, SLEEP_MILLIS_MAX);
+  private static final HostLimits DEEP = LIMITS.withQuiescence(QUIET_MILLIS, 3_600_000);
 
   @TempDir Path directory;
   private final AtomicInteger messages = new AtomicInteger();
 
-  private TurnedCluster cluster(long seed, HostLimits limits) {
-    TurnedCluster cluster =
-        new TurnedCluster(
+  private SteppedCluster cluster(long seed, HostLimits limits) {
+    SteppedCluster cluster =
+        new SteppedCluster(
             directory.resolve("seed-" + seed),
             3,
             seed,
@@ -50,30 +50,30 @@ class QuiescenceTest {
   }
 
   /** Returns the number of messages sent during the given time. */
-  private int sent(TurnedCluster cluster, int millis) {
+  private int sent(SteppedCluster cluster, int millis) {
     int before = messages.get();
-    cluster.pass(millis);
+    cluster.advance(millis);
     return messages.get() - before;
   }
 
-  private void awaitSleep(TurnedCluster cluster) {
+  private void awaitQuiescence(SteppedCluster cluster) {
     cluster.until("the group is quiesced", () -> sent(cluster, 500) == 0);
   }
 
-  private static void write(TurnedCluster cluster, long member, String command) {
-    CompletableFuture<Bytes> answer = cluster.member(member).propose(command);
-    cluster.until(command + " completes", answer::isDone);
-    assertThat(answer).isCompleted();
+  private static void write(SteppedCluster cluster, long member, String command) {
+    CompletableFuture<Bytes> response = cluster.member(member).propose(command);
+    cluster.until(command + " completes", response::isDone);
+    assertThat(response).isCompleted();
   }
 
   @Test
   void idleGroupSendsNothingAndKeepsLeader() {
-    try (TurnedCluster cluster = cluster(1, DEEP)) {
+    try (SteppedCluster cluster = cluster(1, DEEP)) {
       long leader = cluster.leader().id();
       long term = cluster.leader().node().status().term();
       write(cluster, leader, "one");
       assertThat(sent(cluster, QUIET_MILLIS / 2)).isPositive();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       for (int i = 0; i < 20; i++) {
         assertThat(sent(cluster, 30_000)).isZero();
       }
@@ -84,17 +84,17 @@ class QuiescenceTest {
 
   @Test
   void requestOnAnyMemberWakesGroupTemporarily() {
-    try (TurnedCluster cluster = cluster(2, DEEP)) {
+    try (SteppedCluster cluster = cluster(2, DEEP)) {
       for (long member : cluster.configuration.voters()) {
         cluster.leader();
-        awaitSleep(cluster);
+        awaitQuiescence(cluster);
         write(cluster, member, "by " + member);
-        awaitSleep(cluster);
+        awaitQuiescence(cluster);
         CompletableFuture<List<String>> read = cluster.member(member).read();
         cluster.until("read", read::isDone);
         assertThat(resultOf(read)).contains("by " + member);
       }
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       assertThat(cluster.members.values())
           .allSatisfy(each -> assertThat(each.machine().applied()).hasSize(3));
     }
@@ -102,9 +102,9 @@ class QuiescenceTest {
 
   @Test
   void detectsLeaderCrashImmediately() {
-    try (TurnedCluster cluster = cluster(3, DEEP)) {
+    try (SteppedCluster cluster = cluster(3, DEEP)) {
       long leader = cluster.leader().id();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       cluster.kill(leader);
       long before = cluster.clock.nanos();
       assertThat(cluster.leader().id()).isNotEqualTo(leader);
@@ -114,9 +114,9 @@ class QuiescenceTest {
 
   @Test
   void detectsIsolatedLeaderOnClientRequest() {
-    try (TurnedCluster cluster = cluster(4, DEEP)) {
+    try (SteppedCluster cluster = cluster(4, DEEP)) {
       long leader = cluster.leader().id();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       cluster.network.isolate(leader);
       long other = leader == 1 ? 2 : 1;
       CompletableFuture<Bytes> lost = cluster.member(other).propose("perhaps lost");
@@ -128,9 +128,9 @@ class QuiescenceTest {
 
   @Test
   void eventuallyDetectsIsolatedLeader() {
-    try (TurnedCluster cluster = cluster(5, LIMITS)) {
+    try (SteppedCluster cluster = cluster(5, LIMITS)) {
       long leader = cluster.leader().id();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       cluster.network.isolate(leader);
       cluster.until(
           "another member is the leader",
@@ -143,25 +143,25 @@ class QuiescenceTest {
 
   @Test
   void quiescesWithoutDeadMemberAndLetsItRejoin() {
-    try (TurnedCluster cluster = cluster(6, DEEP)) {
+    try (SteppedCluster cluster = cluster(6, DEEP)) {
       long dead = cluster.follower().id();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       cluster.kill(dead);
       write(cluster, cluster.leader().id(), "without it");
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       cluster.start(dead);
       cluster.until(
           "the member has caught up",
           () -> cluster.member(dead).machine().applied().contains("without it"));
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
     }
   }
 
   @Test
   void doesNotQuiesceWithoutMajority() {
-    try (TurnedCluster cluster = cluster(7, DEEP)) {
+    try (SteppedCluster cluster = cluster(7, DEEP)) {
       long leader = cluster.leader().id();
-      awaitSleep(cluster);
+      awaitQuiescence(cluster);
       for (long member : cluster.configuration.voters()) {
         if (member != leader) {
           cluster.kill(member);
@@ -175,11 +175,11 @@ class QuiescenceTest {
 
   @Test
   void toleratesLostQuiesceMessages() {
-    try (TurnedCluster cluster = cluster(8, LIMITS)) {
+    try (SteppedCluster cluster = cluster(8, LIMITS)) {
       cluster.leader();
       cluster.network.lose(message -> message instanceof PeerMessage.Quiesce);
       for (int i = 0; i < 4; i++) {
-        cluster.pass(15_000);
+        cluster.advance(15_000);
       }
       cluster.network.heal();
       write(cluster, cluster.leader().id(), "after all");
@@ -191,12 +191,12 @@ class QuiescenceTest {
     for (long seed = 100; seed < 140; seed++) {
       Random random = new Random(seed);
       List<String> acknowledged = new ArrayList<>();
-      try (TurnedCluster cluster = cluster(seed, LIMITS)) {
+      try (SteppedCluster cluster = cluster(seed, LIMITS)) {
         long dead = 0;
         for (int move = 0; move < 25; move++) {
           long member = 1L + random.nextInt(3);
           switch (random.nextInt(6)) {
-            case 0 -> cluster.pass(random.nextInt(20_000));
+            case 0 -> cluster.advance(random.nextInt(20_000));
             case 1 -> cluster.network.cut(member, 1L + random.nextInt(3));
             case 2 -> cluster.network.heal();
             case 3 -> {
@@ -211,9 +211,9 @@ class QuiescenceTest {
             default -> {
               if (member != dead) {
                 String command = "move " + move;
-                CompletableFuture<Bytes> answer = cluster.member(member).propose(command);
-                cluster.until("the request completes", answer::isDone);
-                if (!answer.isCompletedExceptionally()) {
+                CompletableFuture<Bytes> response = cluster.member(member).propose(command);
+                cluster.until("the request completes", response::isDone);
+                if (!response.isCompletedExceptionally()) {
                   acknowledged.add(command);
                 }
               }
@@ -240,21 +240,21 @@ class QuiescenceTest {
   void neverQuiescesWithLeasesOrWithoutHost() {
     Configuration voters = new Configuration(List.of(1L, 2L, 3L));
     NodeSettings usual = NodeSettings.of(1, voters, 1);
-    NodeSettings leases = usual.withConsensus(Settings.STANDARD.withLeases(10));
+    NodeSettings leases = usual.withConsensus(Settings.DEFAULT.withLeases(10));
     Transport transport = new MemoryNetwork().transport(1);
-    Raft raft = new Raft(1, voters, Settings.STANDARD, 1, Recovered.NOTHING, 0);
+    Raft raft = new Raft(1, voters, Settings.DEFAULT, 1, Recovered.NOTHING, 0);
     assertThat(Quiescence.of(raft, usual, LIMITS, transport)).isNotNull();
     assertThat(Quiescence.of(raft, leases, LIMITS, transport)).isNull();
-    assertThat(Quiescence.of(raft, usual, LIMITS.withSleep(0, 100), transport)).isNull();
-    assertThat(new OwnThreads(1).core(usual, raft, transport)).isSameAs(raft);
+    assertThat(Quiescence.of(raft, usual, LIMITS.withQuiescence(0, 100), transport)).isNull();
+    assertThat(new DedicatedThreads(1).core(usual, raft, transport)).isSameAs(raft);
   }
 
   @Test
   void nodeWithoutQuiescenceIgnoresQuiesceMessage() {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 9)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 9)) {
       long leader = cluster.leader().id();
       NodeStatus status = cluster.leader().node().status();
-      for (TurnedCluster.Member each : cluster.members.values()) {
+      for (SteppedCluster.Member each : cluster.members.values()) {
         if (each.id() != leader) {
           each.node().received(leader, new PeerMessage.Quiesce(status.term(), status.lastIndex()));
         }

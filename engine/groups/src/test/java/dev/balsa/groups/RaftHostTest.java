@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftHostTest {
   private static final int GROUPS = 20;
   private static final LogSettings LOG =
-      LogSettings.STANDARD.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
+      LogSettings.DEFAULT.withSizes(64 << 10, 16 << 10).withMemory(16 << 10, 64 << 10);
   private static final Configuration VOTERS = new Configuration(List.of(1L, 2L, 3L));
 
   @TempDir Path directory;
@@ -52,12 +52,12 @@ class RaftHostTest {
   @BeforeEach
   void startHosts() {
     for (long member : VOTERS.voters()) {
-      hosts.put(member, RaftHost.start(HostLimits.STANDARD, "test-" + member));
+      hosts.put(member, RaftHost.start(HostLimits.DEFAULT, "test-" + member));
     }
   }
 
   @AfterEach
-  void nothingIsLeftOfThem() {
+  void closeHosts() {
     // Otherwise a leader might wait for a transfer to a member whose host was just closed.
     nodes.values().forEach(group -> group.values().forEach(RaftNode::shutdown));
     hosts.values().forEach(RaftHost::close);
@@ -118,14 +118,14 @@ class RaftHostTest {
   @Test
   void groupsShareThreadsAndKeepSeparateState() throws Exception {
     startGroups(GROUPS);
-    List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+    List<CompletableFuture<Bytes>> responses = new ArrayList<>();
     for (int group = 1; group <= GROUPS; group++) {
       for (long member : VOTERS.voters()) {
-        answers.add(write(node(group, member), "group " + group + " by " + member));
+        responses.add(write(node(group, member), "group " + group + " by " + member));
       }
     }
-    for (CompletableFuture<Bytes> answer : answers) {
-      Await.result(answer);
+    for (CompletableFuture<Bytes> response : responses) {
+      Await.result(response);
     }
     for (int group = 1; group <= GROUPS; group++) {
       String own = "group " + group + " by ";
@@ -177,12 +177,12 @@ class RaftHostTest {
     }
     host(3).close();
     assertThat(host(3).groups()).isZero();
-    List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+    List<CompletableFuture<Bytes>> responses = new ArrayList<>();
     for (int group = 1; group <= GROUPS; group++) {
-      answers.add(write(node(group, 1), "second"));
+      responses.add(write(node(group, 1), "second"));
     }
-    for (CompletableFuture<Bytes> answer : answers) {
-      assertThat(Await.result(answer).utf8()).isEqualTo("2");
+    for (CompletableFuture<Bytes> response : responses) {
+      assertThat(Await.result(response).utf8()).isEqualTo("2");
     }
   }
 
@@ -200,7 +200,7 @@ class RaftHostTest {
   void enforcesGroupsMax() throws Exception {
     RaftHost old = host(1);
     old.close();
-    hosts.put(1L, RaftHost.start(HostLimits.STANDARD.withGroupsMax(2), "test-1"));
+    hosts.put(1L, RaftHost.start(HostLimits.DEFAULT.withGroupsMax(2), "test-1"));
     start(1, 1);
     start(2, 1);
     try (SegmentedLog log = log(3, 1)) {
@@ -254,16 +254,16 @@ class RaftHostTest {
 
   @Test
   void validatesLimits() {
-    assertThatThrownBy(() -> HostLimits.STANDARD.withGroupsMax(0))
+    assertThatThrownBy(() -> HostLimits.DEFAULT.withGroupsMax(0))
         .hasMessage("groupsMax is 0; it must be from 1 to 100000");
-    assertThatThrownBy(() -> HostLimits.STANDARD.withThreads(0, 1))
+    assertThatThrownBy(() -> HostLimits.DEFAULT.withThreads(0, 1))
         .hasMessage("logThreads is 0; it must be from 1 to 64");
-    assertThatThrownBy(() -> HostLimits.STANDARD.withThreads(1, 65))
+    assertThatThrownBy(() -> HostLimits.DEFAULT.withThreads(1, 65))
         .hasMessage("applierThreads is 65; it must be from 1 to 64");
-    assertThatThrownBy(() -> HostLimits.STANDARD.withSleep(-1, 30_000))
+    assertThatThrownBy(() -> HostLimits.DEFAULT.withQuiescence(-1, 30_000))
         .hasMessage("quietMillis is -1; it must be from 0 to 3600000");
-    assertThatThrownBy(() -> HostLimits.STANDARD.withSleep(5_000, 99))
-        .hasMessage("sleepMillisMax is 99; it must be from 100 to 3600000");
+    assertThatThrownBy(() -> HostLimits.DEFAULT.withQuiescence(5_000, 99))
+        .hasMessage("quiescedMillisMax is 99; it must be from 100 to 3600000");
     assertThatThrownBy(() -> new HostLimits(1, 1, 1, 0, 100, 51))
         .hasMessage("gridMillis is 51; it must be from 1 to 50");
   }

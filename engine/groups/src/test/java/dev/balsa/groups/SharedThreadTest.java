@@ -23,10 +23,10 @@ class SharedThreadTest {
 
   private final NanoClock clock = NanoClock.system();
   private final SharedThread thread = new SharedThread("test-shared", clock, GRID_NANOS);
-  private final List<Seated> all = new ArrayList<>();
+  private final List<TestAgent> all = new ArrayList<>();
 
   /** A test agent with its own lifecycle and mailbox. */
-  private class Seated implements Agent {
+  private class TestAgent implements Agent {
     final Lifecycle lifecycle = new Lifecycle(1, Observers.of());
     final Mailbox<Runnable> mailbox = new Mailbox<>();
     final AtomicInteger turns = new AtomicInteger();
@@ -34,10 +34,10 @@ class SharedThreadTest {
     final SharedThread.Runner turner;
     volatile long deadlineNanos = NEVER;
 
-    Seated() {
+    TestAgent() {
       turner = thread.runner(new GuardedAgent(this, lifecycle, ended::countDown), lifecycle);
-      mailbox.wakes(turner);
-      lifecycle.wakes(List.of(turner));
+      mailbox.setRunner(turner);
+      lifecycle.setRunners(List.of(turner));
       all.add(this);
       turner.start();
     }
@@ -59,8 +59,8 @@ class SharedThreadTest {
     }
 
     @Override
-    public boolean hasMail() {
-      return mailbox.hasMail();
+    public boolean hasWork() {
+      return mailbox.hasMessages();
     }
 
     @Override
@@ -73,7 +73,7 @@ class SharedThreadTest {
   }
 
   @AfterEach
-  void theThreadEndsWithItsLastAgent() {
+  void stopAgentsAndJoinThread() {
     all.forEach(each -> each.lifecycle.stop());
     thread.close();
     assertThat(thread.join(Await.TIMEOUT.toNanos())).isTrue();
@@ -81,8 +81,8 @@ class SharedThreadTest {
     assertThat(all).allSatisfy(each -> assertThat(each.ended.getCount()).isZero());
   }
 
-  private Seated started() throws InterruptedException {
-    Seated one = new Seated();
+  private TestAgent started() throws InterruptedException {
+    TestAgent one = new TestAgent();
     one.call();
     return one;
   }
@@ -90,11 +90,11 @@ class SharedThreadTest {
   @Test
   void doesNotRunIdleAgents() throws Exception {
     thread.start();
-    List<Seated> idle = new ArrayList<>();
+    List<TestAgent> idle = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       idle.add(started());
     }
-    Seated busy = started();
+    TestAgent busy = started();
     int before = idle.stream().mapToInt(each -> each.turns.get()).sum();
     for (int i = 0; i < 1_000; i++) {
       busy.call();
@@ -108,12 +108,12 @@ class SharedThreadTest {
   @Test
   void deadlineRunsOnlyItsAgent() throws Exception {
     thread.start();
-    Seated other = started();
+    TestAgent other = started();
     other.call();
     int before = other.turns.get();
     CountDownLatch reached = new CountDownLatch(5);
-    Seated due =
-        new Seated() {
+    TestAgent due =
+        new TestAgent() {
           @Override
           public int doWork() {
             deadlineNanos = clock.nanos() + 3 * GRID_NANOS;
@@ -131,7 +131,7 @@ class SharedThreadTest {
   @Test
   void postponedDeadlineDoesNotFire() throws Exception {
     thread.start();
-    Seated moving = new Seated();
+    TestAgent moving = new TestAgent();
     for (int i = 0; i < 20; i++) {
       moving.deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(1_000);
       moving.call();
@@ -143,8 +143,8 @@ class SharedThreadTest {
   void advancedDeadlineFires() throws Exception {
     thread.start();
     CountDownLatch reached = new CountDownLatch(1);
-    Seated nearer =
-        new Seated() {
+    TestAgent nearer =
+        new TestAgent() {
           @Override
           public int doWork() {
             if (clock.nanos() >= deadlineNanos) {
@@ -164,15 +164,15 @@ class SharedThreadTest {
   @Test
   void busyAgentDoesNotStarveOthers() throws Exception {
     thread.start();
-    Seated greedy =
-        new Seated() {
+    TestAgent greedy =
+        new TestAgent() {
           @Override
           public int doWork() {
             turns.incrementAndGet();
             return 1;
           }
         };
-    Seated modest = started();
+    TestAgent modest = started();
     for (int i = 0; i < 10; i++) {
       modest.call();
     }
@@ -183,8 +183,8 @@ class SharedThreadTest {
   @Test
   void exceptionStopsOnlyItsNode() throws Exception {
     thread.start();
-    Seated good = started();
-    Seated bad = started();
+    TestAgent good = started();
+    TestAgent bad = started();
     IllegalStateException broken = new IllegalStateException("broken");
     bad.mailbox.add(() -> {
       throw broken;
@@ -200,11 +200,12 @@ class SharedThreadTest {
   @Test
   void runsAgentsOnSharedThread() throws Exception {
     thread.start();
-    Seated one = started();
+    TestAgent one = started();
     assertThat(one.turner.isCurrent()).isFalse();
     CountDownLatch inside = new CountDownLatch(1);
     one.mailbox.add(() -> {
-      if (one.turner.isCurrent() && one.turner.whereabouts().startsWith("test-shared is in ")) {
+      if (one.turner.isCurrent()
+          && one.turner.describeLocation().startsWith("test-shared is in ")) {
         inside.countDown();
       }
     });
@@ -214,8 +215,8 @@ class SharedThreadTest {
   @Test
   void clearsInterruptBetweenAgents() throws Exception {
     thread.start();
-    Seated one = started();
-    Seated other = started();
+    TestAgent one = started();
+    TestAgent other = started();
     CountDownLatch clean = new CountDownLatch(1);
     one.mailbox.add(() -> {
       Thread.currentThread().interrupt();

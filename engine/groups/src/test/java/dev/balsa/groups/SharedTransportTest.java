@@ -117,7 +117,7 @@ class SharedTransportTest {
   }
 
   private Machine machine(long member) {
-    return machine(members.settings(member), GroupLimits.STANDARD);
+    return machine(members.settings(member), GroupLimits.DEFAULT);
   }
 
   private Machine machine(NetSettings settings, GroupLimits limits) {
@@ -252,10 +252,10 @@ class SharedTransportTest {
         new NetLimits(
             new NetLimits.Sizes(64 << 10, 1 << 20, 16 << 20, 64 << 10),
             Members.times(0, 50),
-            NetLimits.STANDARD.retries(),
-            NetLimits.STANDARD.handshakes());
+            NetLimits.DEFAULT.retries(),
+            NetLimits.DEFAULT.handshakes());
     try (ServerSocket server = RawPeer.listen(members.address(2))) {
-      Machine one = machine(members.settings(1).withLimits(limits), GroupLimits.STANDARD);
+      Machine one = machine(members.settings(1).withLimits(limits), GroupLimits.DEFAULT);
       Group greedy = one.serve(1);
       Group modest = one.serve(2);
       try (RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
@@ -333,12 +333,12 @@ class SharedTransportTest {
       two.send(FrameType.NO_GROUP, 7, out -> {});
       assertThat(seven.nextLost()).isEqualTo(2);
       two.send(FrameType.NO_GROUP, 7, out -> out.writeByte(1));
-      assertThat(two.refusal().text()).contains("a NO_GROUP frame of 1 bytes");
+      assertThat(two.rejection().text()).contains("a NO_GROUP frame of 1 bytes");
     }
     try (Node single = members.node(3).start();
         RawPeer two = RawPeer.connect(members.address(3), Members.identity(2, 1), 3)) {
       two.send(FrameType.NO_GROUP, 0, out -> {});
-      assertThat(two.refusal().text()).contains("is valid only between multi-group members");
+      assertThat(two.rejection().text()).contains("is valid only between multi-group members");
       assertThat(single.member()).isEqualTo(3);
     }
   }

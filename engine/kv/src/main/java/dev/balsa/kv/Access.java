@@ -37,12 +37,12 @@ public record Access(StoreView view, Caller caller) {
   }
 
   /** Runs the checks and returns the resulting error, or null if they pass. */
-  public @Nullable KvError refusal(Consumer<Access> checks) {
+  public @Nullable KvError rejection(Consumer<Access> checks) {
     try {
       checks.accept(this);
       return null;
-    } catch (KvException refused) {
-      return refused.error();
+    } catch (KvException rejected) {
+      return rejected.error();
     }
   }
 

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param everyMillis the interval between compactions, up to 100 years; 0 disables them
  * @param keptMillis every revision that was current within this period is retained; 0 to 100 years
  * @param keptRevisions the number of revisions retained before the current one; not negative
- * @param atQuota whether the leader compacts to the limits of {@link #STANDARD} when history fills
+ * @param atQuota whether the leader compacts to the limits of {@link #DEFAULT} when history fills
  *     the quota
  */
 public record AutoCompaction(
@@ -22,8 +22,7 @@ public record AutoCompaction(
    * The default policy, for applications that never compact: retains 5 minutes of history and at
    * least 10,000 revisions.
    */
-  public static final AutoCompaction STANDARD =
-      new AutoCompaction(MINUTE, 5 * MINUTE, 10_000, true);
+  public static final AutoCompaction DEFAULT = new AutoCompaction(MINUTE, 5 * MINUTE, 10_000, true);
 
   /** Leaves compaction to clients, as etcd does by default, until history fills the quota. */
   public static final AutoCompaction OFF = new AutoCompaction(0, 0, 0, true);

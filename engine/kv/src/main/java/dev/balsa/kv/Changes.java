@@ -59,7 +59,7 @@ final class Changes {
     return StoreQuota.admit(command, before, draft)
         ? new StoreView.Trial(response, published(index))
         : new StoreView.Trial(
-            new ErrorResponse(KvError.NO_SPACE), StoreQuota.refused(before).unchangedAt(index));
+            new ErrorResponse(KvError.NO_SPACE), StoreQuota.rejected(before).unchangedAt(index));
   }
 
   Response run(Request request) {
@@ -67,9 +67,9 @@ final class Changes {
   }
 
   private Response run(Request request, Caller caller) {
-    KvError wrong = RequestRules.check(request);
-    if (wrong != null) {
-      return new ErrorResponse(wrong);
+    KvError error = RequestRules.check(request);
+    if (error != null) {
+      return new ErrorResponse(error);
     }
     try {
       new Access(before, caller).check(request);
@@ -81,11 +81,11 @@ final class Changes {
         case ControlRequest control -> new ControlChanges(before, draft).run(control);
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
-            Ranges.answer(draft.tree(), draft.revision(), range, budget);
+            Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
         case RequestOp op -> one(op);
       };
-    } catch (KvException refused) {
-      return new ErrorResponse(refused.error());
+    } catch (KvException rejected) {
+      return new ErrorResponse(rejected.error());
     }
   }
 
@@ -115,7 +115,7 @@ final class Changes {
       throw new KvException(KvError.KEY_NOT_FOUND);
     }
     if (request.prevKv() && old != null) {
-      budget.answer(old);
+      budget.addToResponse(old);
     }
     draft.put(
         old,
@@ -153,7 +153,7 @@ final class Changes {
         });
     if (!free.isEmpty()) {
       KeyValue element = free.getFirst();
-      budget.answer(element);
+      budget.addToResponse(element);
       if (request.lease() == 0) {
         draft.delete(element);
       } else {
@@ -188,7 +188,7 @@ final class Changes {
 
   private RangeResponse range(RangeRequest request) {
     OldRevisions.check(before, request.revision());
-    return Ranges.answer(
+    return Ranges.evaluate(
         request.revision() > 0 ? OldRevisions.treeFor(before, request, budget) : draft.tree(),
         draft.revision(),
         request,
@@ -206,7 +206,7 @@ final class Changes {
               return gone.add(pair);
             });
     if (request.prevKv()) {
-      gone.forEach(budget::answer);
+      gone.forEach(budget::addToResponse);
     }
     gone.forEach(draft::delete);
     return new DeleteRangeResponse(
@@ -231,11 +231,11 @@ final class Changes {
     budget.visit();
     if (compare.rangeEnd().isEmpty()) {
       KeyValue pair = draft.tree().find(compare.key());
-      return pair == null ? holdsOfNothing(compare) : compare.holds(pair);
+      return pair == null ? holdsForMissingKey(compare) : compare.holds(pair);
     }
     KeyRange range = compare.keys();
     if (draft.tree().count(range) == 0) {
-      return holdsOfNothing(compare);
+      return holdsForMissingKey(compare);
     }
     boolean[] all = {true};
     boolean byValue = compare.target() == Compare.Target.VALUE;
@@ -255,7 +255,7 @@ final class Changes {
     return all[0];
   }
 
-  private static boolean holdsOfNothing(Compare compare) {
+  private static boolean holdsForMissingKey(Compare compare) {
     return compare.target() != Compare.Target.VALUE
         && compare.holds(new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0));
   }

@@ -43,9 +43,9 @@ public final class Commands {
    * are checked when the command is applied.
    */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
-    KvError wrong = limits.check(request);
-    if (wrong != null) {
-      throw new KvException(wrong);
+    KvError error = limits.check(request);
+    if (error != null) {
+      throw new KvException(error);
     }
     Bytes encoded = encode(command(request, limits, caller));
     if (encoded.length() > limits.commandBytesMax()) {
@@ -58,7 +58,7 @@ public final class Commands {
     ByteWriter out = new ByteWriter(RequestCodec.sizeHint(command.request()));
     out.octet(FORMAT);
     out.varint(command.storeBytesMax());
-    out.varint(command.answerBytesMax());
+    out.varint(command.responseBytesMax());
     out.varint(command.visitedKeysMax());
     out.varint(command.historyBytesMax());
     AuthCodec.writeCaller(command.caller(), out);
@@ -76,7 +76,7 @@ public final class Commands {
     Command command =
         new Command(
             in.varint("storeBytesMax"),
-            in.varint("answerBytesMax"),
+            in.varint("responseBytesMax"),
             in.varint("visitedKeysMax"),
             in.varint("historyBytesMax"),
             AuthCodec.readCaller(in),
@@ -123,7 +123,7 @@ public final class Commands {
   static Command command(Request request, StoreLimits limits, Caller caller) {
     return new Command(
         limits.storeBytesMax(),
-        limits.answerBytesMax(),
+        limits.responseBytesMax(),
         limits.visitedKeysMax(),
         limits.historyBytesMax(),
         caller,

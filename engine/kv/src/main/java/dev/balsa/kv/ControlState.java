@@ -137,7 +137,7 @@ record ControlState(
     out.buffer().varint(logTimeMillis).varint(leases.size());
     for (Lease lease : leases.all()) {
       out.buffer().varint(lease.id()).varint(lease.ttlSeconds()).varint(lease.expiryMillis());
-      out.flow();
+      out.flushIfFull();
     }
     out.buffer().bytes(alarmsAndMembers()).bytes(AuthSnapshot.encodeState(auth));
   }

@@ -51,7 +51,7 @@ final class HistorySnapshot {
       } else if (change.after() == null) {
         out.buffer().bytes(change.key());
       }
-      out.flow();
+      out.flushIfFull();
       revision = change.revision();
     }
   }

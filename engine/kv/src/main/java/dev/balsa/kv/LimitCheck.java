@@ -37,23 +37,23 @@ record LimitCheck(StoreLimits limits) {
       return KvError.TOO_MANY_OPS;
     }
     for (Compare compare : txn.compare()) {
-      KvError wrong = keys(compare.key(), compare.rangeEnd());
-      if (wrong == null && compare.value().length() > limits.valueBytesMax()) {
-        wrong = KvError.TOO_LARGE;
+      KvError error = keys(compare.key(), compare.rangeEnd());
+      if (error == null && compare.value().length() > limits.valueBytesMax()) {
+        error = KvError.TOO_LARGE;
       }
-      if (wrong != null) {
-        return wrong;
+      if (error != null) {
+        return error;
       }
     }
-    KvError wrong = ops(txn.success(), opsMax - widest, depth);
-    return wrong != null ? wrong : ops(txn.failure(), opsMax - widest, depth);
+    KvError error = ops(txn.success(), opsMax - widest, depth);
+    return error != null ? error : ops(txn.failure(), opsMax - widest, depth);
   }
 
   private @Nullable KvError ops(Iterable<RequestOp> ops, int opsMax, int depth) {
     for (RequestOp op : ops) {
-      KvError wrong = op instanceof TxnRequest txn ? txn(txn, opsMax, depth + 1) : check(op);
-      if (wrong != null) {
-        return wrong;
+      KvError error = op instanceof TxnRequest txn ? txn(txn, opsMax, depth + 1) : check(op);
+      if (error != null) {
+        return error;
       }
     }
     return null;

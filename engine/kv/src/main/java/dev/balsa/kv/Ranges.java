@@ -24,7 +24,7 @@ final class Ranges {
    *
    * @throws KvException if the budget is exceeded
    */
-  static RangeResponse answer(
+  static RangeResponse evaluate(
       Tree tree, long revision, RangeRequest request, RequestBudget budget) {
     budget.visit();
     if (request.rangeEnd().isEmpty()) {
@@ -39,7 +39,7 @@ final class Ranges {
     List<KeyValue> pairs;
     boolean more;
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
-      BestPairs best = best(tree, request, limit, budget);
+      TopPairs best = best(tree, request, limit, budget);
       pairs = best.sorted();
       more = best.offered() > limit;
     } else {
@@ -49,7 +49,7 @@ final class Ranges {
     if (request.keysOnly()) {
       pairs.replaceAll(KeyValue::withoutValue);
     }
-    pairs.forEach(budget::answer);
+    pairs.forEach(budget::addToResponse);
     return new RangeResponse(revision, pairs, more, count);
   }
 
@@ -61,7 +61,7 @@ final class Ranges {
     }
     KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
     budget.visit();
-    budget.answer(shown);
+    budget.addToResponse(shown);
     return new RangeResponse(revision, List.of(shown), false, 1);
   }
 
@@ -70,14 +70,14 @@ final class Ranges {
    * are requested in ascending key order or no order is given. In the latter case, etcd takes the
    * first limit + 1 keys and sorts only those.
    */
-  private static BestPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {
+  private static TopPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {
     boolean bounded = isBounded(request);
     boolean byValue = request.sortTarget() == SortTarget.VALUE;
     boolean firstKeysSuffice =
         request.sortTarget() == SortTarget.KEY
             ? request.sortOrder() != SortOrder.DESCEND
             : request.sortOrder() == SortOrder.NONE && !bounded;
-    BestPairs best = new BestPairs(order(request), limit, budget);
+    TopPairs best = new TopPairs(order(request), limit, budget);
     tree.scan(
         request.keys(),
         pair -> {
@@ -104,7 +104,7 @@ final class Ranges {
         pair -> {
           budget.visit();
           pairs.add(pair);
-          budget.expectAnswers(pairs.size());
+          budget.expectPairs(pairs.size());
           return pairs.size() < wanted;
         });
     if (descending) {
@@ -125,8 +125,8 @@ final class Ranges {
         && within(pair.createRevision(), request.minCreateRevision(), request.maxCreateRevision());
   }
 
-  private static boolean within(long revision, long least, long most) {
-    return (least == 0 || revision >= least) && (most == 0 || revision <= most);
+  private static boolean within(long revision, long min, long max) {
+    return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
 
   /** Ties remain in ascending key order, even in a descending sort. */

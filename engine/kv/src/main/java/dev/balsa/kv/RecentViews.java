@@ -27,7 +27,7 @@ public final class RecentViews {
    * The cached trees may lag by this many changes in total, or by the store's key count if that is
    * greater.
    */
-  private static final long BEHIND_LEAST = 10_000;
+  private static final long LAG_LIMIT_MIN = 10_000;
 
   /** A tree in which the keys of the range have their state at the revision. */
   private record Kept(long revision, KeyRange keys, Tree tree, long usedNanos) {
@@ -68,7 +68,7 @@ public final class RecentViews {
       found =
           new Kept(revision, request.keys(), OldRevisions.treeFor(view, request, budget), nowNanos);
     }
-    RangeResponse response = Ranges.answer(found.tree, view.revision(), request, budget);
+    RangeResponse response = Ranges.evaluate(found.tree, view.revision(), request, budget);
     if (response.more()) {
       keep(new Kept(revision, found.keys, found.tree, nowNanos), view);
     }
@@ -94,7 +94,7 @@ public final class RecentViews {
     long behind = 0;
     for (int i = 1; i < kept.size(); i++) {
       behind += view.history().from(kept.get(i).revision + 1).size();
-      if (i == VIEWS_MAX || behind > Math.max(BEHIND_LEAST, view.keyCount())) {
+      if (i == VIEWS_MAX || behind > Math.max(LAG_LIMIT_MIN, view.keyCount())) {
         kept.subList(i, kept.size()).clear();
       }
     }

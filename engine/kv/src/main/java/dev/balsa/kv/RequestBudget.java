@@ -14,36 +14,36 @@ import java.util.function.BooleanSupplier;
  */
 public final class RequestBudget {
   /** The number of visited keys between cancellation checks. */
-  static final int KEYS_PER_QUESTION = 1024;
+  static final int KEYS_PER_CANCELLATION_CHECK = 1024;
 
   /** Comparing this many bytes of a value counts as visiting one more key. */
   static final int COMPARED_BYTES_PER_KEY = 1024;
 
   private final long visitedKeysMax;
-  private final long answerBytesMax;
-  private final BooleanSupplier isOver;
+  private final long responseBytesMax;
+  private final BooleanSupplier isCanceled;
   private long visitedKeys;
-  private long answerBytes;
-  private long nextQuestion = KEYS_PER_QUESTION;
+  private long responseBytes;
+  private long nextCancellationCheck = KEYS_PER_CANCELLATION_CHECK;
 
   /**
    * Creates an unused budget.
    *
    * @param visitedKeysMax see {@link StoreLimits#visitedKeysMax()}
-   * @param answerBytesMax see {@link StoreLimits#answerBytesMax()}
-   * @param isOver returns whether the request has completed or been canceled; polled every 1,024
-   *     keys. If it returns true, execution stops with a {@link CancellationException}
+   * @param responseBytesMax see {@link StoreLimits#responseBytesMax()}
+   * @param isCanceled returns whether the request has completed or been canceled; polled every
+   *     1,024 keys. If it returns true, execution stops with a {@link CancellationException}
    */
-  public RequestBudget(long visitedKeysMax, long answerBytesMax, BooleanSupplier isOver) {
+  public RequestBudget(long visitedKeysMax, long responseBytesMax, BooleanSupplier isCanceled) {
     this.visitedKeysMax = visitedKeysMax;
-    this.answerBytesMax = answerBytesMax;
-    this.isOver = isOver;
+    this.responseBytesMax = responseBytesMax;
+    this.isCanceled = isCanceled;
   }
 
   /** Returns the budget of a command, which is the same on every member. */
   static RequestBudget of(Command command) {
-    long answerBytesMax = Math.min(command.answerBytesMax(), StoreLimits.ANSWER_BYTES_MOST);
-    return new RequestBudget(command.visitedKeysMax(), answerBytesMax, () -> false);
+    long responseBytesMax = Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
+    return new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
   }
 
   /** Returns a budget without limits. */
@@ -71,9 +71,9 @@ public final class RequestBudget {
     if (visitedKeys > visitedKeysMax) {
       throw new KvException(KvError.TOO_MANY_KEYS);
     }
-    if (visitedKeys >= nextQuestion) {
-      nextQuestion = visitedKeys + KEYS_PER_QUESTION;
-      if (isOver.getAsBoolean()) {
+    if (visitedKeys >= nextCancellationCheck) {
+      nextCancellationCheck = visitedKeys + KEYS_PER_CANCELLATION_CHECK;
+      if (isCanceled.getAsBoolean()) {
         throw new CancellationException("the request was canceled or has already completed");
       }
     }
@@ -84,9 +84,9 @@ public final class RequestBudget {
    *
    * @throws KvException if the response becomes too large
    */
-  void answer(KeyValue pair) {
-    answerBytes += pair.sizeBytes();
-    checkAnswer(answerBytes);
+  void addToResponse(KeyValue pair) {
+    responseBytes += pair.sizeBytes();
+    checkResponseSize(responseBytes);
   }
 
   /**
@@ -94,13 +94,13 @@ public final class RequestBudget {
    *
    * @throws KvException if the response would be too large even with the smallest pairs
    */
-  void expectAnswers(int pairs) {
-    checkAnswer(answerBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+  void expectPairs(int pairs) {
+    checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
   }
 
-  private void checkAnswer(long bytes) {
-    if (bytes > answerBytesMax) {
-      throw new KvException(KvError.ANSWER_TOO_LARGE);
+  private void checkResponseSize(long bytes) {
+    if (bytes > responseBytesMax) {
+      throw new KvException(KvError.RESPONSE_TOO_LARGE);
     }
   }
 }

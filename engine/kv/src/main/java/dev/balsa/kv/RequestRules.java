@@ -69,9 +69,9 @@ final class RequestRules {
   }
 
   private static @Nullable KvError txn(TxnRequest txn) {
-    KvError wrong = fields(txn);
-    if (wrong != null) {
-      return wrong;
+    KvError error = fields(txn);
+    if (error != null) {
+      return error;
     }
     boolean twice = !new Written().take(txn.success()) || !new Written().take(txn.failure());
     return twice ? KvError.DUPLICATE_KEY : null;
@@ -83,15 +83,15 @@ final class RequestRules {
         return KvError.EMPTY_KEY;
       }
     }
-    KvError wrong = fields(txn.success());
-    return wrong != null ? wrong : fields(txn.failure());
+    KvError error = fields(txn.success());
+    return error != null ? error : fields(txn.failure());
   }
 
   private static @Nullable KvError fields(List<RequestOp> ops) {
     for (RequestOp op : ops) {
-      KvError wrong = op instanceof TxnRequest txn ? fields(txn) : check(op);
-      if (wrong != null) {
-        return wrong;
+      KvError error = op instanceof TxnRequest txn ? fields(txn) : check(op);
+      if (error != null) {
+        return error;
       }
     }
     return null;

@@ -38,6 +38,6 @@ public final class RevisionView {
    * @throws KvException if the budget is exceeded
    */
   public RangeResponse range(RangeRequest request, RequestBudget budget) {
-    return Ranges.answer(tree, revision, request, budget);
+    return Ranges.evaluate(tree, revision, request, budget);
   }
 }

@@ -41,14 +41,14 @@ public final class Snapshot {
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
-  private static final Bytes MARK = Bytes.utf8("balsakv");
+  private static final Bytes MAGIC = Bytes.utf8("balsakv");
 
   private Snapshot() {}
 
   static void write(StoreView view, OutputStream to) throws IOException {
     SnapshotOutput out = new SnapshotOutput(to);
-    for (int i = 0; i < MARK.length(); i++) {
-      out.buffer().octet(MARK.at(i));
+    for (int i = 0; i < MAGIC.length(); i++) {
+      out.buffer().octet(MAGIC.at(i));
     }
     out.buffer().octet(FORMAT);
     out.buffer().varint(view.appliedIndex());
@@ -83,7 +83,7 @@ public final class Snapshot {
     buffer.varint(pair.lease());
     buffer.varint(pair.sub());
     try {
-      out.flow();
+      out.flushIfFull();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -129,7 +129,7 @@ public final class Snapshot {
     in.end();
     StoreView view =
         new StoreView(
-            tree.built(),
+            tree.build(),
             revision,
             appliedIndex,
             sizeBytes,
@@ -153,9 +153,9 @@ public final class Snapshot {
   }
 
   private static void readFormat(SnapshotInput in) throws IOException {
-    for (int i = 0; i < MARK.length(); i++) {
-      if (in.octet() != MARK.at(i)) {
-        throw in.malformed("does not begin with \"" + MARK.utf8() + '"');
+    for (int i = 0; i < MAGIC.length(); i++) {
+      if (in.octet() != MAGIC.at(i)) {
+        throw in.malformed("does not begin with \"" + MAGIC.utf8() + '"');
       }
     }
     int format = in.octet();

@@ -57,7 +57,7 @@ public final class Store implements StateMachine {
    * {@link KvError#MALFORMED}.
    *
    * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
-   *     {@link StoreLimits#answerBytesMax()}
+   *     {@link StoreLimits#responseBytesMax()}
    * @throws MalformedBytesException if the command has a different format; members that support
    *     that format apply it, so this member must not skip it
    */
@@ -89,7 +89,7 @@ public final class Store implements StateMachine {
       response = new ErrorResponse(KvError.MALFORMED);
       view = view.unchangedAt(entry.index());
     }
-    tellListeners();
+    notifyListeners();
     return Commands.encodeResponse(response);
   }
 
@@ -100,7 +100,7 @@ public final class Store implements StateMachine {
       Draft draft = new Draft(view);
       new ControlChanges(view, draft).completeRestore(entry.term());
       view = draft.published(entry.index());
-      tellListeners();
+      notifyListeners();
     }
   }
 
@@ -109,7 +109,7 @@ public final class Store implements StateMachine {
    * still be rejected. May be called from any thread.
    */
   @Override
-  public @Nullable String refusal(Bytes command) {
+  public @Nullable String rejection(Bytes command) {
     try {
       Commands.decode(command);
       return null;
@@ -135,7 +135,7 @@ public final class Store implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     view = Snapshot.read(snapshot, capacity);
-    tellListeners();
+    notifyListeners();
   }
 
   /**
@@ -151,7 +151,7 @@ public final class Store implements StateMachine {
     listeners.remove(listener);
   }
 
-  private void tellListeners() {
+  private void notifyListeners() {
     for (Consumer<StoreView> listener : listeners) {
       listener.accept(view);
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
  *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
  *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
- * @param answerBytesMax the maximum size of a command's response, as measured by {@link
+ * @param responseBytesMax the maximum size of a command's response, as measured by {@link
  *     KeyValue#sizeBytes}. Every member computes the response, and a command that exceeds the limit
  *     is rejected entirely. 0 to 16 MiB; the default is 4 MiB
  * @param visitedKeysMax the maximum number of keys that one request may visit. Each KiB of a
@@ -42,32 +42,33 @@ public record StoreLimits(
     int txnOpsMax,
     int txnDepthMax,
     long storeBytesMax,
-    int answerBytesMax,
+    int responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax) {
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
 
   /** The minimum value of {@code commandBytesMax}. */
-  public static final int COMMAND_BYTES_LEAST = 64;
+  public static final int COMMAND_BYTES_MIN = 64;
 
   /**
-   * The maximum value of {@code answerBytesMax}, which fits in memory even on the smallest member.
+   * The maximum value of {@code responseBytesMax}, which fits in memory even on the smallest
+   * member.
    */
-  static final int ANSWER_BYTES_MOST = 16 << 20;
+  static final int RESPONSE_BYTES_MAX = 16 << 20;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
 
-  private static final int ANSWER_BYTES_STANDARD = 4 * MIB;
-  private static final long VISITED_KEYS_STANDARD = 1_000_000;
-  private static final long HISTORY_BYTES_STANDARD = 64L * MIB;
+  private static final int RESPONSE_BYTES_DEFAULT = 4 * MIB;
+  private static final long VISITED_KEYS_DEFAULT = 1_000_000;
+  private static final long HISTORY_BYTES_DEFAULT = 64L * MIB;
 
   /**
    * The default limits, which match etcd's where it has one: 1.5 MiB per request, 128 operations
    * and a 2 GiB quota.
    */
-  public static final StoreLimits STANDARD =
+  public static final StoreLimits DEFAULT =
       new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 2048L * MIB);
 
   /**
@@ -78,11 +79,11 @@ public record StoreLimits(
   public StoreLimits {
     Check.range("keyBytesMax", keyBytesMax, 1, MIB);
     Check.range("valueBytesMax", valueBytesMax, 0, 64 * MIB);
-    Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_LEAST, 64 * MIB);
+    Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, 10_000);
     Check.range("txnDepthMax", txnDepthMax, 1, 64);
     Check.range("storeBytesMax", storeBytesMax, 0, 1L << 50);
-    Check.range("answerBytesMax", answerBytesMax, 0, ANSWER_BYTES_MOST);
+    Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
   }
@@ -102,9 +103,9 @@ public record StoreLimits(
         txnOpsMax,
         txnDepthMax,
         storeBytesMax,
-        ANSWER_BYTES_STANDARD,
-        VISITED_KEYS_STANDARD,
-        HISTORY_BYTES_STANDARD);
+        RESPONSE_BYTES_DEFAULT,
+        VISITED_KEYS_DEFAULT,
+        HISTORY_BYTES_DEFAULT);
   }
 
   /** Returns a copy with the given maximum command size. */
@@ -116,7 +117,7 @@ public record StoreLimits(
         txnOpsMax,
         txnDepthMax,
         storeBytesMax,
-        answerBytesMax,
+        responseBytesMax,
         visitedKeysMax,
         historyBytesMax);
   }
@@ -130,7 +131,7 @@ public record StoreLimits(
         txnOpsMax,
         txnDepthMax,
         newStoreBytesMax,
-        answerBytesMax,
+        responseBytesMax,
         visitedKeysMax,
         historyBytesMax);
   }
@@ -144,7 +145,7 @@ public record StoreLimits(
         txnOpsMax,
         txnDepthMax,
         storeBytesMax,
-        answerBytesMax,
+        responseBytesMax,
         visitedKeysMax,
         newHistoryBytesMax);
   }
@@ -154,7 +155,7 @@ public record StoreLimits(
    * valid.
    */
   public @Nullable KvError check(Request request) {
-    KvError wrong = new LimitCheck(this).check(request);
-    return wrong != null ? wrong : RequestRules.check(request);
+    KvError error = new LimitCheck(this).check(request);
+    return error != null ? error : RequestRules.check(request);
   }
 }

@@ -28,14 +28,14 @@ final class StoreQuota {
     boolean adds = draft.hasPut() || draft.liveBytes() > before.liveBytes();
     if (adds
         && ((bytes > bytesBefore && bytes - reserveBytes(command, quota) > quota)
-            || isClosedByClient(before))) {
+            || hasClientNoSpaceAlarm(before))) {
       return false;
     }
     if (!(command.request() instanceof AlarmRequest) && bytes < quota / 100.0 * ALARM_PERCENT) {
       draft.control(draft.control().withAlarm(Alarm.QUOTA, false));
     }
     if (!keepsHistory && (adds || draft.revision() > before.revision())) {
-      cutHistory(command, quota, before, draft);
+      trimHistory(command, quota, before, draft);
     }
     return true;
   }
@@ -56,13 +56,13 @@ final class StoreQuota {
   }
 
   /** Returns the view after a command was rejected for lack of space. */
-  static StoreView refused(StoreView before) {
-    return isClosedByClient(before)
+  static StoreView rejected(StoreView before) {
+    return hasClientNoSpaceAlarm(before)
         ? before
         : before.withControl(before.control().withAlarm(Alarm.QUOTA, true));
   }
 
-  private static boolean isClosedByClient(StoreView view) {
+  private static boolean hasClientNoSpaceAlarm(StoreView view) {
     for (Alarm alarm : view.alarms()) {
       if (alarm.type() == Alarm.Type.NOSPACE && !alarm.equals(Alarm.QUOTA)) {
         return true;
@@ -75,14 +75,14 @@ final class StoreQuota {
    * Always retains this command's changes, and some history even in a full store, so that watchers
    * can keep up. Compacts one eighth more than necessary to make compactions rare.
    */
-  private static void cutHistory(Command command, long quota, StoreView before, Draft draft) {
+  private static void trimHistory(Command command, long quota, StoreView before, Draft draft) {
     long spare = Math.max(quota - draft.liveBytes(), quota / 16);
-    long room = Math.max(0, Math.min(command.historyBytesMax(), spare));
-    if (draft.history().sizeBytes() > room) {
+    long limit = Math.max(0, Math.min(command.historyBytesMax(), spare));
+    if (draft.history().sizeBytes() > limit) {
       // The changes of one large revision may exceed the limit even without their previous pairs.
       long revision =
           Math.max(
-              before.compactRevision() + 1, draft.history().revisionThatLeaves(room - room / 8));
+              before.compactRevision() + 1, draft.history().revisionThatLeaves(limit - limit / 8));
       draft.compact(Math.min(before.revision(), revision));
     }
   }

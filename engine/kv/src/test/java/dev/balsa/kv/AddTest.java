@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class AddTest {
   private static final Bytes HITS = Bytes.utf8("hits");
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   @Test
   void missingKeyCountsAsZero() {

@@ -26,7 +26,7 @@ class ClusterQuotaTest {
   private static final long LARGE = 120_000;
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
   private static final StoreLimits LIMITS =
-      StoreLimits.STANDARD
+      StoreLimits.DEFAULT
           .withCommandBytes(1000)
           .withStoreBytes(LARGE)
           .withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
@@ -78,7 +78,7 @@ class ClusterQuotaTest {
     store = new Store(SMALL, LIMITS);
     apply(new QuotaRequest(2, SMALL, SMALL));
     fill();
-    apply(Some.delete("k", "l"));
+    apply(Fixtures.delete("k", "l"));
     assertThat(store.sizeBytes()).isGreaterThan(SMALL + SMALL / 5);
     assertThat(restored(new Store(SMALL, LIMITS)).stateHash()).isEqualTo(store.stateHash());
   }
@@ -86,12 +86,12 @@ class ClusterQuotaTest {
   private void fill() {
     Response response;
     do {
-      response = apply(Some.put("k" + store.keyCount(), ""));
+      response = apply(Fixtures.put("k" + store.keyCount(), ""));
     } while (!response.equals(NO_SPACE));
   }
 
   private Response apply(Request request) {
-    var command = Commands.encode(Some.command(request, LIMITS));
+    var command = Commands.encode(Fixtures.command(request, LIMITS));
     return Commands.decodeResponse(
         store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command)));
   }

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class CommandsTest {
   @Test
   void requestsAndResponsesRoundTrip() {
-    Some.Requests requests = new Some.Requests(1);
-    Some.Log log = new Some.Log();
+    Fixtures.Requests requests = new Fixtures.Requests(1);
+    Fixtures.Log log = new Fixtures.Log();
     for (int i = 0; i < 20_000; i++) {
-      Command command = Some.command(i * 1_000_003L, requests.any());
+      Command command = Fixtures.command(i * 1_000_003L, requests.any());
       assertThat(Commands.decode(Commands.encode(command))).isEqualTo(command);
       Response response = log.apply(command.request());
       assertThat(Commands.decodeResponse(Commands.encodeResponse(response))).isEqualTo(response);
@@ -30,7 +30,7 @@ class CommandsTest {
 
   @Test
   void formatIsStable() {
-    Command put = Some.command(300, Some.put("k", "vv"));
+    Command put = Fixtures.command(300, Fixtures.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
         .isEqualTo(
             "03"
@@ -44,8 +44,8 @@ class CommandsTest {
                 + "027676"
                 + "00"
                 + "00");
-    Response answer = new PutResponse(2, null);
-    assertThat(HexFormat.of().formatHex(Commands.encodeResponse(answer).toArray()))
+    Response response = new PutResponse(2, null);
+    assertThat(HexFormat.of().formatHex(Commands.encodeResponse(response).toArray()))
         .isEqualTo("03" + "01" + "02" + "00");
   }
 
@@ -60,9 +60,9 @@ class CommandsTest {
 
   @Test
   void rejectsTruncatedOrExtendedCommand() {
-    Some.Requests requests = new Some.Requests(2);
+    Fixtures.Requests requests = new Fixtures.Requests(2);
     for (int i = 0; i < 300; i++) {
-      Bytes whole = Commands.encode(Some.command(7, requests.any()));
+      Bytes whole = Commands.encode(Fixtures.command(7, requests.any()));
       for (int length = 0; length < whole.length(); length++) {
         Bytes cut = whole.slice(0, length);
         assertThatExceptionOfType(MalformedBytesException.class)
@@ -78,22 +78,22 @@ class CommandsTest {
   @Test
   void corruptBytesDecodeOrAreRejected() {
     Random random = new Random(3);
-    Some.Requests requests = new Some.Requests(3);
-    Some.Log log = new Some.Log();
-    int refused = 0;
+    Fixtures.Requests requests = new Fixtures.Requests(3);
+    Fixtures.Log log = new Fixtures.Log();
+    int rejected = 0;
     for (int i = 0; i < 60_000; i++) {
       Request request = requests.any();
-      byte[] command = Commands.encode(Some.command(7, request)).toArray();
-      byte[] answer = Commands.encodeResponse(log.apply(request)).toArray();
-      for (byte[] bytes : List.of(command, answer)) {
+      byte[] command = Commands.encode(Fixtures.command(7, request)).toArray();
+      byte[] response = Commands.encodeResponse(log.apply(request)).toArray();
+      for (byte[] bytes : List.of(command, response)) {
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
           bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
         }
       }
-      refused += outcome(() -> Commands.decode(Bytes.wrap(command)));
-      refused += outcome(() -> Commands.decodeResponse(Bytes.wrap(answer)));
+      rejected += outcome(() -> Commands.decode(Bytes.wrap(command)));
+      rejected += outcome(() -> Commands.decodeResponse(Bytes.wrap(response)));
     }
-    assertThat(refused).isBetween(10_000, 110_000);
+    assertThat(rejected).isBetween(10_000, 110_000);
   }
 
   @Test
@@ -147,7 +147,7 @@ class CommandsTest {
 
   @Test
   void decodedCommandSharesBytes() {
-    Bytes encoded = Commands.encode(Some.put("key", "value"), StoreLimits.STANDARD);
+    Bytes encoded = Commands.encode(Fixtures.put("key", "value"), StoreLimits.DEFAULT);
     PutRequest put = (PutRequest) Commands.decode(encoded).request();
     assertThat(put.value().sharedArray()).isSameAs(encoded.sharedArray());
   }
@@ -159,7 +159,7 @@ class CommandsTest {
     try {
       decode.run();
       return 0;
-    } catch (MalformedBytesException refused) {
+    } catch (MalformedBytesException rejected) {
       return 1;
     }
   }

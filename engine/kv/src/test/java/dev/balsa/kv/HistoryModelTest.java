@@ -28,7 +28,7 @@ class HistoryModelTest {
   private static final RangeRequest EVERYTHING =
       RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
   private final Model model = new Model();
   private final RecentViews recent = new RecentViews();
 
@@ -36,7 +36,7 @@ class HistoryModelTest {
   @ValueSource(longs = {1, 2, 3})
   void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
-    Some.Requests requests = new Some.Requests(seed);
+    Fixtures.Requests requests = new Fixtures.Requests(seed);
     int longest = 0;
     for (int step = 1; step <= 12_000; step++) {
       // A dry run claims the chunk slot that the next real write needs.
@@ -90,7 +90,7 @@ class HistoryModelTest {
   @Test
   void compactionFreesValuesDeletedAtItsRevision() throws IOException {
     fill(3000);
-    log.apply(Some.delete("k", "l"));
+    log.apply(Fixtures.delete("k", "l"));
     log.apply(new CompactionRequest(log.store.revision()));
     StoreView restored = SnapshotTest.restored(SnapshotTest.written(log.store.view())).view();
     assertThat(restored.history().from(0))
@@ -102,12 +102,15 @@ class HistoryModelTest {
   @Test
   void pastRangeReadCountsTowardBudgetButSingleKeyIsCheap() {
     fill(3000);
-    StoreLimits small = Some.limits(1 << 20, 1000);
-    assertThat(log.apply(Some.command(Some.txn(Some.put("a", ""), EVERYTHING.at(2)), small)))
+    StoreLimits small = Fixtures.limits(1 << 20, 1000);
+    assertThat(
+            log.apply(
+                Fixtures.command(Fixtures.txn(Fixtures.put("a", ""), EVERYTHING.at(2)), small)))
         .isEqualTo(new ErrorResponse(KvError.TOO_MANY_KEYS));
     assertThat(
             log.apply(
-                Some.command(Some.txn(Some.put("a", ""), Some.range("k3999", "").at(2)), small)))
+                Fixtures.command(
+                    Fixtures.txn(Fixtures.put("a", ""), Fixtures.range("k3999", "").at(2)), small)))
         .isInstanceOf(TxnResponse.class);
   }
 
@@ -119,7 +122,7 @@ class HistoryModelTest {
             .range(log.store.view(), EVERYTHING.withLimit(5), RequestBudget.unlimited(), 0)
             .revision();
     fill(1000);
-    RangeRequest next = Some.range("k1005", "l").withLimit(5).at(revision);
+    RangeRequest next = Fixtures.range("k1005", "l").withLimit(5).at(revision);
     Supplier<RangeResponse> cheaply =
         () -> recent.range(log.store.view(), next, new RequestBudget(10, 1 << 20, () -> false), 0);
     assertThat(cheaply.get()).isEqualTo(log.store.range(next));
@@ -134,9 +137,9 @@ class HistoryModelTest {
     for (int revision = 20; revision < 80; revision++) {
       for (RangeRequest request :
           List.of(
-              Some.range("k1005", "k1010").withLimit(1),
-              Some.range("k1005", "l"),
-              Some.range("k", "k1010"))) {
+              Fixtures.range("k1005", "k1010").withLimit(1),
+              Fixtures.range("k1005", "l"),
+              Fixtures.range("k", "k1010"))) {
         assertThat(
                 recent.range(log.store.view(), request.at(revision), RequestBudget.unlimited(), 0))
             .isEqualTo(log.store.range(request.at(revision)));
@@ -150,7 +153,7 @@ class HistoryModelTest {
 
   private void fill(int keys) {
     for (int i = 0; i < keys; i++) {
-      log.apply(Some.put("k" + (1000 + i), "value"));
+      log.apply(Fixtures.put("k" + (1000 + i), "value"));
     }
   }
 }

@@ -20,7 +20,7 @@ class LargePairsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final int CHUNK = 32 << 10;
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   private static KeyValue pair(Bytes value) {
     return new KeyValue(KEY, value, 2, 2, 1, 0);
@@ -71,7 +71,7 @@ class LargePairsTest {
 
   @Test
   void veryLongKeyCountsAsWholePage() {
-    log.apply(Some.put("k".repeat(300_000), ""));
+    log.apply(Fixtures.put("k".repeat(300_000), ""));
     assertThat(log.store.sizeBytes()).isGreaterThan(2 << 20);
   }
 }

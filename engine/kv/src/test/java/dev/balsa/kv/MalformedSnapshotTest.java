@@ -27,16 +27,16 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
-  private static final Bytes KEY = Some.bytes("key");
+  private static final Bytes KEY = Fixtures.bytes("key");
   private static final byte[] HEAD = "balsakv\3".getBytes(StandardCharsets.US_ASCII);
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   @Test
   void rejectsSnapshotTruncatedAtAnyPosition() throws IOException {
     byte[] whole = some();
     for (int length = 0; length < whole.length; length++) {
-      expectRefused(Arrays.copyOf(whole, length), "is truncated", "at byte " + length);
+      expectRejected(Arrays.copyOf(whole, length), "is truncated", "at byte " + length);
     }
   }
 
@@ -47,8 +47,8 @@ class MalformedSnapshotTest {
       for (int change : new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) change;
-        String why = at == 7 ? "is of format" : "was not restored";
-        expectRefused(changed, "the snapshot of the key-value store", why);
+        String reason = at == 7 ? "is of format" : "was not restored";
+        expectRejected(changed, "the snapshot of the key-value store", reason);
       }
     }
   }
@@ -56,7 +56,7 @@ class MalformedSnapshotTest {
   @Test
   void rejectsTrailingData() throws IOException {
     byte[] whole = some();
-    expectRefused(
+    expectRejected(
         Arrays.copyOf(whole, whole.length + 1), "has trailing data", "at byte " + whole.length);
   }
 
@@ -64,32 +64,33 @@ class MalformedSnapshotTest {
   void rejectsOtherFormat() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRefused(whole, "is of format 1", "reads format 3", "use the version that wrote it");
+    expectRejected(whole, "is of format 1", "reads format 3", "use the version that wrote it");
   }
 
   @Test
   void rejectsWrongMagic() throws IOException {
-    expectRefused(
+    expectRejected(
         "not a snapshot".getBytes(StandardCharsets.US_ASCII), "does not begin with \"balsakv\"");
   }
 
   @Test
   void rejectsInvalidOrUnsatisfiedLength() throws IOException {
-    expectRefused(
+    expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, outside the range 0 to 67108880",
         "at byte 29");
-    expectRefused(
+    expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
         "is truncated in a key, 67108875 bytes short");
-    expectRefused(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
+    expectRejected(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 
   @Test
   void largestValueRoundTrips() throws IOException {
     Bytes longest = Bytes.wrap(new byte[64 << 20]);
     Store store = new Store();
-    store.apply(log.entry(Commands.encode(Some.command(1L << 30, PutRequest.of(KEY, longest)))));
+    store.apply(
+        log.entry(Commands.encode(Fixtures.command(1L << 30, PutRequest.of(KEY, longest)))));
     Store other = new Store();
     other.restore(new ByteArrayInputStream(SnapshotTest.written(store.freeze())));
     assertThat(other.stateHash()).isEqualTo(store.stateHash());
@@ -97,19 +98,20 @@ class MalformedSnapshotTest {
 
   @Test
   void rejectsInvalidOrUnsatisfiedPairCount() throws IOException {
-    expectRefused(made(out -> head(out, 5, 9, 1L << 31)), "has 2147483648 for the number of pairs");
-    expectRefused(made(out -> head(out, 5, 9, Snapshot.PAIRS_MAX)), "at byte");
+    expectRejected(
+        made(out -> head(out, 5, 9, 1L << 31)), "has 2147483648 for the number of pairs");
+    expectRejected(made(out -> head(out, 5, 9, Snapshot.PAIRS_MAX)), "at byte");
   }
 
   @Test
   void rejectsOutOfRangeNumbers() throws IOException {
-    expectRefused(made(out -> head(out, -1, 9, 0)), "has -1 for the applied index");
-    expectRefused(made(out -> head(out, 5, 0, 0)), "has 0 for the revision");
-    expectRefused(made(out -> pair(head(out, 5, 9, 1), "a", 1, 3, 1)), "a create revision");
-    expectRefused(made(out -> pair(head(out, 5, 9, 1), "a", 4, 3, 1)), "a mod revision");
-    expectRefused(made(out -> pair(head(out, 5, 9, 1), "a", 4, 10, 1)), "a mod revision");
-    expectRefused(made(out -> pair(head(out, 5, 9, 1), "a", 4, 5, 0)), "a version");
-    expectRefused(
+    expectRejected(made(out -> head(out, -1, 9, 0)), "has -1 for the applied index");
+    expectRejected(made(out -> head(out, 5, 0, 0)), "has 0 for the revision");
+    expectRejected(made(out -> pair(head(out, 5, 9, 1), "a", 1, 3, 1)), "a create revision");
+    expectRejected(made(out -> pair(head(out, 5, 9, 1), "a", 4, 3, 1)), "a mod revision");
+    expectRejected(made(out -> pair(head(out, 5, 9, 1), "a", 4, 10, 1)), "a mod revision");
+    expectRejected(made(out -> pair(head(out, 5, 9, 1), "a", 4, 5, 0)), "a version");
+    expectRejected(
         made(out -> {
           for (byte octet : HEAD) {
             out.octet(octet);
@@ -123,30 +125,30 @@ class MalformedSnapshotTest {
 
   @Test
   void rejectsUnorderedKeys() throws IOException {
-    expectRefused(
+    expectRejected(
         made(out -> pair(pair(head(out, 5, 9, 2), "b", 2, 2, 1), "a", 3, 3, 1)),
         "has the key a after the key b");
-    expectRefused(
+    expectRejected(
         made(out -> pair(pair(head(out, 5, 9, 2), "b", 2, 2, 1), "b", 3, 3, 1)),
         "has the key b after the key b");
-    expectRefused(made(out -> pair(head(out, 5, 9, 1), "", 2, 2, 1)), "has the key  after");
+    expectRejected(made(out -> pair(head(out, 5, 9, 1), "", 2, 2, 1)), "has the key  after");
   }
 
   @Test
   void rejectsWrongStateHashDespiteValidChecksum() throws IOException {
-    expectRefused(
+    expectRejected(
         made(out -> pair(head(out, 5, 9, 1), "a", 2, 2, 1).varint(4711)),
         "has state hash 0000000000001267, but the computed hash is ");
   }
 
   private byte[] some() throws IOException {
-    log.apply(Some.put("a", "1"));
-    log.apply(Some.put("key", "value"));
-    log.apply(Some.put("a", "another"));
-    log.apply(Some.put("zz", ""));
+    log.apply(Fixtures.put("a", "1"));
+    log.apply(Fixtures.put("key", "value"));
+    log.apply(Fixtures.put("a", "another"));
+    log.apply(Fixtures.put("zz", ""));
     log.apply(new LeaseGrantRequest(7, 10));
     log.apply(new PutRequest(KEY, KEY, 7, false, false, false));
-    log.apply(Some.delete("a", ""));
+    log.apply(Fixtures.delete("a", ""));
     log.apply(new CompactionRequest(3));
     log.apply(new AuthRequest.UserAdd("u", KEY, false));
     log.apply(new AuthRequest.RoleAdd("r"));
@@ -157,13 +159,13 @@ class MalformedSnapshotTest {
   }
 
   /** Restores into a non-empty store, which must remain unchanged. */
-  private static void expectRefused(byte[] bytes, String... why) {
-    Some.Log before = new Some.Log();
-    before.apply(Some.put("old", "1"));
+  private static void expectRejected(byte[] bytes, String... reason) {
+    Fixtures.Log before = new Fixtures.Log();
+    before.apply(Fixtures.put("old", "1"));
     StoreView view = before.store.view();
     assertThatThrownBy(() -> before.store.restore(new ByteArrayInputStream(bytes)))
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll(why);
+        .hasMessageContainingAll(reason);
     assertThat(before.store.view()).isSameAs(view);
   }
 
@@ -190,8 +192,8 @@ class MalformedSnapshotTest {
 
   private static ByteWriter pair(
       ByteWriter out, String key, long createRevision, long modRevision, long version) {
-    out.bytes(Some.bytes(key));
-    out.bytes(Some.bytes("v"));
+    out.bytes(Fixtures.bytes(key));
+    out.bytes(Fixtures.bytes("v"));
     out.varint(createRevision);
     out.varint(modRevision);
     out.varint(version);

@@ -78,10 +78,10 @@ final class Model {
       Response response = run(request);
       endRevision();
       return response;
-    } catch (KvException refused) {
+    } catch (KvException rejected) {
       pairs = before;
       changes.removeIf(change -> change.revision() > revision);
-      return new ErrorResponse(refused.error());
+      return new ErrorResponse(rejected.error());
     }
   }
 
@@ -129,12 +129,12 @@ final class Model {
   private Response control(ControlRequest request) {
     switch (request) {
       case CompactionRequest(long to) -> {
-        refuseIf(to <= compactRevision, KvError.COMPACTED);
-        refuseIf(to > revision, KvError.FUTURE_REVISION);
+        rejectIf(to <= compactRevision, KvError.COMPACTED);
+        rejectIf(to > revision, KvError.FUTURE_REVISION);
         compactRevision = to;
       }
       case LeaseGrantRequest(long id, long ttl) -> {
-        refuseIf(leases.containsKey(id), KvError.LEASE_EXISTS);
+        rejectIf(leases.containsKey(id), KvError.LEASE_EXISTS);
         return new LeaseGrantResponse(revision, id, start(id, Math.max(1, ttl)));
       }
       case LeaseRenewRequest(List<Long> ids) -> {
@@ -145,7 +145,7 @@ final class Model {
                 .toList());
       }
       case LeaseRevokeRequest(long id) -> {
-        refuseIf(!leases.containsKey(id), KvError.LEASE_NOT_FOUND);
+        rejectIf(!leases.containsKey(id), KvError.LEASE_NOT_FOUND);
         end(id);
       }
       case AuthRequest auth -> throw new IllegalArgumentException("the model has no users");
@@ -165,7 +165,7 @@ final class Model {
     return new RevisionResponse(revision);
   }
 
-  private static void refuseIf(boolean wrong, KvError error) {
+  private static void rejectIf(boolean wrong, KvError error) {
     if (wrong) {
       throw new KvException(error);
     }

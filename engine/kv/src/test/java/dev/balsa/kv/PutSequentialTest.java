@@ -1,7 +1,7 @@
 package dev.balsa.kv;
 
-import static dev.balsa.kv.Some.bytes;
-import static dev.balsa.kv.Some.put;
+import static dev.balsa.kv.Fixtures.bytes;
+import static dev.balsa.kv.Fixtures.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -12,7 +12,7 @@ import dev.balsa.kv.responses.PutSequentialResponse;
 import org.junit.jupiter.api.Test;
 
 class PutSequentialTest {
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   @Test
   void keysAreThePrefixAndNumbersFromOne() {
@@ -27,9 +27,9 @@ class PutSequentialTest {
   void reusesLastNumberAfterDeletion() {
     next("q");
     next("q");
-    log.apply(Some.delete("q0000000000000001", ""));
+    log.apply(Fixtures.delete("q0000000000000001", ""));
     assertThat(next("q")).isEqualTo("q0000000000000003");
-    log.apply(Some.delete("q0000000000000003", ""));
+    log.apply(Fixtures.delete("q0000000000000003", ""));
     assertThat(next("q")).isEqualTo("q0000000000000003");
   }
 

@@ -1,8 +1,8 @@
 package dev.balsa.kv;
 
-import static dev.balsa.kv.Some.bytes;
-import static dev.balsa.kv.Some.put;
-import static dev.balsa.kv.Some.range;
+import static dev.balsa.kv.Fixtures.bytes;
+import static dev.balsa.kv.Fixtures.put;
+import static dev.balsa.kv.Fixtures.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestBudgetTest {
   private static final ErrorResponse TOO_MANY = new ErrorResponse(KvError.TOO_MANY_KEYS);
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   private void fill(int keys) {
     for (int i = 0; i < keys; i++) {
@@ -46,7 +46,7 @@ class RequestBudgetTest {
   }
 
   private Response within(long visitedKeysMax, Request request) {
-    return log.apply(Some.command(request, Some.limits(1 << 20, visitedKeysMax)));
+    return log.apply(Fixtures.command(request, Fixtures.limits(1 << 20, visitedKeysMax)));
   }
 
   @Test
@@ -72,13 +72,13 @@ class RequestBudgetTest {
             range("k", "\0"),
             sorted(SortTarget.MOD, SortOrder.NONE, 0),
             sorted(SortTarget.KEY, SortOrder.DESCEND, 0),
-            Some.delete("k", "\0"),
+            Fixtures.delete("k", "\0"),
             new TxnRequest(List.of(all), List.of(), List.of()))) {
       assertThat(within(99, wide)).as("%s", wide).isEqualTo(TOO_MANY);
     }
     assertThat(within(1, range("k", "\0").counting())).isInstanceOf(RangeResponse.class);
     assertThat(within(6, range("k", "\0").withLimit(5))).isInstanceOf(RangeResponse.class);
-    assertThat(within(101, Some.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
+    assertThat(within(101, Fixtures.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
   }
 
   @Test
@@ -98,10 +98,10 @@ class RequestBudgetTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void budgetRejectsRequestOrLeavesResponseUnchanged(long seed) {
-    Some.Requests requests = new Some.Requests(seed);
-    int refused = 0;
+    Fixtures.Requests requests = new Fixtures.Requests(seed);
+    int rejected = 0;
     for (int life = 0; life < 20; life++) {
-      Some.Log free = new Some.Log();
+      Fixtures.Log free = new Fixtures.Log();
       List<Bytes> commands = new ArrayList<>();
       for (int i = 0; i < 60; i++) {
         Request request = requests.any();
@@ -109,25 +109,25 @@ class RequestBudgetTest {
         boolean allowed = false;
         Response expected = free.apply(request);
         for (int keys = 1; keys <= 200; keys = keys * 2) {
-          Command command = Some.command(request, Some.limits(1 << 20, keys));
+          Command command = Fixtures.command(request, Fixtures.limits(1 << 20, keys));
           Response actual =
               new Changes(before.view(), RequestBudget.of(command)).run(command.request());
           if (actual.equals(TOO_MANY)) {
             assertThat(allowed).as("%s with %d keys", request, keys).isFalse();
-            refused++;
+            rejected++;
           } else {
             assertThat(actual).as("%s with %d keys", request, keys).isEqualTo(expected);
             allowed = true;
           }
         }
-        commands.add(Commands.encode(Some.command(request, StoreLimits.STANDARD)));
+        commands.add(Commands.encode(Fixtures.command(request, StoreLimits.DEFAULT)));
       }
     }
-    assertThat(refused).isGreaterThan(200);
+    assertThat(rejected).isGreaterThan(200);
   }
 
   private static Store replay(List<Bytes> commands) {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     commands.forEach(command -> log.store.apply(log.entry(command)));
     return log.store;
   }
@@ -149,7 +149,7 @@ class RequestBudgetTest {
     Comparator<KeyValue> order = Comparator.comparingLong(KeyValue::version);
     for (int round = 0; round < 300; round++) {
       int limit = 1 + random.nextInt(round % 2 == 0 ? 5 : 200);
-      BestPairs best = new BestPairs(order, limit, RequestBudget.unlimited());
+      TopPairs best = new TopPairs(order, limit, RequestBudget.unlimited());
       List<KeyValue> all = new ArrayList<>();
       for (int i = random.nextInt(1_000); i > 0; i--) {
         KeyValue pair = new KeyValue(bytes("k" + i), Bytes.EMPTY, 0, 0, random.nextInt(50), 0);

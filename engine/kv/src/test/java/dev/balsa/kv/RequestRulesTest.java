@@ -1,10 +1,10 @@
 package dev.balsa.kv;
 
-import static dev.balsa.kv.Some.bytes;
-import static dev.balsa.kv.Some.delete;
-import static dev.balsa.kv.Some.put;
-import static dev.balsa.kv.Some.range;
-import static dev.balsa.kv.Some.txn;
+import static dev.balsa.kv.Fixtures.bytes;
+import static dev.balsa.kv.Fixtures.delete;
+import static dev.balsa.kv.Fixtures.put;
+import static dev.balsa.kv.Fixtures.range;
+import static dev.balsa.kv.Fixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;

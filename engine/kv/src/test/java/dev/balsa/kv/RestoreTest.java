@@ -26,9 +26,10 @@ class RestoreTest {
   private final Store store = new Store();
 
   private void apply(Request request) {
-    Bytes command = Commands.encode(request, StoreLimits.STANDARD);
-    Bytes answer = store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
-    assertThat(Commands.decodeResponse(answer)).isNotInstanceOf(ErrorResponse.class);
+    Bytes command = Commands.encode(request, StoreLimits.DEFAULT);
+    Bytes response =
+        store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
+    assertThat(Commands.decodeResponse(response)).isNotInstanceOf(ErrorResponse.class);
   }
 
   private static void startTerm(Store store, long term) {

@@ -45,9 +45,9 @@ class SnapshotTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void restoredStoreBehavesLikeOriginal(long seed) throws IOException {
-    Some.Requests requests = new Some.Requests(seed);
+    Fixtures.Requests requests = new Fixtures.Requests(seed);
     for (int life = 0; life < 10; life++) {
-      Some.Log log = new Some.Log();
+      Fixtures.Log log = new Fixtures.Log();
       for (int i = 0; i < life * 40; i++) {
         log.apply(requests.any());
       }
@@ -55,7 +55,7 @@ class SnapshotTest {
       expectSame(restored, log.store);
       for (int i = 0; i < 100; i++) {
         Request request = requests.any();
-        Entry entry = log.entry(Commands.encode(Some.command(1 << 20, request)));
+        Entry entry = log.entry(Commands.encode(Fixtures.command(1 << 20, request)));
         assertThat(restored.apply(entry))
             .as("seed %d life %d: %s", seed, life, request)
             .isEqualTo(log.store.apply(entry));
@@ -68,7 +68,7 @@ class SnapshotTest {
   @ParameterizedTest
   @ValueSource(longs = {7, 8})
   void bulkLoadedTreeBehavesLikeIncrementalTree(long seed) throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 3_000);
     Store restored = restored(written(log.store.freeze()));
     expectSame(restored, log.store);
@@ -76,13 +76,15 @@ class SnapshotTest {
     for (int i = 0; i < 6_000; i++) {
       String key = "key%05d".formatted(random.nextInt(3_500));
       Request request =
-          random.nextInt(3) == 0 ? Some.put(key, "again " + i) : Some.delete(key, key + "~");
-      Entry entry = log.entry(Commands.encode(request, StoreLimits.STANDARD));
+          random.nextInt(3) == 0
+              ? Fixtures.put(key, "again " + i)
+              : Fixtures.delete(key, key + "~");
+      Entry entry = log.entry(Commands.encode(request, StoreLimits.DEFAULT));
       assertThat(restored.apply(entry)).isEqualTo(log.store.apply(entry));
       assertThat(restored.stateHash()).isEqualTo(log.store.stateHash());
       if (i % 200 == 0) {
         TreeTest.checkShape(restored.view().tree());
-        RangeRequest last = Some.range(key, "key%05d".formatted(random.nextInt(3_500)));
+        RangeRequest last = Fixtures.range(key, "key%05d".formatted(random.nextInt(3_500)));
         assertThat(restored.range(last)).isEqualTo(log.store.range(last));
       }
     }
@@ -91,7 +93,7 @@ class SnapshotTest {
 
   @Test
   void equalStatesProduceEqualBytes() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 2_000);
     byte[] first = written(log.store.freeze());
     assertThat(written(log.store.freeze())).isEqualTo(first);
@@ -100,13 +102,13 @@ class SnapshotTest {
 
   @Test
   void everyPartOfTheStateIsInTheHashAndInTheSnapshot() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     Store other = new Store();
     List<Long> hashes = new ArrayList<>();
     other.addListener(view -> hashes.add(view.stateHash()));
     List<Request> requests =
         List.of(
-            Some.put("a", "1"),
+            Fixtures.put("a", "1"),
             new CompactionRequest(2),
             new LeaseGrantRequest(7, 10),
             new TickRequest(0, 100),
@@ -123,10 +125,10 @@ class SnapshotTest {
 
   @Test
   void formatIsStable() throws IOException {
-    Some.Log log = new Some.Log();
-    log.apply(Some.put("a", "1"));
-    log.apply(Some.put("b", ""));
-    log.apply(Some.put("a", "23"));
+    Fixtures.Log log = new Fixtures.Log();
+    log.apply(Fixtures.put("a", "1"));
+    log.apply(Fixtures.put("b", ""));
+    log.apply(Fixtures.put("a", "23"));
     String control = "0000" + "0400000000" + "0400010000";
     String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
@@ -137,7 +139,7 @@ class SnapshotTest {
 
   @Test
   void restoreReplacesAllState() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 50);
     Store other = new Store();
     other.restore(new ByteArrayInputStream(written(log.store.freeze())));
@@ -147,7 +149,7 @@ class SnapshotTest {
 
   @Test
   void frozenStateIsUnaffectedByConcurrentWrites() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 5_000);
     StoreView frozen = log.store.freeze();
     byte[] before = written(frozen);
@@ -163,8 +165,8 @@ class SnapshotTest {
           @Override
           public void write(byte[] array, int offset, int length) {
             bytes.write(array, offset, length);
-            log.apply(Some.put("key%05d".formatted(bytes.size() % 5_000), "later"));
-            log.apply(Some.delete("key01000", "key02000"));
+            log.apply(Fixtures.put("key%05d".formatted(bytes.size() % 5_000), "later"));
+            log.apply(Fixtures.delete("key01000", "key02000"));
           }
         });
     assertThat(log.store.appliedIndex()).isGreaterThan(frozen.appliedIndex() + 4);
@@ -174,9 +176,9 @@ class SnapshotTest {
 
   @Test
   void streamsInChunksOfAnySize() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 10_000);
-    log.apply(PutRequest.of(Some.bytes("large"), Bytes.wrap(new byte[1_000_000])));
+    log.apply(PutRequest.of(Fixtures.bytes("large"), Bytes.wrap(new byte[1_000_000])));
     List<Integer> pieces = new ArrayList<>();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     log.store
@@ -212,7 +214,7 @@ class SnapshotTest {
 
   @Test
   void propagatesStreamFailure() throws IOException {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, 3_000);
     IOException broken = new IOException("broken");
     OutputStream full =
@@ -246,7 +248,7 @@ class SnapshotTest {
   @Test
   void largeStoreRoundTrips() throws IOException {
     int keys = Effort.choose(20_000, 20_000, 200_000);
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     fill(log, keys);
     Store restored = restored(written(log.store.freeze()));
     assertThat(restored.keyCount()).isEqualTo(keys);
@@ -254,11 +256,11 @@ class SnapshotTest {
     TreeTest.checkShape(restored.view().tree());
   }
 
-  private static void fill(Some.Log log, int keys) {
+  private static void fill(Fixtures.Log log, int keys) {
     for (int i = 0; i < keys; i++) {
       // Visits keys in a scrambled order, each exactly once unless the count is a multiple of 7919.
       int number = (int) (i * 7_919L % keys);
-      log.apply(Some.put("key%05d".formatted(number), "a value of some thirty bytes " + i));
+      log.apply(Fixtures.put("key%05d".formatted(number), "a value of some thirty bytes " + i));
     }
   }
 

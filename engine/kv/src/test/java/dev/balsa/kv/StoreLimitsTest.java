@@ -1,9 +1,9 @@
 package dev.balsa.kv;
 
-import static dev.balsa.kv.Some.bytes;
-import static dev.balsa.kv.Some.put;
-import static dev.balsa.kv.Some.range;
-import static dev.balsa.kv.Some.txn;
+import static dev.balsa.kv.Fixtures.bytes;
+import static dev.balsa.kv.Fixtures.put;
+import static dev.balsa.kv.Fixtures.range;
+import static dev.balsa.kv.Fixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -33,7 +33,7 @@ class StoreLimitsTest {
     assertThat(SMALL.check(put(longer, ""))).isEqualTo(KvError.TOO_LARGE);
     assertThat(SMALL.check(range(longer, ""))).isEqualTo(KvError.TOO_LARGE);
     assertThat(SMALL.check(range("a", longer))).isEqualTo(KvError.TOO_LARGE);
-    assertThat(SMALL.check(Some.delete("a", longer))).isEqualTo(KvError.TOO_LARGE);
+    assertThat(SMALL.check(Fixtures.delete("a", longer))).isEqualTo(KvError.TOO_LARGE);
     assertThat(SMALL.check(txn(txn(put(longer, ""))))).isEqualTo(KvError.TOO_LARGE);
     assertThat(SMALL.check(new PutSequentialRequest(bytes(longer), Bytes.EMPTY)))
         .isEqualTo(KvError.TOO_LARGE);
@@ -69,18 +69,18 @@ class StoreLimitsTest {
   @Test
   void defaultLimitsMatchEtcd() {
     Bytes value = Bytes.wrap(new byte[1536 * 1024 - 100]);
-    assertThat(Commands.encode(PutRequest.of(bytes("k"), value), StoreLimits.STANDARD).length())
+    assertThat(Commands.encode(PutRequest.of(bytes("k"), value), StoreLimits.DEFAULT).length())
         .isGreaterThan(value.length());
     Bytes larger = Bytes.wrap(new byte[1536 * 1024 - 5]);
     assertThatExceptionOfType(KvException.class)
-        .isThrownBy(() -> Commands.encode(PutRequest.of(bytes("k"), larger), StoreLimits.STANDARD));
+        .isThrownBy(() -> Commands.encode(PutRequest.of(bytes("k"), larger), StoreLimits.DEFAULT));
     RequestOp[] most =
         IntStream.range(0, 128).mapToObj(i -> put("k" + i, "")).toArray(RequestOp[]::new);
-    assertThat(StoreLimits.STANDARD.check(txn(most))).isNull();
+    assertThat(StoreLimits.DEFAULT.check(txn(most))).isNull();
     RequestOp[] tooMany =
         IntStream.range(0, 129).mapToObj(i -> put("k" + i, "")).toArray(RequestOp[]::new);
-    assertThat(StoreLimits.STANDARD.check(txn(tooMany))).isEqualTo(KvError.TOO_MANY_OPS);
-    assertThat(StoreLimits.STANDARD.storeBytesMax()).isEqualTo(2L << 30);
+    assertThat(StoreLimits.DEFAULT.check(txn(tooMany))).isEqualTo(KvError.TOO_MANY_OPS);
+    assertThat(StoreLimits.DEFAULT.storeBytesMax()).isEqualTo(2L << 30);
   }
 
   @Test

@@ -26,15 +26,15 @@ class StoreModelTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void responsesAndStateMatchModel(long seed) {
-    Some.Requests requests = new Some.Requests(seed);
+    Fixtures.Requests requests = new Fixtures.Requests(seed);
     for (int life = 0; life < 25; life++) {
-      live(seed, life, requests);
+      run(seed, life, requests);
     }
   }
 
   /** Runs are short, so that the revisions in the requests are near the store's revision. */
-  private static void live(long seed, int life, Some.Requests requests) {
-    Some.Log log = new Some.Log();
+  private static void run(long seed, int life, Fixtures.Requests requests) {
+    Fixtures.Log log = new Fixtures.Log();
     Model model = new Model();
     for (int i = 0; i < 120; i++) {
       Request request = requests.any();
@@ -50,16 +50,16 @@ class StoreModelTest {
 
   @Test
   void randomRequestsCoverAllResponsesAndErrors() {
-    Some.Requests requests = new Some.Requests(9);
-    Some.Log log = new Some.Log();
+    Fixtures.Requests requests = new Fixtures.Requests(9);
+    Fixtures.Log log = new Fixtures.Log();
     Set<Class<?>> kinds = new HashSet<>();
     Set<KvError> errors = EnumSet.noneOf(KvError.class);
     for (int i = 0; i < 20_000; i++) {
-      log = i % 100 == 0 ? new Some.Log() : log;
+      log = i % 100 == 0 ? new Fixtures.Log() : log;
       Response response = log.apply(requests.any());
       kinds.add(response.getClass());
-      if (response instanceof ErrorResponse refused) {
-        errors.add(refused.error());
+      if (response instanceof ErrorResponse rejected) {
+        errors.add(rejected.error());
       }
     }
     assertThat(kinds).hasSize(11);
@@ -80,8 +80,8 @@ class StoreModelTest {
 
   @Test
   void hashAndSizeDependOnlyOnContent() {
-    Some.Requests requests = new Some.Requests(10);
-    Some.Log log = new Some.Log();
+    Fixtures.Requests requests = new Fixtures.Requests(10);
+    Fixtures.Log log = new Fixtures.Log();
     for (int i = 0; i < 3_000; i++) {
       log.apply(requests.any());
       long hash = 0;
@@ -97,11 +97,11 @@ class StoreModelTest {
 
   @Test
   void sameCommandsProduceSameResponsesAndHash() {
-    Some.Requests requests = new Some.Requests(11);
-    Some.Log log = new Some.Log();
+    Fixtures.Requests requests = new Fixtures.Requests(11);
+    Fixtures.Log log = new Fixtures.Log();
     Store other = new Store();
     for (int i = 0; i < 3_000; i++) {
-      Bytes command = Commands.encode(Some.command(1 << 20, requests.any()));
+      Bytes command = Commands.encode(Fixtures.command(1 << 20, requests.any()));
       var entry = log.entry(command);
       assertThat(other.apply(entry)).isEqualTo(log.store.apply(entry));
       assertThat(other.stateHash()).isEqualTo(log.store.stateHash());
@@ -110,8 +110,8 @@ class StoreModelTest {
 
   @Test
   void viewIsUnaffectedByLaterWrites() {
-    Some.Requests requests = new Some.Requests(12);
-    Some.Log log = new Some.Log();
+    Fixtures.Requests requests = new Fixtures.Requests(12);
+    Fixtures.Log log = new Fixtures.Log();
     List<StoreView> views = new ArrayList<>();
     List<List<KeyValue>> contents = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {

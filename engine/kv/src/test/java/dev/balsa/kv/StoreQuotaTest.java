@@ -32,16 +32,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreQuotaTest {
   private static final long QUOTA = 100_000;
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
-  private static final PutRequest PUT = Some.put("k", "v".repeat(1000));
+  private static final PutRequest PUT = Fixtures.put("k", "v".repeat(1000));
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
   private StoreLimits limits =
-      StoreLimits.STANDARD.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+      StoreLimits.DEFAULT.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
   @Test
   void historyFillsQuotaAndCompactionClearsAlarm() {
     fillWith(PUT);
-    assertThat(apply(Some.delete("k", ""))).isInstanceOf(DeleteRangeResponse.class);
+    assertThat(apply(Fixtures.delete("k", ""))).isInstanceOf(DeleteRangeResponse.class);
     apply(new CompactionRequest(3));
     assertThat(log.store.view().alarms()).as("above 95 %").containsExactly(Alarm.QUOTA);
     apply(new CompactionRequest(20));
@@ -66,7 +66,7 @@ class StoreQuotaTest {
     limits = limits.withHistoryBytes(30_000);
     Random random = new Random(keys);
     for (int i = 0; i < 3000; i++) {
-      Bytes key = Some.bytes("k" + random.nextInt(keys));
+      Bytes key = Fixtures.bytes("k" + random.nextInt(keys));
       boolean present = log.store.view().get(key) != null;
       assertThat(apply(PutRequest.of(key, PUT.value())).equals(NO_SPACE) && present).isFalse();
       StoreView view = log.store.view();
@@ -89,15 +89,15 @@ class StoreQuotaTest {
 
   @Test
   void queueThatFillsStoreCanBeConsumed() {
-    limits = StoreLimits.STANDARD;
+    limits = StoreLimits.DEFAULT;
     for (int i = 0; i < 100; i++) {
-      apply(new PutSequentialRequest(Some.bytes("q/"), PUT.value()));
+      apply(new PutSequentialRequest(Fixtures.bytes("q/"), PUT.value()));
     }
     limits = limits.withStoreBytes(log.store.view().liveBytes());
-    assertThat(apply(Some.put("a", ""))).isEqualTo(NO_SPACE);
+    assertThat(apply(Fixtures.put("a", ""))).isEqualTo(NO_SPACE);
     apply(new LeaseGrantRequest(7, 10));
     assertThat(
-            apply(new TakeRequest(Some.bytes("q/"), Some.bytes("taken/"), 7, Bytes.EMPTY))
+            apply(new TakeRequest(Fixtures.bytes("q/"), Fixtures.bytes("taken/"), 7, Bytes.EMPTY))
                 .as(RangeResponse.class)
                 .kvs())
         .hasSize(1);
@@ -115,14 +115,14 @@ class StoreQuotaTest {
   void oversizedDeletionIsWatchableAndCompactedTwoWritesLater() {
     limits = limits.withHistoryBytes(1000);
     for (int i = 0; i < 100; i++) {
-      apply(Some.put("k" + i, ""));
+      apply(Fixtures.put("k" + i, ""));
     }
-    apply(Some.delete("k", "l"));
+    apply(Fixtures.delete("k", "l"));
     assertThat(log.store.view().history().from(102))
         .hasSize(100)
         .allMatch(change -> change.before() != null);
-    apply(Some.put("a", ""));
-    apply(Some.put("b", ""));
+    apply(Fixtures.put("a", ""));
+    apply(Fixtures.put("b", ""));
     assertThat(log.store.view().history().sizeBytes()).isLessThan(1000);
   }
 
@@ -144,6 +144,6 @@ class StoreQuotaTest {
   }
 
   private Response apply(Request request) {
-    return log.apply(Some.command(request, limits));
+    return log.apply(Fixtures.command(request, limits));
   }
 }

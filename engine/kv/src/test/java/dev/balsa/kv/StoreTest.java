@@ -1,10 +1,10 @@
 package dev.balsa.kv;
 
-import static dev.balsa.kv.Some.bytes;
-import static dev.balsa.kv.Some.delete;
-import static dev.balsa.kv.Some.put;
-import static dev.balsa.kv.Some.range;
-import static dev.balsa.kv.Some.txn;
+import static dev.balsa.kv.Fixtures.bytes;
+import static dev.balsa.kv.Fixtures.delete;
+import static dev.balsa.kv.Fixtures.put;
+import static dev.balsa.kv.Fixtures.range;
+import static dev.balsa.kv.Fixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class StoreTest {
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   @Test
   void emptyStoreIsAtRevisionOneAndFirstWriteAtTwo() {
@@ -162,19 +162,19 @@ class StoreTest {
     long size = log.store.view().liveBytes();
     assertThat(size).isEqualTo(KeyValue.OVERHEAD_BYTES + 101);
     ErrorResponse noSpace = new ErrorResponse(KvError.NO_SPACE);
-    assertThat(log.apply(Some.command(size, put("b", "")))).isEqualTo(noSpace);
-    assertThat(log.apply(Some.command(size, txn(put("b", ""), delete("c", "")))))
+    assertThat(log.apply(Fixtures.command(size, put("b", "")))).isEqualTo(noSpace);
+    assertThat(log.apply(Fixtures.command(size, txn(put("b", ""), delete("c", "")))))
         .isEqualTo(noSpace);
-    assertThat(log.apply(Some.command(size, new PutSequentialRequest(bytes("q"), Bytes.EMPTY))))
+    assertThat(log.apply(Fixtures.command(size, new PutSequentialRequest(bytes("q"), Bytes.EMPTY))))
         .isEqualTo(noSpace);
     assertThat(log.store.keyCount()).isEqualTo(1);
-    assertThat(log.apply(Some.command(0, put("a", "x".repeat(99)))))
+    assertThat(log.apply(Fixtures.command(0, put("a", "x".repeat(99)))))
         .isInstanceOf(PutResponse.class);
-    assertThat(log.apply(Some.command(0, txn(delete("a", ""), put("b", "")))))
+    assertThat(log.apply(Fixtures.command(0, txn(delete("a", ""), put("b", "")))))
         .isInstanceOf(TxnResponse.class);
     assertThat(
             log.apply(
-                Some.command(
+                Fixtures.command(
                     log.store.view().liveBytes() + KeyValue.OVERHEAD_BYTES + 1, put("c", ""))))
         .isInstanceOf(PutResponse.class);
   }
@@ -209,7 +209,7 @@ class StoreTest {
   @Test
   void commandInOtherFormatStopsStateMachine() {
     Bytes command = bytes("garbage");
-    assertThat(log.store.refusal(command)).contains("has format 103");
+    assertThat(log.store.rejection(command)).contains("has format 103");
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> log.store.apply(log.entry(command)));
     assertThat(log.store.appliedIndex()).isZero();
@@ -218,10 +218,10 @@ class StoreTest {
   @Test
   void malformedCommandReturnsErrorAndChangesNothing() {
     log.apply(put("a", "1"));
-    Bytes whole = Commands.encode(put("b", "2"), StoreLimits.STANDARD);
-    assertThat(log.store.refusal(whole)).isNull();
+    Bytes whole = Commands.encode(put("b", "2"), StoreLimits.DEFAULT);
+    assertThat(log.store.rejection(whole)).isNull();
     for (Bytes command : List.of(Bytes.EMPTY, whole.slice(0, whole.length() - 1))) {
-      assertThat(log.store.refusal(command)).contains("is truncated");
+      assertThat(log.store.rejection(command)).contains("is truncated");
       assertThat(Commands.decodeResponse(log.store.apply(log.entry(command))))
           .isEqualTo(new ErrorResponse(KvError.MALFORMED));
     }
@@ -231,7 +231,7 @@ class StoreTest {
 
   @Test
   void rejectsAlreadyAppliedEntry() {
-    var entry = log.entry(Commands.encode(put("a", "1"), StoreLimits.STANDARD));
+    var entry = log.entry(Commands.encode(put("a", "1"), StoreLimits.DEFAULT));
     log.store.apply(entry);
     assertThatIllegalStateException().isThrownBy(() -> log.store.apply(entry));
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TakeTest {
   private static final Bytes JOBS = Bytes.utf8("jobs:");
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
 
   TakeTest() {
     log.apply(new LeaseGrantRequest(7, 10));

@@ -39,7 +39,7 @@ public final class AsyncLogger implements System.Logger {
   /** Waits up to the given time for all queued lines to reach the application's logger. */
   public static void flush(long millis) {
     try {
-      WRITER.awaitQuiet(millis);
+      WRITER.awaitIdle(millis);
     } catch (InterruptedException noTimeLeft) {
       Thread.currentThread().interrupt();
     }

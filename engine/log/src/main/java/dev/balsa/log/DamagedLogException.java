@@ -13,9 +13,9 @@ public final class DamagedLogException extends IOException {
   private final String file;
   private final long offset;
   private final long index;
-  private final String why;
+  private final String reason;
 
-  public DamagedLogException(String file, long offset, long index, String why) {
+  public DamagedLogException(String file, long offset, long index, String reason) {
     super(
         "The log is corrupt: "
             + file
@@ -24,7 +24,7 @@ public final class DamagedLogException extends IOException {
             + ", starting at entry "
             + index
             + ": "
-            + why
+            + reason
             + ". Acknowledged entries may be lost, so this member cannot continue. If "
             + "other members are healthy, move this data directory aside and rejoin as a "
             + "new member; if this is the only member, restore a backup. Run 'balsa log "
@@ -32,7 +32,7 @@ public final class DamagedLogException extends IOException {
     this.file = file;
     this.offset = offset;
     this.index = index;
-    this.why = why;
+    this.reason = reason;
   }
 
   /** Returns the name of the corrupt or missing file in the data directory. */
@@ -52,6 +52,6 @@ public final class DamagedLogException extends IOException {
 
   /** Returns a short description of the corruption. */
   public String why() {
-    return why;
+    return reason;
   }
 }

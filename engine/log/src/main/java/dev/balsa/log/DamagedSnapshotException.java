@@ -11,21 +11,21 @@ public final class DamagedSnapshotException extends IOException {
 
   private final String file;
   private final long offset;
-  private final String why;
+  private final String reason;
 
-  public DamagedSnapshotException(String file, long offset, String why) {
+  public DamagedSnapshotException(String file, long offset, String reason) {
     super(
         "The snapshot is corrupt: "
             + file
             + " at byte "
             + offset
             + ": "
-            + why
+            + reason
             + ". It will not be used. Take a new snapshot, or let this member receive "
             + "one from the leader.");
     this.file = file;
     this.offset = offset;
-    this.why = why;
+    this.reason = reason;
   }
 
   /** Returns the name of the file in the data directory. */
@@ -40,6 +40,6 @@ public final class DamagedSnapshotException extends IOException {
 
   /** Returns a short description of the corruption. */
   public String why() {
-    return why;
+    return reason;
   }
 }

@@ -64,7 +64,7 @@ public final class DroppingExecutor {
   }
 
   /** Waits up to the given time for all accepted tasks to complete. */
-  public synchronized boolean awaitQuiet(long millis) throws InterruptedException {
+  public synchronized boolean awaitIdle(long millis) throws InterruptedException {
     return await(() -> weight == 0 && (dropped == 0 || !running), millis);
   }
 

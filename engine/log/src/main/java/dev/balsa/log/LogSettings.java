@@ -8,7 +8,7 @@ import dev.balsa.core.Check;
  *
  * @param segmentBytes the preallocated size of a segment file; a multiple of 512 from 4 KiB to 1
  *     GiB; the default is 16 MiB
- * @param recordBytesMax the maximum payload size of an entry; 1 byte to {@link #recordBytesMost};
+ * @param recordBytesMax the maximum payload size of an entry; 1 byte to {@link #recordBytesLimit};
  *     the default is 8 MiB
  * @param batchBytesMax the maximum size of a disk write, which a single record may exceed; 512
  *     bytes to 64 MiB; the default is 1 MiB
@@ -37,25 +37,25 @@ public record LogSettings(
    * Overhead of a segment with one payload: the segment header, end mark, batch header, and record
    * header.
    */
-  private static final int ROOM_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 36;
+  private static final int OVERHEAD_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 36;
 
   /** Maximum size of a segment file, in bytes. */
   public static final int SEGMENT_BYTES_MAX = 1 << 30;
 
   /** Minimum value of {@code snapshotChunkBytes}. */
-  public static final int SNAPSHOT_CHUNK_BYTES_LEAST = 512;
+  public static final int SNAPSHOT_CHUNK_BYTES_MIN = 512;
 
   /** Maximum value of {@code snapshotChunkBytes}. */
-  public static final int SNAPSHOT_CHUNK_BYTES_MOST = 1 << 20;
+  public static final int SNAPSHOT_CHUNK_BYTES_MAX = 1 << 20;
 
   /** Default value of {@code snapshotChunkBytes}. */
-  public static final int SNAPSHOT_CHUNK_BYTES_STANDARD = 64 << 10;
+  public static final int SNAPSHOT_CHUNK_BYTES_DEFAULT = 64 << 10;
 
   /** Maximum value of {@code snapshotFingerprintsMax}. */
-  public static final int SNAPSHOT_FINGERPRINTS_MOST = 4 << 20;
+  public static final int SNAPSHOT_FINGERPRINTS_MAX = 4 << 20;
 
   /** Default value of {@code snapshotFingerprintsMax}. */
-  public static final int SNAPSHOT_FINGERPRINTS_STANDARD = 1 << 20;
+  public static final int SNAPSHOT_FINGERPRINTS_DEFAULT = 1 << 20;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -64,8 +64,7 @@ public record LogSettings(
   /**
    * The defaults: 16 MiB segments, which take about 10 ms to create, and payloads of up to 8 MiB.
    */
-  public static final LogSettings STANDARD =
-      new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0, 0);
+  public static final LogSettings DEFAULT = new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0, 0);
 
   /**
    * Validates the settings.
@@ -78,16 +77,16 @@ public record LogSettings(
       throw new IllegalArgumentException(
           "segmentBytes is " + segmentBytes + "; it must be a multiple of 512");
     }
-    Check.range("recordBytesMax", recordBytesMax, 1, recordBytesMost(segmentBytes));
+    Check.range("recordBytesMax", recordBytesMax, 1, recordBytesLimit(segmentBytes));
     Check.range("batchBytesMax", batchBytesMax, 512, 64 * MIB);
     Check.range("tailBytesMax", tailBytesMax, 0, 4 * GIB);
     Check.range("group", group, 0, Integer.MAX_VALUE);
     Check.range(
         "snapshotChunkBytes",
         snapshotChunkBytes,
-        SNAPSHOT_CHUNK_BYTES_LEAST,
-        SNAPSHOT_CHUNK_BYTES_MOST);
-    Check.range("snapshotFingerprintsMax", snapshotFingerprintsMax, 0, SNAPSHOT_FINGERPRINTS_MOST);
+        SNAPSHOT_CHUNK_BYTES_MIN,
+        SNAPSHOT_CHUNK_BYTES_MAX);
+    Check.range("snapshotFingerprintsMax", snapshotFingerprintsMax, 0, SNAPSHOT_FINGERPRINTS_MAX);
   }
 
   /** Creates settings with the default snapshot chunk size and fingerprint limit. */
@@ -105,8 +104,8 @@ public record LogSettings(
         tailBytesMax,
         group,
         owner,
-        SNAPSHOT_CHUNK_BYTES_STANDARD,
-        SNAPSHOT_FINGERPRINTS_STANDARD);
+        SNAPSHOT_CHUNK_BYTES_DEFAULT,
+        SNAPSHOT_FINGERPRINTS_DEFAULT);
   }
 
   /** Returns a copy with the given segment size and maximum payload size. */
@@ -188,12 +187,12 @@ public record LogSettings(
   }
 
   /** Returns the size of the largest payload that fits in a segment of the given size. */
-  public static int recordBytesMost(int segmentBytes) {
-    return Sectors.contentBytes(segmentBytes) - ROOM_BYTES;
+  public static int recordBytesLimit(int segmentBytes) {
+    return Sectors.contentBytes(segmentBytes) - OVERHEAD_BYTES;
   }
 
   /** Returns the size of the smallest segment that can hold a payload of the given size. */
-  public static int segmentBytesLeast(int recordBytesMax) {
-    return Math.max(4 * KIB, Sectors.position(Sectors.next(recordBytesMax + ROOM_BYTES)));
+  public static int segmentBytesMin(int recordBytesMax) {
+    return Math.max(4 * KIB, Sectors.position(Sectors.next(recordBytesMax + OVERHEAD_BYTES)));
   }
 }

@@ -94,7 +94,7 @@ public final class Sectors {
    *
    * @return the stamps
    */
-  public static long[] takeStamps(ByteBuffer sectors) {
+  public static long[] stripStamps(ByteBuffer sectors) {
     long[] stamps = new long[sectors.limit() / SECTOR_BYTES];
     for (int i = 0; i < stamps.length; i++) {
       stamps[i] = sectors.getLong(i * SECTOR_BYTES + CONTENT_BYTES);
@@ -113,26 +113,26 @@ public final class Sectors {
   public static int read(Disk.File file, int offset, ByteBuffer into) throws IOException {
     int sector = offset / CONTENT_BYTES;
     file.read((long) sector * SECTOR_BYTES, into.clear());
-    takeStamps(into.flip());
+    stripStamps(into.flip());
     return sector * CONTENT_BYTES;
   }
 
   /** Returns whether a sector was written for this segment. */
-  public boolean isReached(long stamp, int sector) {
+  public boolean isWritten(long stamp, int sector) {
     return stamp == stamp(sector);
   }
 
   /** Returns whether a sector is unwritten or was last written for an older segment. */
-  public boolean isUnreached(long stamp, int sector) {
-    long number = unmixed(stamp) ^ place(sector);
+  public boolean isUnwritten(long stamp, int sector) {
+    long number = unmixed(stamp) ^ sectorSalt(sector);
     return number >= 0 && number < segmentId;
   }
 
   private long stamp(int sector) {
-    return mixed(segmentId ^ place(sector));
+    return mixed(segmentId ^ sectorSalt(sector));
   }
 
-  private long place(int sector) {
+  private long sectorSalt(int sector) {
     return mixed(owner + sector);
   }
 

@@ -26,9 +26,9 @@ public final class UnsupportedFormatException extends IOException {
   /**
    * Creates an exception for an intact but unrecognized record that has no version number.
    *
-   * @param why a description of the record
+   * @param reason a description of the record
    */
-  public UnsupportedFormatException(String why) {
-    super(why + ". It was written by another version of Balsa: use the version that wrote it");
+  public UnsupportedFormatException(String reason) {
+    super(reason + ". It was written by another version of Balsa: use the version that wrote it");
   }
 }

@@ -50,15 +50,15 @@ class AsyncLoggerTest {
     System.Logger logger = new AsyncLogger(console, writer);
     IntStream.range(0, 25).forEach(i -> logger.log(Level.WARNING, "line " + i));
     logger.log(Level.INFO, "below the level");
-    assertThat(writer.awaitQuiet(1)).isFalse();
+    assertThat(writer.awaitIdle(1)).isFalse();
     console.moves.countDown();
-    assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
+    assertThat(writer.awaitIdle(PATIENCE_MILLIS)).isTrue();
     assertThat(console.lines)
         .startsWith("line 0", "line 1")
         .hasSize(11)
         .endsWith("line 9", "dropped 15 log lines: logger is blocked");
     logger.log(Level.ERROR, "later", new IllegalStateException());
-    assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
+    assertThat(writer.awaitIdle(PATIENCE_MILLIS)).isTrue();
     assertThat(console.lines).hasSize(12).endsWith("later");
   }
 
@@ -80,7 +80,7 @@ class AsyncLoggerTest {
     writer.execute(3, () -> told.add("c"));
     writer.execute(1, () -> told.add("too many"));
     moves.countDown();
-    assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
+    assertThat(writer.awaitIdle(PATIENCE_MILLIS)).isTrue();
     assertThat(told).containsExactly("b", "gap 1", "c", "gap 1");
   }
 
@@ -101,9 +101,9 @@ class AsyncLoggerTest {
     writer.execute(1, () -> {});
     begun.countDown();
     telling.await();
-    assertThat(writer.awaitQuiet(1)).isFalse();
+    assertThat(writer.awaitIdle(1)).isFalse();
     told.countDown();
-    assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
+    assertThat(writer.awaitIdle(PATIENCE_MILLIS)).isTrue();
   }
 
   private static void await(CountDownLatch latch) {
@@ -124,7 +124,7 @@ class AsyncLoggerTest {
           throw new IllegalStateException();
         });
     writer.execute(1, () -> told.add("next"));
-    assertThat(writer.awaitQuiet(PATIENCE_MILLIS)).isTrue();
+    assertThat(writer.awaitIdle(PATIENCE_MILLIS)).isTrue();
     assertThat(told).containsExactly("next");
   }
 }

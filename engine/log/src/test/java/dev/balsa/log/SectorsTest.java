@@ -22,11 +22,11 @@ class SectorsTest {
     for (int at = 0; at < content.length; at++) {
       assertThat(buffer.get(Sectors.position(at))).isEqualTo(content[at]);
     }
-    long[] stamps = Sectors.takeStamps(buffer);
+    long[] stamps = Sectors.stripStamps(buffer);
     assertThat(buffer).isEqualTo(ByteBuffer.wrap(content));
     for (int i = 0; i < COUNT; i++) {
-      assertThat(sectors.isReached(stamps[i], 10 + i)).isTrue();
-      assertThat(sectors.isUnreached(stamps[i], 10 + i)).isFalse();
+      assertThat(sectors.isWritten(stamps[i], 10 + i)).isTrue();
+      assertThat(sectors.isUnwritten(stamps[i], 10 + i)).isFalse();
     }
   }
 
@@ -34,17 +34,17 @@ class SectorsTest {
   void onlyLowerSegmentStampForSameSectorIsUnwritten() {
     for (long id = 0; id < 8; id++) {
       long stamp = stamp(7, id, 3);
-      assertThat(sectors.isUnreached(stamp, 3)).isEqualTo(id < 5);
-      assertThat(sectors.isReached(stamp, 3)).isEqualTo(id == 5);
-      assertThat(sectors.isUnreached(stamp, 4)).isFalse();
-      assertThat(new Sectors(8, 5).isUnreached(stamp, 3)).isFalse();
+      assertThat(sectors.isUnwritten(stamp, 3)).isEqualTo(id < 5);
+      assertThat(sectors.isWritten(stamp, 3)).isEqualTo(id == 5);
+      assertThat(sectors.isUnwritten(stamp, 4)).isFalse();
+      assertThat(new Sectors(8, 5).isUnwritten(stamp, 3)).isFalse();
       for (int bit = 0; bit < Long.SIZE; bit++) {
-        assertThat(sectors.isUnreached(stamp ^ (1L << bit), 3)).isFalse();
+        assertThat(sectors.isUnwritten(stamp ^ (1L << bit), 3)).isFalse();
       }
     }
     for (int sector = 0; sector < 100_000; sector++) {
-      assertThat(sectors.isUnreached(0, sector)).isFalse();
-      assertThat(sectors.isUnreached(-1, sector)).isFalse();
+      assertThat(sectors.isUnwritten(0, sector)).isFalse();
+      assertThat(sectors.isUnwritten(-1, sector)).isFalse();
     }
   }
 

@@ -3,7 +3,7 @@ package dev.balsa.net;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +37,12 @@ public sealed interface NetEvent {
    * @param remote the remote address, or null if the connection closed before it was known
    * @param text the expected and actual values, and the remedy
    */
-  record Refused(
+  record Rejected(
       Direction direction,
       boolean byPeer,
       long member,
       @Nullable SocketAddress remote,
-      RefusalReason reason,
+      RejectionReason reason,
       String text)
       implements NetEvent {}
 
@@ -63,7 +63,7 @@ public sealed interface NetEvent {
    *
    * @param members at most {@link KnownPeer#MAX} peers, oldest first
    */
-  record Known(List<KnownPeer> members) implements NetEvent {}
+  record KnownPeersChanged(List<KnownPeer> members) implements NetEvent {}
 
   /**
    * This member has joined a cluster. The listener must store the ID durably before it returns. If
@@ -77,7 +77,7 @@ public sealed interface NetEvent {
    * A known peer detected that this member's data is stale, cloned, or replaced. The member must
    * stop permanently; see docs/server/identity.md.
    */
-  record Retired(FencedDirectory fencedDirectory, String text) implements NetEvent {}
+  record Fenced(FencedDirectory fencedDirectory, String text) implements NetEvent {}
 
   /**
    * A member connected with a data directory other than the known one. It is rejected until a
@@ -95,7 +95,7 @@ public sealed interface NetEvent {
    * or this member's certificate is outside its validity period. Reported once, and not on the
    * transport thread.
    */
-  record CertificatesKept(String text) implements NetEvent {}
+  record CertificateReloadFailed(String text) implements NetEvent {}
 
   /** An unexpected exception occurred on the transport thread. The transport keeps running. */
   record Failed(String text, Throwable cause) implements NetEvent {}

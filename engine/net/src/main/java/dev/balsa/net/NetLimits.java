@@ -6,18 +6,18 @@ import dev.balsa.core.Check;
  * The limits and timeouts of the transport. The constructor of each nested record throws {@link
  * IllegalArgumentException} if a value is out of range.
  */
-public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes handshakes) {
-  public static final int FRAME_BYTES_LEAST = 1 << 10;
+public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handshakes handshakes) {
+  public static final int FRAME_BYTES_MIN = 1 << 10;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
   private static final long GIB = 1 << 30;
 
   /** The defaults, which suit a single data center or a single machine. */
-  public static final NetLimits STANDARD =
+  public static final NetLimits DEFAULT =
       new NetLimits(
           new Sizes(64 * KIB, 8 * MIB, 32 * MIB, MIB),
-          new Times(10, 1000, 5000, 500, 3000, 2000),
+          new Timeouts(10, 1000, 5000, 500, 3000, 2000),
           new Retries(50, 1000, 5000),
           new Handshakes(64, 16));
 
@@ -37,7 +37,7 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
       int frameBytesMax, int messageBytesMax, long bulkBytesMax, long urgentBytesMax) {
     /** Validates the ranges. */
     public Sizes {
-      Check.range("frameBytesMax", frameBytesMax, FRAME_BYTES_LEAST, 16 * MIB);
+      Check.range("frameBytesMax", frameBytesMax, FRAME_BYTES_MIN, 16 * MIB);
       Check.range("messageBytesMax", messageBytesMax, frameBytesMax, 256 * MIB);
       Check.range("bulkBytesMax", bulkBytesMax, messageBytesMax, 4 * GIB);
       Check.range("urgentBytesMax", urgentBytesMax, 4 * KIB, GIB);
@@ -57,7 +57,7 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    * @param closeMillis the timeout for {@link dev.balsa.net.tcp.TcpTransport#close}; 10 to 60,000;
    *     the default is 2,000
    */
-  public record Times(
+  public record Timeouts(
       int overtakeMillis,
       int connectMillis,
       int handshakeMillis,
@@ -65,7 +65,7 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
       int idleMillis,
       int closeMillis) {
     /** Validates the ranges. */
-    public Times {
+    public Timeouts {
       Check.range("overtakeMillis", overtakeMillis, 0, 60_000);
       Check.range("connectMillis", connectMillis, 10, 60_000);
       Check.range("handshakeMillis", handshakeMillis, 10, 60_000);
@@ -82,15 +82,15 @@ public record NetLimits(Sizes sizes, Times times, Retries retries, Handshakes ha
    *     default is 50
    * @param reconnectMillisMax the maximum delay; {@code reconnectMillisMin} to 600,000; the default
    *     is 1,000
-   * @param refusedRetryMillis the delay after a rejected handshake, which requires operator action;
-   *     {@code reconnectMillisMin} to 3,600,000; the default is 5,000
+   * @param rejectedRetryMillis the delay after a rejected handshake, which requires operator
+   *     action; {@code reconnectMillisMin} to 3,600,000; the default is 5,000
    */
-  public record Retries(int reconnectMillisMin, int reconnectMillisMax, int refusedRetryMillis) {
+  public record Retries(int reconnectMillisMin, int reconnectMillisMax, int rejectedRetryMillis) {
     /** Validates the ranges. */
     public Retries {
       Check.range("reconnectMillisMin", reconnectMillisMin, 1, 60_000);
       Check.range("reconnectMillisMax", reconnectMillisMax, reconnectMillisMin, 600_000);
-      Check.range("refusedRetryMillis", refusedRetryMillis, reconnectMillisMin, 3_600_000);
+      Check.range("rejectedRetryMillis", rejectedRetryMillis, reconnectMillisMin, 3_600_000);
     }
   }
 

@@ -49,7 +49,7 @@ public record NetSettings(
           "cannot listen on " + bind.getHostString() + ": no such host; specify a local address");
     }
     security.check(bind, "peers");
-    if (security instanceof Security.Tls tls && tls.namesMembers()) {
+    if (security instanceof Security.Tls tls && tls.identifiesMembers()) {
       if (tls.files().trusted() == null) {
         throw new IllegalArgumentException(
             "peer TLS requires the CA that issues the members' certificates; specify a "
@@ -92,7 +92,7 @@ public record NetSettings(
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
     return new NetSettings(
-        0, identity, bind, peers, NetLimits.STANDARD, new Security.LoopbackOnly(), "", List.of());
+        0, identity, bind, peers, NetLimits.DEFAULT, new Security.LoopbackOnly(), "", List.of());
   }
 
   /**
@@ -107,7 +107,7 @@ public record NetSettings(
       Security security,
       String cluster) {
     return new NetSettings(
-        0, identity, bind, peers, NetLimits.STANDARD, security, cluster, List.of());
+        0, identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of());
   }
 
   /** Returns a copy with the given limits. */

@@ -26,7 +26,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
   private static final long CHECK_MILLIS = 1000;
 
   private final DataDirectory directory;
-  private final boolean believesAnyone;
+  private final boolean trustsAnyPeer;
   private final CompletableFuture<FencedException> fenced = new CompletableFuture<>();
   private final ScheduledExecutorService writer =
       Executors.newSingleThreadScheduledExecutor(task -> {
@@ -45,12 +45,12 @@ public final class PeerStore implements NetListener, AutoCloseable {
   /**
    * Like {@link #PeerStore(DataDirectory)}, for a member that may be replacing a lost directory.
    *
-   * @param believesAnyone whether the directory is blank, so that the member is fenced if any peer
+   * @param trustsAnyPeer whether the directory is blank, so that the member is fenced if any peer
    *     reports an earlier directory
    */
-  public PeerStore(DataDirectory directory, boolean believesAnyone) {
+  public PeerStore(DataDirectory directory, boolean trustsAnyPeer) {
     this.directory = directory;
-    this.believesAnyone = believesAnyone;
+    this.trustsAnyPeer = trustsAnyPeer;
     var unused =
         writer.scheduleWithFixedDelay(
             this::checkInPlace, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -85,11 +85,11 @@ public final class PeerStore implements NetListener, AutoCloseable {
   @Override
   public void on(NetEvent event) {
     switch (event) {
-      case NetEvent.Known known -> write(() -> directory.remember(known.members()));
+      case NetEvent.KnownPeersChanged known ->
+          write(() -> directory.storeKnownPeers(known.members()));
       case NetEvent.Joined joined -> join(joined.bootstrapId());
-      case NetEvent.Refused refused -> refused(refused);
-      case NetEvent.Retired retired ->
-          write(() -> retire(retired.fencedDirectory(), retired.text()));
+      case NetEvent.Rejected rejected -> rejected(rejected);
+      case NetEvent.Fenced fenced -> write(() -> fence(fenced.fencedDirectory(), fenced.text()));
       default -> {}
     }
   }
@@ -108,21 +108,21 @@ public final class PeerStore implements NetListener, AutoCloseable {
         .join();
   }
 
-  private void refused(NetEvent.Refused refused) {
-    if (believesAnyone
-        && refused.byPeer()
-        && refused.reason().tellsOfAnotherDirectory()
+  private void rejected(NetEvent.Rejected rejected) {
+    if (trustsAnyPeer
+        && rejected.byPeer()
+        && rejected.reason().indicatesPreviousDirectory()
         && !fenced.isDone()) {
       FencedDirectory fencedDirectory =
-          new FencedDirectory(FencedDirectory.Cause.DIRECTORY_CHANGED, refused.member());
-      write(() -> retire(fencedDirectory, refused.text()));
+          new FencedDirectory(FencedDirectory.Cause.DIRECTORY_CHANGED, rejected.member());
+      write(() -> fence(fencedDirectory, rejected.text()));
     }
   }
 
   /** Fences the directory because a node detected missing entries. Blocks on disk I/O. */
   public void entriesLost(EntriesLostException lost) {
     try {
-      retire(
+      fence(
           new FencedDirectory(FencedDirectory.Cause.ENTRIES_LOST, lost.leader()),
           "up to entry " + lost.matchIndex());
     } catch (IOException e) {
@@ -130,9 +130,9 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
-  private void retire(FencedDirectory fencedDirectory, String text) throws IOException {
+  private void fence(FencedDirectory fencedDirectory, String text) throws IOException {
     try {
-      directory.retire(fencedDirectory);
+      directory.fence(fencedDirectory);
     } finally {
       // The member is fenced even if that cannot be recorded.
       String self = MemberId.text(directory.identity().memberId());
@@ -142,11 +142,11 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
-  private interface Writing {
+  private interface WriteTask {
     void run() throws IOException;
   }
 
-  private void write(Writing writing) {
+  private void write(WriteTask writing) {
     try {
       writer.execute(() -> {
         try {

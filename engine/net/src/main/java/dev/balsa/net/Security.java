@@ -37,7 +37,7 @@ public sealed interface Security {
    * Returns whether certificates identify individual members, so that one cannot impersonate
    * another.
    */
-  default boolean namesMembers() {
+  default boolean identifiesMembers() {
     return this instanceof Tls tls && tls.files().rules().peerName() == TlsRules.PeerName.MEMBER;
   }
 }

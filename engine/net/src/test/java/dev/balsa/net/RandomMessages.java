@@ -11,7 +11,7 @@ import dev.balsa.core.Message.PreVoteResponse;
 import dev.balsa.core.Message.RequestVote;
 import dev.balsa.core.Message.RequestVoteResponse;
 import dev.balsa.core.Message.TimeoutNow;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.node.Divergence;
@@ -53,10 +53,10 @@ public final class RandomMessages {
       case 6 -> new PeerMessage.ForwardedProposal(random.nextLong(), commands());
       case 7 ->
           new PeerMessage.ForwardedProposalResponse(
-              random.nextLong(), refusal(), count(), count(), count());
+              random.nextLong(), rejection(), count(), count(), count());
       case 8 -> new PeerMessage.ForwardedRead(random.nextLong(), bool());
       case 9 ->
-          new PeerMessage.ForwardedReadResponse(random.nextLong(), refusal(), count(), count());
+          new PeerMessage.ForwardedReadResponse(random.nextLong(), rejection(), count(), count());
       case 10 -> snapshotChunk();
       case 11 -> new PeerMessage.SnapshotChunkResponse(count(), count(), count(), ranges(), bool());
       case 12 -> consensus(new TimeoutNow(member(), member(), count()));
@@ -67,7 +67,7 @@ public final class RandomMessages {
                   new StateHash(count(), random.nextLong())));
       case 14 -> stateDiffers();
       case 15 -> new PeerMessage.Quiesce(count(), count());
-      case 16 -> new PeerMessage.SnapshotWanted(count());
+      case 16 -> new PeerMessage.SnapshotRequest(count());
       default -> throw new IllegalArgumentException("kind " + kind);
     };
   }
@@ -183,8 +183,8 @@ public final class RandomMessages {
     return random.nextBoolean();
   }
 
-  private Refusal refusal() {
-    Refusal[] all = Refusal.values();
+  private Rejection rejection() {
+    Rejection[] all = Rejection.values();
     int drawn = random.nextInt(all.length + 1);
     return drawn == all.length ? null : all[drawn];
   }

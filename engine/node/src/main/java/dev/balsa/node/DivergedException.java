@@ -17,7 +17,7 @@ public final class DivergedException extends RuntimeException {
         "member "
             + MemberId.text(member)
             + " has diverged from the majority: "
-            + divergence.where()
+            + divergence.describe()
             + ". Its state machine is not deterministic, or its memory is faulty. Copy "
             + "its data directory for diagnosis, then restart the member to replay its "
             + "log. If it stops again, its snapshot is also corrupt: move the directory "

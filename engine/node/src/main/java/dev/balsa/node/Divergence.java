@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *     or 0 if there is none
  * @param index the first index at which the states are known to differ
  * @param hashes the known state hashes at {@code index}, by member
- * @param agreed the state hash of a majority of the voters, or null if there is no majority
+ * @param majorityHash the state hash of a majority of the voters, or null if there is no majority
  */
 public record Divergence(
-    long equalIndex, long index, SortedMap<Long, Long> hashes, @Nullable Long agreed) {
+    long equalIndex, long index, SortedMap<Long, Long> hashes, @Nullable Long majorityHash) {
   /**
    * Checks the indexes.
    *
@@ -42,24 +42,24 @@ public record Divergence(
    * Returns the members whose state differs from that of a majority, or an empty list if no
    * majority agrees.
    */
-  public List<Long> oddOnes() {
-    return oddOnes(hashes, agreed);
+  public List<Long> divergedMembers() {
+    return divergedMembers(hashes, majorityHash);
   }
 
-  public static List<Long> oddOnes(Map<Long, Long> hashes, @Nullable Long agreed) {
-    List<Long> odd = new ArrayList<>();
+  public static List<Long> divergedMembers(Map<Long, Long> hashes, @Nullable Long agreed) {
+    List<Long> diverged = new ArrayList<>();
     if (agreed != null) {
       hashes.forEach((member, hash) -> {
         if (!hash.equals(agreed)) {
-          odd.add(member);
+          diverged.add(member);
         }
       });
     }
-    return odd;
+    return diverged;
   }
 
   /** Returns a human-readable description of the entry range and each member's hash. */
-  public String where() {
+  public String describe() {
     List<String> each = new ArrayList<>();
     for (Map.Entry<Long, Long> one : hashes.entrySet()) {
       each.add(String.format("%016x on member %d", one.getValue(), one.getKey()));

@@ -65,9 +65,9 @@ public sealed interface NodeEvent {
    *
    * @param sentBytes the number of bytes received over the network
    * @param reusedBytes the number of bytes copied from this member's older snapshot
-   * @param whole whether the checksum matched; if not, the snapshot was deleted and will be resent
+   * @param valid whether the checksum matched; if not, the snapshot was deleted and will be resent
    */
-  record SnapshotArrived(SnapshotMeta meta, long sentBytes, long reusedBytes, boolean whole)
+  record SnapshotArrived(SnapshotMeta meta, long sentBytes, long reusedBytes, boolean valid)
       implements NodeEvent {}
 
   /**

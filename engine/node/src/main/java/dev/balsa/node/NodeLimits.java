@@ -20,7 +20,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
   private static final long GIB = 1 << 30;
 
   /** The default limits. */
-  public static final NodeLimits STANDARD =
+  public static final NodeLimits DEFAULT =
       new NodeLimits(
           new Queues(64 * MIB, 100_000, 16_384, 64 * MIB),
           MIB,
@@ -65,7 +65,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    *     the default is 50
    * @param closeTimeoutMillis how long closing waits for the threads to exit; 10 to 600,000; the
    *     default is 5,000
-   * @param handOverTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
+   * @param transferTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
    *     transfer) to 60,000; the default is 2,000
    */
   public record Timeouts(
@@ -73,26 +73,26 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
       int changeTimeoutMillis,
       int retryMillis,
       int closeTimeoutMillis,
-      int handOverTimeoutMillis) {
+      int transferTimeoutMillis) {
     /** Validates the timeouts. */
     public Timeouts {
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, 3_600_000);
       Check.range("changeTimeoutMillis", changeTimeoutMillis, 10, 86_400_000);
       Check.range("retryMillis", retryMillis, 1, 10_000);
       Check.range("closeTimeoutMillis", closeTimeoutMillis, 10, 600_000);
-      Check.range("handOverTimeoutMillis", handOverTimeoutMillis, 0, 60_000);
+      Check.range("transferTimeoutMillis", transferTimeoutMillis, 0, 60_000);
     }
   }
 
   /** Returns a copy with the given leadership transfer timeout, in milliseconds. */
-  public NodeLimits withHandOver(int newHandOverTimeoutMillis) {
+  public NodeLimits withTransferTimeout(int newTransferTimeoutMillis) {
     Timeouts changed =
         new Timeouts(
             timeouts.requestTimeoutMillis,
             timeouts.changeTimeoutMillis,
             timeouts.retryMillis,
             timeouts.closeTimeoutMillis,
-            newHandOverTimeoutMillis);
+            newTransferTimeoutMillis);
     return new NodeLimits(queues, applyBytesMax, changed);
   }
 
@@ -104,7 +104,7 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
             timeouts.changeTimeoutMillis,
             timeouts.retryMillis,
             newCloseTimeoutMillis,
-            timeouts.handOverTimeoutMillis);
+            timeouts.transferTimeoutMillis);
     return new NodeLimits(queues, applyBytesMax, changed);
   }
 }

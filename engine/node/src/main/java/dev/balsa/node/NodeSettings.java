@@ -28,7 +28,7 @@ public record NodeSettings(
     int entriesBetweenHashes,
     ScrubLimits scrub) {
   /** The default value of {@code entriesBetweenHashes}. */
-  public static final int ENTRIES_BETWEEN_HASHES_STANDARD = 1024;
+  public static final int ENTRIES_BETWEEN_HASHES_DEFAULT = 1024;
 
   /**
    * Validates the settings.
@@ -74,19 +74,19 @@ public record NodeSettings(
         limits,
         snapshots,
         seed,
-        ENTRIES_BETWEEN_HASHES_STANDARD,
-        ScrubLimits.STANDARD);
+        ENTRIES_BETWEEN_HASHES_DEFAULT,
+        ScrubLimits.DEFAULT);
   }
 
   /** Creates settings with the default snapshot limits. */
   public NodeSettings(
       long member, Configuration configuration, Settings consensus, NodeLimits limits, long seed) {
-    this(member, configuration, consensus, limits, SnapshotLimits.STANDARD, seed);
+    this(member, configuration, consensus, limits, SnapshotLimits.DEFAULT, seed);
   }
 
   /** Returns settings with the default timeouts and limits. */
   public static NodeSettings of(long member, Configuration configuration, long seed) {
-    return new NodeSettings(member, configuration, Settings.STANDARD, NodeLimits.STANDARD, seed);
+    return new NodeSettings(member, configuration, Settings.DEFAULT, NodeLimits.DEFAULT, seed);
   }
 
   /** Returns a copy with the given core settings. */

@@ -35,7 +35,7 @@ public record NodeStatus(
     boolean witness) {
   /** Copies the mutable parts. */
   public NodeStatus {
-    core = core.settled();
+    core = core.immutableCopy();
     followersMillis = Map.copyOf(followersMillis);
     pendingVotesMillis = Map.copyOf(pendingVotesMillis);
   }
@@ -112,7 +112,7 @@ public record NodeStatus(
    * Returns the milliseconds since the follower last responded to this leader in this term, or -1
    * if it has not.
    */
-  public long heardMillis(long follower) {
+  public long millisSinceResponse(long follower) {
     return followersMillis.getOrDefault(follower, -1L);
   }
 }

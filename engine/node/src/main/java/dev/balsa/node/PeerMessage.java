@@ -3,7 +3,7 @@ package dev.balsa.node;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
 import java.util.List;
@@ -36,7 +36,7 @@ public sealed interface PeerMessage {
           case ForwardedProposalResponse none -> 0;
           case ForwardedRead none -> 0;
           case ForwardedReadResponse none -> 0;
-          case SnapshotWanted none -> 0;
+          case SnapshotRequest none -> 0;
           case Quiesce none -> 0;
         };
   }
@@ -51,7 +51,7 @@ public sealed interface PeerMessage {
       case ForwardedRead read -> true;
       case ForwardedReadResponse response -> true;
       case SnapshotChunkResponse response -> true;
-      case SnapshotWanted request -> true;
+      case SnapshotRequest request -> true;
       case StateHashes hashes -> true;
       case StateDiffers differs -> true;
       case Quiesce quiesce -> true;
@@ -76,14 +76,14 @@ public sealed interface PeerMessage {
   /**
    * The response to a {@link ForwardedProposal}.
    *
-   * @param refusal the reason that no command was appended, or null if all were appended
+   * @param rejection the reason that no command was appended, or null if all were appended
    * @param firstIndex the index of the first command, or 0 if rejected
    * @param term the term of the entries, or 0 if rejected
    * @param leader if rejected, the leader to contact instead, or {@link
    *     dev.balsa.core.HardState#NONE}
    */
   record ForwardedProposalResponse(
-      long id, @Nullable Refusal refusal, long firstIndex, long term, long leader)
+      long id, @Nullable Rejection rejection, long firstIndex, long term, long leader)
       implements PeerMessage {}
 
   /**
@@ -102,11 +102,11 @@ public sealed interface PeerMessage {
   /**
    * The response to a {@link ForwardedRead}.
    *
-   * @param refusal the reason for the rejection, or null
+   * @param rejection the reason for the rejection, or null
    * @param readIndex the read index, or 0 if rejected
    * @param leader see {@link ForwardedProposalResponse}
    */
-  record ForwardedReadResponse(long id, @Nullable Refusal refusal, long readIndex, long leader)
+  record ForwardedReadResponse(long id, @Nullable Rejection rejection, long readIndex, long leader)
       implements PeerMessage {}
 
   /**
@@ -145,7 +145,7 @@ public sealed interface PeerMessage {
    *
    * @param afterIndex the last index of the sender's snapshot, or 0 if it has none
    */
-  record SnapshotWanted(long afterIndex) implements PeerMessage {}
+  record SnapshotRequest(long afterIndex) implements PeerMessage {}
 
   /** The sender's state hashes in ascending index order, for the leader to compare. */
   record StateHashes(List<StateHash> hashes) implements PeerMessage {

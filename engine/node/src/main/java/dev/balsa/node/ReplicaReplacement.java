@@ -37,7 +37,7 @@ public final class ReplicaReplacement {
    */
 
   /** The number of election timeouts without a message after which a member is considered dead. */
-  public static final int SILENT_TIMEOUTS = 10;
+  public static final int UNRESPONSIVE_TIMEOUTS = 10;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -53,10 +53,10 @@ public final class ReplicaReplacement {
     default void tooEarly(long former) {}
 
     /** Called when the replaced member is considered dead. */
-    default void gone(long former) {}
+    default void presumedDead(long former) {}
 
     /** Called when the membership change is requested. */
-    default void begins(long former, long successor) {}
+    default void started(long former, long successor) {}
 
     /**
      * Called when the membership change completes, fails or has an unknown outcome, on the thread
@@ -64,13 +64,13 @@ public final class ReplicaReplacement {
      *
      * @param failure the reason that the replacement is not yet a member, or null on success
      */
-    default void ended(long former, long successor, @Nullable Throwable failure) {}
+    default void completed(long former, long successor, @Nullable Throwable failure) {}
   }
 
-  private final long silentMillis;
+  private final long unresponsiveMillis;
   private final NanoClock clock;
   private final Listener listener;
-  private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+  private final Set<Long> inProgress = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> waitingSinceNanos = new HashMap<>();
   private long waitingTerm = -1;
 
@@ -80,7 +80,7 @@ public final class ReplicaReplacement {
    * @param consensus the core settings of that node
    */
   public ReplicaReplacement(Settings consensus, NanoClock clock, Listener listener) {
-    this.silentMillis = (long) SILENT_TIMEOUTS * consensus.electionTimeoutMillis();
+    this.unresponsiveMillis = (long) UNRESPONSIVE_TIMEOUTS * consensus.electionTimeoutMillis();
     this.clock = clock;
     this.listener = listener;
   }
@@ -97,25 +97,25 @@ public final class ReplicaReplacement {
       NodeStatus status,
       long successor,
       Function<UnaryOperator<MembershipTarget>, CompletableFuture<MembershipView>> changeMembers) {
-    OptionalLong former = leaves(status, successor);
-    if (former.isPresent() && mayBegin(status.members()) && asked.add(successor)) {
+    OptionalLong former = replaceableMember(status, successor);
+    if (former.isPresent() && mayBegin(status.members()) && inProgress.add(successor)) {
       begin(former.getAsLong(), successor, status, changeMembers);
     }
   }
 
   /** Returns the member that the given replacement may replace now, if any. */
-  public OptionalLong leaves(NodeStatus status, long successor) {
+  public OptionalLong replaceableMember(NodeStatus status, long successor) {
     Configuration now = status.members().configuration();
     OptionalLong former = former(now, successor);
     if (status.role() != RoleName.LEADER || former.isEmpty() || former.getAsLong() == successor) {
       return OptionalLong.empty();
     }
-    wait(status);
-    if (!isGone(status, former.getAsLong())) {
+    trackMembers(status);
+    if (!isDead(status, former.getAsLong())) {
       listener.tooEarly(former.getAsLong());
       return OptionalLong.empty();
     }
-    listener.gone(former.getAsLong());
+    listener.presumedDead(former.getAsLong());
     return former;
   }
 
@@ -134,7 +134,7 @@ public final class ReplicaReplacement {
     return Stream.concat(now.targetVoters().stream(), now.learners().stream());
   }
 
-  private void wait(NodeStatus status) {
+  private void trackMembers(NodeStatus status) {
     if (waitingTerm != status.term()) {
       waitingTerm = status.term();
       waitingSinceNanos.clear();
@@ -145,10 +145,10 @@ public final class ReplicaReplacement {
     waitingSinceNanos.keySet().retainAll(members);
   }
 
-  private boolean isGone(NodeStatus status, long former) {
-    long heardMillis = status.heardMillis(former);
+  private boolean isDead(NodeStatus status, long former) {
+    long heardMillis = status.millisSinceResponse(former);
     long waitedNanos = clock.nanos() - waitingSinceNanos.getOrDefault(former, clock.nanos());
-    return (heardMillis < 0 ? waitedNanos / NANOS_PER_MILLI : heardMillis) >= silentMillis;
+    return (heardMillis < 0 ? waitedNanos / NANOS_PER_MILLI : heardMillis) >= unresponsiveMillis;
   }
 
   /** The core rejects a change until the previous one is committed. */
@@ -161,14 +161,14 @@ public final class ReplicaReplacement {
       long successor,
       NodeStatus status,
       Function<UnaryOperator<MembershipTarget>, CompletableFuture<MembershipView>> changeMembers) {
-    listener.begins(former, successor);
+    listener.started(former, successor);
     String address = status.members().configuration().address(former);
     var unused =
         changeMembers
             .apply(now -> inPlaceOf(now, former, successor, address))
             .whenComplete((members, failure) -> {
-              asked.remove(successor);
-              listener.ended(former, successor, failure);
+              inProgress.remove(successor);
+              listener.completed(former, successor, failure);
             });
   }
 

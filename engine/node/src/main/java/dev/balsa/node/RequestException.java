@@ -1,8 +1,7 @@
 package dev.balsa.node;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.balsa.node.sessions.ClientSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that a proposal or read failed. The subtype indicates whether the operation definitely

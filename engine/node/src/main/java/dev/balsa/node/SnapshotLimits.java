@@ -31,7 +31,7 @@ public record SnapshotLimits(
   private static final int WRITE_SECONDS_MAX = 120;
 
   /** The default limits. */
-  public static final SnapshotLimits STANDARD =
+  public static final SnapshotLimits DEFAULT =
       new SnapshotLimits(
           64 * MIB,
           16 * MIB,
@@ -50,18 +50,18 @@ public record SnapshotLimits(
    * The settings that apply when the log's volume is low on space.
    *
    * @param freeBytesMin the free space below which space is considered low. The log that a snapshot
-   *     covers is then deleted entirely, and {@code scarceBytes} replaces {@code everyBytes}; 0
-   *     (disabled) to 1 PiB; the default is 512 MiB
-   * @param scarceBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1 TiB;
-   *     the default is 1 MiB
+   *     covers is then deleted entirely, and {@code lowSpaceEveryBytes} replaces {@code
+   *     everyBytes}; 0 (disabled) to 1 PiB; the default is 512 MiB
+   * @param lowSpaceEveryBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1
+   *     TiB; the default is 1 MiB
    * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
    *     1,000
    */
-  public record Space(long freeBytesMin, long scarceBytes, int freeCheckMillis) {
+  public record Space(long freeBytesMin, long lowSpaceEveryBytes, int freeCheckMillis) {
     /** Validates the limits. */
     public Space {
       Check.range("freeBytesMin", freeBytesMin, 0, KIB * TIB);
-      Check.range("scarceBytes", scarceBytes, KIB, TIB);
+      Check.range("lowSpaceEveryBytes", lowSpaceEveryBytes, KIB, TIB);
       Check.range("freeCheckMillis", freeCheckMillis, 1, 600_000);
     }
   }
@@ -91,8 +91,8 @@ public record SnapshotLimits(
       Check.range("chunksInFlight", chunksInFlight, 1, 64);
       Check.range("resendMillis", resendMillis, 1, 60_000);
       Check.range("stallMillis", stallMillis, resendMillis, 600_000);
-      long least = 1_000L * CHUNKS_PER_STALL * chunkBytes / stallMillis;
-      Check.range("sendBytesPerSecond", sendBytesPerSecond, least, TIB);
+      long min = 1_000L * CHUNKS_PER_STALL * chunkBytes / stallMillis;
+      Check.range("sendBytesPerSecond", sendBytesPerSecond, min, TIB);
     }
   }
 
@@ -138,8 +138,8 @@ public record SnapshotLimits(
 
   /** Returns a copy with the given low-space settings. */
   public SnapshotLimits withFree(
-      long newFreeBytesMin, long newScarceBytes, int newFreeCheckMillis) {
-    Space newSpace = new Space(newFreeBytesMin, newScarceBytes, newFreeCheckMillis);
+      long newFreeBytesMin, long newLowSpaceEveryBytes, int newFreeCheckMillis) {
+    Space newSpace = new Space(newFreeBytesMin, newLowSpaceEveryBytes, newFreeCheckMillis);
     return new SnapshotLimits(everyBytes, keptBytes, writeBytesPerSecond, newSpace, sending);
   }
 

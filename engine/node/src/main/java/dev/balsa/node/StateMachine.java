@@ -35,7 +35,7 @@ public interface StateMachine {
    * versions differ during an upgrade, and applications can propose arbitrary bytes. Must be fast,
    * thread-safe and free of side effects.
    */
-  default @Nullable String refusal(Bytes command) {
+  default @Nullable String rejection(Bytes command) {
     return null;
   }
 

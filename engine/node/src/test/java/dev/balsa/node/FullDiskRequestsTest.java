@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.PeerMessage.ForwardedProposalResponse;
@@ -14,7 +14,7 @@ import dev.balsa.node.RecordingTransport.Sent;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.requests.OpenRequests;
-import dev.balsa.node.turns.ApplierMail;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.Request.Proposal;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ class FullDiskRequestsTest {
   private static final long LATER_NANOS = 5_000_000_000L;
 
   private final RecordingTransport transport = new RecordingTransport();
-  private final List<ApplierMail> toApplier = new ArrayList<>();
+  private final List<ApplierMessage> toApplier = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final OpenRequests requests =
       Requests.table(
@@ -37,11 +37,11 @@ class FullDiskRequestsTest {
     return proposal;
   }
 
-  private void assertRefused(Proposal proposal) {
+  private void assertRejected(Proposal proposal) {
     assertThat(toApplier)
         .singleElement()
         .isInstanceOfSatisfying(
-            ApplierMail.Ended.class,
+            ApplierMessage.Failed.class,
             ended -> {
               assertThat(ended.requests()).isEqualTo(List.of(proposal));
               assertThat(((NotDone) ended.cause()).reason()).isEqualTo(Reason.NO_SPACE);
@@ -54,20 +54,20 @@ class FullDiskRequestsTest {
     requests.changed(0, new Effect.LeaderChanged(5, 2));
     Proposal proposal = propose("a");
     requests.dispatch(1, events);
-    requests.answered(2, new ForwardedProposalResponse(1, Refusal.NO_SPACE, 0, 0, 2));
-    assertRefused(proposal);
+    requests.handleResponse(2, new ForwardedProposalResponse(1, Rejection.NO_SPACE, 0, 0, 2));
+    assertRejected(proposal);
   }
 
   @Test
   void followerWithFullDiskDoesNotForwardWrites() {
     requests.changed(0, new Effect.LeaderChanged(5, 2));
-    requests.told(new Event.DiskFull(1000));
-    requests.told(new Event.Persisted(1));
-    Proposal refused = propose("a");
+    requests.handleLogEvent(new Event.DiskFull(1000));
+    requests.handleLogEvent(new Event.Persisted(1));
+    Proposal rejected = propose("a");
     requests.dispatch(1, events);
-    assertRefused(refused);
+    assertRejected(rejected);
     assertThat(transport.taken()).isEmpty();
-    requests.told(new Event.DiskHasRoom());
+    requests.handleLogEvent(new Event.DiskHasRoom());
     Proposal passedOn = propose("b");
     requests.dispatch(2, events);
     assertThat(transport.taken())
@@ -78,7 +78,7 @@ class FullDiskRequestsTest {
   @Test
   void leaderWithFullDiskPassesWritesToCore() {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
-    requests.told(new Event.DiskFull(0));
+    requests.handleLogEvent(new Event.DiskFull(0));
     Proposal asked = propose("a");
     requests.dispatch(1, events);
     assertThat(asked).isNotDone();

@@ -12,12 +12,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LimitsTest {
-  private static final NodeLimits STANDARD = NodeLimits.STANDARD;
+  private static final NodeLimits DEFAULT = NodeLimits.DEFAULT;
   private static final Configuration ALONE = new Configuration(List.of(1L));
 
   @Test
   void defaultsMatchDocumentation() {
-    assertThat(STANDARD)
+    assertThat(DEFAULT)
         .isEqualTo(
             new NodeLimits(
                 new Queues(64 << 20, 100_000, 16_384, 64 << 20),
@@ -35,25 +35,25 @@ class LimitsTest {
         .hasMessage("peerMessagesMax is 15; it must be from 16 to 1000000");
     assertThatThrownBy(() -> new Queues(1 << 20, 1, 16, 1000))
         .hasMessage("peerBytesMax is 1000; it must be from 1048576 to 17179869184");
-    assertThatThrownBy(() -> STANDARD.withTimeouts(9, 10))
+    assertThatThrownBy(() -> DEFAULT.withTimeouts(9, 10))
         .hasMessage("requestTimeoutMillis is 9; it must be from 10 to 3600000");
-    assertThatThrownBy(() -> STANDARD.withTimeouts(10, 600_001))
+    assertThatThrownBy(() -> DEFAULT.withTimeouts(10, 600_001))
         .hasMessage("closeTimeoutMillis is 600001; it must be from 10 to 600000");
-    assertThatThrownBy(() -> new NodeLimits(STANDARD.queues(), 1023, STANDARD.timeouts()))
+    assertThatThrownBy(() -> new NodeLimits(DEFAULT.queues(), 1023, DEFAULT.timeouts()))
         .hasMessage("applyBytesMax is 1023; it must be from 1024 to 1073741824");
     assertThatThrownBy(() -> new Timeouts(10, 10, 0, 10, 0))
         .hasMessage("retryMillis is 0; it must be from 1 to 10000");
-    assertThatThrownBy(() -> STANDARD.withHandOver(60_001))
-        .hasMessage("handOverTimeoutMillis is 60001; it must be from 0 to 60000");
+    assertThatThrownBy(() -> DEFAULT.withTransferTimeout(60_001))
+        .hasMessage("transferTimeoutMillis is 60001; it must be from 0 to 60000");
   }
 
   @Test
   void changingOneLimitKeepsOthers() {
     NodeLimits changed =
         new NodeLimits(
-            STANDARD.queues(), STANDARD.applyBytesMax(), new Timeouts(10, 60_000, 50, 20, 0));
-    assertThat(STANDARD.withHandOver(0).withTimeouts(10, 20)).isEqualTo(changed);
-    assertThat(STANDARD.withTimeouts(10, 20).withHandOver(0)).isEqualTo(changed);
+            DEFAULT.queues(), DEFAULT.applyBytesMax(), new Timeouts(10, 60_000, 50, 20, 0));
+    assertThat(DEFAULT.withTransferTimeout(0).withTimeouts(10, 20)).isEqualTo(changed);
+    assertThat(DEFAULT.withTimeouts(10, 20).withTransferTimeout(0)).isEqualTo(changed);
   }
 
   @Test
@@ -68,12 +68,12 @@ class LimitsTest {
     return new NodeSettings(
         1,
         ALONE,
-        Settings.STANDARD,
-        STANDARD,
-        SnapshotLimits.STANDARD,
+        Settings.DEFAULT,
+        DEFAULT,
+        SnapshotLimits.DEFAULT,
         7,
         entriesBetweenHashes,
-        ScrubLimits.STANDARD);
+        ScrubLimits.DEFAULT);
   }
 
   @Test
@@ -89,13 +89,13 @@ class LimitsTest {
 
   private static NodeLimits proposing(long proposalBytesMax) {
     Queues queues = new Queues(proposalBytesMax, 1, 16, 1 << 20);
-    return new NodeLimits(queues, STANDARD.applyBytesMax(), STANDARD.timeouts());
+    return new NodeLimits(queues, DEFAULT.applyBytesMax(), DEFAULT.timeouts());
   }
 
   @Test
   void largestCommandMustFit() {
     NodeSettings settings = NodeSettings.of(1, ALONE, 7);
-    long needed = Settings.STANDARD.commandBytesMax() + 128L;
+    long needed = Settings.DEFAULT.commandBytesMax() + 128L;
     assertThat(settings.withLimits(proposing(needed)).limits().queues().proposalBytesMax())
         .isEqualTo(needed);
     assertThatThrownBy(() -> settings.withLimits(proposing(needed - 1)))
@@ -106,14 +106,14 @@ class LimitsTest {
   @Test
   void acquiresAndReleasesQuota() {
     Quota quota = new Quota(10);
-    assertThat(quota.take(7)).isTrue();
-    assertThat(quota.take(4)).isFalse();
-    assertThat(quota.take(3)).isTrue();
-    assertThat(quota.taken()).isEqualTo(10);
-    assertThat(quota.give(7)).isEqualTo(3);
-    assertThat(quota.take(7)).isTrue();
-    assertThat(quota.takeAlone(1)).isFalse();
-    assertThat(quota.give(10)).isZero();
-    assertThat(quota.takeAlone(11)).isTrue();
+    assertThat(quota.tryAcquire(7)).isTrue();
+    assertThat(quota.tryAcquire(4)).isFalse();
+    assertThat(quota.tryAcquire(3)).isTrue();
+    assertThat(quota.used()).isEqualTo(10);
+    assertThat(quota.release(7)).isEqualTo(3);
+    assertThat(quota.tryAcquire(7)).isTrue();
+    assertThat(quota.tryAcquireIfUnused(1)).isFalse();
+    assertThat(quota.release(10)).isZero();
+    assertThat(quota.tryAcquireIfUnused(11)).isTrue();
   }
 }

@@ -35,7 +35,7 @@ public class ListMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable String refusal(Bytes command) {
+  public @Nullable String rejection(Bytes command) {
     return command.equals(UNREADABLE) ? "a command of another version" : null;
   }
 

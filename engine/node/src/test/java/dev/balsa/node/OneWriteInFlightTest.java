@@ -12,8 +12,8 @@ import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.requests.OpenRequests;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ApplierMail.Ended;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ApplierMessage.Failed;
 import dev.balsa.node.turns.Request.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ class OneWriteInFlightTest {
   private static final long MILLIS = 1_000_000;
 
   private final RecordingTransport transport = new RecordingTransport();
-  private final List<ApplierMail> toApplier = new ArrayList<>();
+  private final List<ApplierMessage> toApplier = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final NodeSettings settings =
       NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7);
@@ -34,7 +34,7 @@ class OneWriteInFlightTest {
 
   private static void lead(OpenRequests requests) {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
-    requests.writes(true);
+    requests.writeInFlight(true);
   }
 
   private void dispatch(long millis) {
@@ -55,7 +55,7 @@ class OneWriteInFlightTest {
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(2));
     events.clear();
-    requests.writes(false);
+    requests.writeInFlight(false);
     dispatch(2);
     assertThat(events)
         .containsExactly(
@@ -70,8 +70,8 @@ class OneWriteInFlightTest {
     dispatch(99);
     assertThat(toApplier).isEmpty();
     dispatch(100);
-    assertThat(toApplier).singleElement().isInstanceOf(Ended.class);
-    Ended ended = (Ended) toApplier.getFirst();
+    assertThat(toApplier).singleElement().isInstanceOf(Failed.class);
+    Failed ended = (Failed) toApplier.getFirst();
     assertThat(ended.requests()).isEqualTo(List.of(waits));
     assertThat(ended.cause()).hasMessageContaining("the leader's disk did not complete a write");
   }

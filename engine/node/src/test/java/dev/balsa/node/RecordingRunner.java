@@ -23,7 +23,7 @@ public record RecordingRunner(Runnable woken) implements AgentRunner {
   }
 
   @Override
-  public String whereabouts() {
+  public String describeLocation() {
     return "in a test";
   }
 }

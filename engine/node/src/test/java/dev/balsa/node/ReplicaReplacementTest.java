@@ -56,21 +56,21 @@ class ReplicaReplacementTest {
 
   private final TestClock clock = new TestClock();
   private final List<MembershipTarget> changes = new ArrayList<>();
-  private final List<CompletableFuture<MembershipView>> answers = new ArrayList<>();
-  private final List<String> heard = new ArrayList<>();
+  private final List<CompletableFuture<MembershipView>> responses = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private final ReplicaReplacement replacement =
       new ReplicaReplacement(
-          Settings.STANDARD,
+          Settings.DEFAULT,
           clock,
           new ReplicaReplacement.Listener() {
             @Override
             public void tooEarly(long former) {
-              heard.add("too early for " + MemberId.text(former));
+              events.add("too early for " + MemberId.text(former));
             }
 
             @Override
-            public void ended(long former, long successor, @Nullable Throwable failure) {
-              heard.add(failure == null ? "back" : "not back");
+            public void completed(long former, long successor, @Nullable Throwable failure) {
+              events.add(failure == null ? "back" : "not back");
             }
           });
 
@@ -79,9 +79,9 @@ class ReplicaReplacementTest {
   private Map<Long, Long> followersMillis = Map.of();
 
   private static final long SILENT_MILLIS =
-      (long) ReplicaReplacement.SILENT_TIMEOUTS * Settings.STANDARD.electionTimeoutMillis();
+      (long) ReplicaReplacement.UNRESPONSIVE_TIMEOUTS * Settings.DEFAULT.electionTimeoutMillis();
 
-  private void knock(long successor) {
+  private void requestJoin(long successor) {
     CoreStatus core =
         new CoreStatus(
             RoleName.LEADER,
@@ -104,8 +104,8 @@ class ReplicaReplacementTest {
         successor,
         change -> {
           changes.add(change.apply(MembershipTarget.from(members.configuration())));
-          answers.add(new CompletableFuture<>());
-          return answers.getLast();
+          responses.add(new CompletableFuture<>());
+          return responses.getLast();
         });
   }
 
@@ -116,15 +116,15 @@ class ReplicaReplacementTest {
   @Test
   void mergesJoinRequestIntoStagingChange() {
     long two = MemberId.successor(2, () -> 1L << 20);
-    knock(first);
+    requestJoin(first);
     pass(SILENT_MILLIS);
-    knock(first);
-    knock(first);
+    requestJoin(first);
+    requestJoin(first);
     assertThat(changes)
         .singleElement()
         .satisfies(change -> assertThat(change.voters()).containsExactly(1L, 2L, first));
     members = new MembershipView(staging(List.of(1L, 2L, 3L), List.of(1L, 2L, first)), 2, true);
-    knock(two);
+    requestJoin(two);
     assertThat(changes)
         .last()
         .satisfies(change -> assertThat(change.voters()).containsExactly(1L, two, first));
@@ -132,7 +132,7 @@ class ReplicaReplacementTest {
 
   @Test
   void requestsNoChangeDuringJointConsensus() {
-    knock(first);
+    requestJoin(first);
     pass(SILENT_MILLIS);
     Configuration staging = staging(List.of(1L, 2L, 3L), List.of(1L, 2L, 3L, 4L));
     members =
@@ -141,26 +141,26 @@ class ReplicaReplacementTest {
                 List.of(1L, 2L, 3L, 4L), List.of(1L, 2L, 3L), List.of(), List.of(), List.of()),
             3,
             true);
-    knock(first);
+    requestJoin(first);
     assertThat(changes).isEmpty();
     members = new MembershipView(staging, 2, true);
-    knock(first);
+    requestJoin(first);
     assertThat(changes).hasSize(1);
   }
 
   /** The first replacement was just admitted and has not had time to respond. */
   @Test
   void doesNotImmediatelyReplaceNewlyAdmittedMember() {
-    knock(first);
+    requestJoin(first);
     pass(SILENT_MILLIS);
     members = new MembershipView(staging(List.of(1L, 2L, 3L), List.of(1L, 2L, first)), 2, true);
-    knock(second);
+    requestJoin(second);
     pass(SILENT_MILLIS - 1);
-    knock(second);
+    requestJoin(second);
     assertThat(changes).isEmpty();
-    assertThat(heard).hasSize(3).allMatch(each -> each.startsWith("too early"));
+    assertThat(events).hasSize(3).allMatch(each -> each.startsWith("too early"));
     pass(1);
-    knock(second);
+    requestJoin(second);
     assertThat(changes)
         .singleElement()
         .satisfies(change -> assertThat(change.voters()).containsExactly(1L, 2L, second));
@@ -168,25 +168,25 @@ class ReplicaReplacementTest {
 
   @Test
   void keepsResponsiveMember() {
-    knock(first);
+    requestJoin(first);
     pass(2 * SILENT_MILLIS);
     followersMillis = Map.of(3L, SILENT_MILLIS - 1);
-    knock(first);
+    requestJoin(first);
     assertThat(changes).isEmpty();
     followersMillis = Map.of(3L, SILENT_MILLIS);
-    knock(first);
+    requestJoin(first);
     assertThat(changes).hasSize(1);
   }
 
   @Test
   void retriesJoinAfterFailure() {
-    knock(first);
+    requestJoin(first);
     pass(SILENT_MILLIS);
-    knock(first);
-    answers.getFirst().completeExceptionally(new RequestException.Unknown("no majority"));
-    knock(first);
-    answers.getLast().complete(members);
+    requestJoin(first);
+    responses.getFirst().completeExceptionally(new RequestException.Unknown("no majority"));
+    requestJoin(first);
+    responses.getLast().complete(members);
     assertThat(changes).hasSize(2);
-    assertThat(heard).endsWith("not back", "back");
+    assertThat(events).endsWith("not back", "back");
   }
 }

@@ -76,7 +76,7 @@ class RequestLifecycleTest {
   @Test
   void reportsOneCorrectOutcomeInAnyInterleaving() {
     List<Consumer<Write>> port = List.of(Write::giveUp, Write::giveUp);
-    Set<Outcome> told = EnumSet.noneOf(Outcome.class);
+    Set<Outcome> reported = EnumSet.noneOf(Outcome.class);
     int orders = 0;
     for (List<Consumer<Write>> node :
         List.<List<Consumer<Write>>>of(
@@ -97,12 +97,12 @@ class RequestLifecycleTest {
         }
         assertThat(write.lifecycle.isOpen()).isFalse();
         assertThat(write.lifecycle.propose()).isFalse();
-        told.add(outcome);
+        reported.add(outcome);
         orders++;
       }
     }
     assertThat(orders).isEqualTo(10 + 6 + 10);
-    assertThat(told).containsExactlyInAnyOrder(Outcome.values());
+    assertThat(reported).containsExactlyInAnyOrder(Outcome.values());
   }
 
   private static <T> List<List<T>> interleaved(List<T> one, List<T> other) {
@@ -152,14 +152,14 @@ class RequestLifecycleTest {
                 proposed[i] = requests[i].propose();
               }
             });
-    @Nullable Outcome[] told = new Outcome[rounds];
+    @Nullable Outcome[] reported = new Outcome[rounds];
     for (int i = 0; i < rounds; i++) {
       meet(together, i);
-      told[i] = requests[i].giveUp();
+      reported[i] = requests[i].giveUp();
     }
     worker.join();
     for (int i = 0; i < rounds; i++) {
-      assertThat(told[i]).isEqualTo(proposed[i] ? Outcome.UNKNOWN : Outcome.NOT_DONE);
+      assertThat(reported[i]).isEqualTo(proposed[i] ? Outcome.UNKNOWN : Outcome.NOT_DONE);
     }
   }
 

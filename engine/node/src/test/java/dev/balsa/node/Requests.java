@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.requests.OpenRequests;
-import dev.balsa.node.turns.ApplierMail;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.Quota;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
@@ -24,7 +24,7 @@ public final class Requests {
 
   /** Returns an empty request table whose IDs start at 1. */
   public static OpenRequests table(
-      NodeSettings settings, Transport transport, List<ApplierMail> toApplier) {
+      NodeSettings settings, Transport transport, List<ApplierMessage> toApplier) {
     return new OpenRequests(
         settings,
         transport,
@@ -45,8 +45,8 @@ public final class Requests {
   }
 
   /** Returns a read whose result is the given text. */
-  public static Query<String> query(String answer, long deadlineNanos) {
-    return query(Consistency.LINEARIZABLE, () -> answer, deadlineNanos);
+  public static Query<String> query(String response, long deadlineNanos) {
+    return query(Consistency.LINEARIZABLE, () -> response, deadlineNanos);
   }
 
   /** Returns a read that runs the given query. */
@@ -60,8 +60,8 @@ public final class Requests {
   }
 
   /** Returns a read without a deadline. */
-  public static Query<String> query(String answer) {
-    return query(answer, Long.MAX_VALUE);
+  public static Query<String> query(String response) {
+    return query(response, Long.MAX_VALUE);
   }
 
   /** Returns the result of a request without blocking, which would hang a single-threaded test. */
@@ -82,7 +82,7 @@ public final class Requests {
     assertThat(Await.failure(request)).isInstanceOf(Unknown.class);
   }
 
-  public static void assertAnswer(CompletableFuture<Bytes> request, String answer) {
-    assertThat(request).isCompletedWithValue(Bytes.utf8(answer));
+  public static void assertResult(CompletableFuture<Bytes> request, String response) {
+    assertThat(request).isCompletedWithValue(Bytes.utf8(response));
   }
 }

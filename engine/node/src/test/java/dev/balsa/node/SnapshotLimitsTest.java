@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class SnapshotLimitsTest {
-  private static final SnapshotLimits STANDARD = SnapshotLimits.STANDARD;
+  private static final SnapshotLimits DEFAULT = SnapshotLimits.DEFAULT;
 
   @Test
   void defaultsMatchDocumentation() {
-    assertThat(STANDARD)
+    assertThat(DEFAULT)
         .isEqualTo(
             new SnapshotLimits(
                 64 << 20,
@@ -22,9 +22,9 @@ class SnapshotLimitsTest {
 
   @Test
   void errorsIncludeNameValueAndRange() {
-    assertThatThrownBy(() -> STANDARD.withLog(1023, 0))
+    assertThatThrownBy(() -> DEFAULT.withLog(1023, 0))
         .hasMessage("everyBytes is 1023; it must be from 1024 to 1099511627776");
-    assertThatThrownBy(() -> STANDARD.withLog(1024, -1))
+    assertThatThrownBy(() -> DEFAULT.withLog(1024, -1))
         .hasMessage("keptBytes is -1; it must be from 0 to 1099511627776");
     assertThatThrownBy(() -> new SnapshotLimits(1024, 0, 1023, 1, 1, 1))
         .hasMessage("chunkBytes is 1023; it must be from 1024 to 16777216");
@@ -34,22 +34,22 @@ class SnapshotLimitsTest {
         .hasMessage("resendMillis is 0; it must be from 1 to 60000");
     assertThatThrownBy(() -> new SnapshotLimits(1024, 0, 1024, 1, 10, 9))
         .hasMessage("stallMillis is 9; it must be from 10 to 600000");
-    assertThatThrownBy(() -> STANDARD.withFree(-1, 1024, 1))
+    assertThatThrownBy(() -> DEFAULT.withFree(-1, 1024, 1))
         .hasMessage("freeBytesMin is -1; it must be from 0 to 1125899906842624");
-    assertThatThrownBy(() -> STANDARD.withFree(0, 1023, 1))
-        .hasMessage("scarceBytes is 1023; it must be from 1024 to 1099511627776");
-    assertThatThrownBy(() -> STANDARD.withFree(0, 1024, 0))
+    assertThatThrownBy(() -> DEFAULT.withFree(0, 1023, 1))
+        .hasMessage("lowSpaceEveryBytes is 1023; it must be from 1024 to 1099511627776");
+    assertThatThrownBy(() -> DEFAULT.withFree(0, 1024, 0))
         .hasMessage("freeCheckMillis is 0; it must be from 1 to 600000");
-    assertThatThrownBy(() -> STANDARD.withWriteBytesPerSecond(65_535))
+    assertThatThrownBy(() -> DEFAULT.withWriteBytesPerSecond(65_535))
         .hasMessage("writeBytesPerSecond is 65535; it must be from 65536 to 1099511627776");
   }
 
   @Test
   void minimumRateSendsSeveralChunksPerStallTimeout() {
     long least = 8L * (256 << 10) / 5;
-    assertThat(STANDARD.withSendBytesPerSecond(least).sending().sendBytesPerSecond())
+    assertThat(DEFAULT.withSendBytesPerSecond(least).sending().sendBytesPerSecond())
         .isEqualTo(least);
-    assertThatThrownBy(() -> STANDARD.withSendBytesPerSecond(least - 1))
+    assertThatThrownBy(() -> DEFAULT.withSendBytesPerSecond(least - 1))
         .hasMessage("sendBytesPerSecond is 419429; it must be from 419430 to 1099511627776");
   }
 }

@@ -36,7 +36,7 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
             id, name, old == null ? firstPeerUrls(member, peers) : old.peerUrls(), clientUrls);
     // The limit on client requests may be too small for these commands.
     StoreLimits limits =
-        member.memberSettings().store().withCommandBytes(StoreLimits.STANDARD.commandBytesMax());
+        member.memberSettings().store().withCommandBytes(StoreLimits.DEFAULT.commandBytesMax());
     long number = member.self().id();
     if (view.quotaBytes(number) != limits.storeBytesMax()) {
       var quota = new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes());

@@ -163,7 +163,7 @@ public final class ApiServer implements AutoCloseable {
   private static Connections connections(long id, ServerSettings settings) {
     int connectionsMax =
         OpenFiles.atMost(
-            settings.connections().connectionsMax(), OpenFiles.free(), OpenFiles.CLIENTS_PART);
+            settings.connections().connectionsMax(), OpenFiles.free(), OpenFiles.CLIENTS_DIVISOR);
     if (connectionsMax < settings.connections().connectionsMax()) {
       LOG.log(
           Level.WARNING,
@@ -179,7 +179,8 @@ public final class ApiServer implements AutoCloseable {
     if (!(security instanceof Security.Tls tls)) {
       return null;
     }
-    String whose = "client port of member " + MemberId.text(member.identity().memberId()) + ": ";
+    String logPrefix =
+        "client port of member " + MemberId.text(member.identity().memberId()) + ": ";
     try {
       Certificates loaded =
           Certificates.load(
@@ -188,12 +189,12 @@ public final class ApiServer implements AutoCloseable {
               new Certificates.Watcher() {
                 @Override
                 public void loaded(String text) {
-                  LOG.log(Level.INFO, whose + text);
+                  LOG.log(Level.INFO, logPrefix + text);
                 }
 
                 @Override
-                public void kept(String text) {
-                  LOG.log(Level.ERROR, whose + text);
+                public void reloadFailed(String text) {
+                  LOG.log(Level.ERROR, logPrefix + text);
                 }
               });
       certificates.add(loaded);
@@ -220,8 +221,9 @@ public final class ApiServer implements AutoCloseable {
   /** Opens a port like {@link #listenForMetrics(InetSocketAddress)}, with the given security. */
   public InetSocketAddress listenForMetrics(InetSocketAddress address, Security security) {
     security.check(address, "health checks");
-    int most = OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_PART);
-    Connections connections = new Connections(most, most, System::nanoTime);
+    int limit =
+        OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
+    Connections connections = new Connections(limit, limit, System::nanoTime);
     ServerSettings small =
         settings.with(
             new ServerSettings.RequestLimits(

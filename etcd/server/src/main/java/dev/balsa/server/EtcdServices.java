@@ -40,7 +40,7 @@ final class EtcdServices implements AutoCloseable {
       WorkerPool workers,
       ClientLimits clientLimits,
       List<Certificates> certificates) {
-    GrpcMetrics calls = new GrpcMetrics(methods, settings.services().timesCalls());
+    GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
     gate = new CallGate(member, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);

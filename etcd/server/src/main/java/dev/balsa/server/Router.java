@@ -43,7 +43,7 @@ final class Router implements Routes {
    * @param methods the HTTP methods, in the format of the {@code Allow} header
    */
   private record Page(String methods, Consumer<HttpExchange> handler) {
-    boolean takes(String method) {
+    boolean accepts(String method) {
       return List.of(methods.split(", ")).contains(method);
     }
   }
@@ -108,17 +108,17 @@ final class Router implements Routes {
 
   @Override
   public void route(HttpExchange exchange) {
-    Page page = pages.get(exchange.asked().path());
+    Page page = pages.get(exchange.request().path());
     if (page == null) {
-      exchange.answer(
-          ApiError.of(ApiError.NOT_FOUND, "balsa: unknown path " + exchange.asked().path()));
+      exchange.respond(
+          ApiError.of(ApiError.NOT_FOUND, "balsa: unknown path " + exchange.request().path()));
     } else if (exchange.isPreflight()) {
-      exchange.answer(Reply.ok(""));
-    } else if (!page.takes(exchange.asked().method())) {
-      exchange.answer(
+      exchange.respond(Reply.ok(""));
+    } else if (!page.accepts(exchange.request().method())) {
+      exchange.respond(
           ApiError.of(
                   ApiError.UNIMPLEMENTED,
-                  "balsa: " + exchange.asked().path() + " accepts only " + page.methods())
+                  "balsa: " + exchange.request().path() + " accepts only " + page.methods())
               .with(HttpResponseStatus.METHOD_NOT_ALLOWED)
               .with("Allow", page.methods()));
     } else {

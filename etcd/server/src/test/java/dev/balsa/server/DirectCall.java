@@ -94,7 +94,7 @@ final class DirectCall extends Call {
   }
 
   @Override
-  public void answer(Message response) {
+  public void respond(Message response) {
     if (lifecycle.answer()) {
       record(response);
       close();
@@ -175,5 +175,5 @@ final class DirectCall extends Call {
   public void clearTimeout() {}
 
   @Override
-  public void endWithConnection() {}
+  public void cancelOnDisconnect() {}
 }

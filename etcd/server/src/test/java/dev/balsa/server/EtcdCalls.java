@@ -39,14 +39,14 @@ public final class EtcdCalls implements AutoCloseable {
     grpc = new EtcdClient(address, TestSettings.CLIENT);
   }
 
-  public <A extends Message> A call(String method, Message.Builder request, A answer) {
-    return grpc.call(Rpc.write(method, answer), request.build());
+  public <A extends Message> A call(String method, Message.Builder request, A response) {
+    return grpc.call(Rpc.write(method, response), request.build());
   }
 
   /** Opens a stream and sends its first request. */
   public <A extends Message> BlockingStream<Message, A> open(
-      String method, Message.Builder request, A answer) {
-    BlockingStream<Message, A> stream = grpc.stream(Rpc.stream(method, answer));
+      String method, Message.Builder request, A response) {
+    BlockingStream<Message, A> stream = grpc.stream(Rpc.stream(method, response));
     stream.send(request.build());
     return stream;
   }

@@ -1,6 +1,6 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.GrpcServed.ALL;
+import static dev.balsa.server.GrpcTestServer.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the client and a real server agree on outcomes and on Balsa's extensions. */
 class EtcdClientOutcomeTest {
-  private static final PutRequest PUT = GrpcServed.putRequest("a", 1);
+  private static final PutRequest PUT = GrpcTestServer.putRequest("a", 1);
 
   @Test
   void writeFailsOverFromLeaderlessMember() {
-    try (Served leaderless = new Served();
-        Served healthy = new Served();
+    try (TestServer leaderless = new TestServer();
+        TestServer healthy = new TestServer();
         EtcdClient both = client(leaderless, healthy);
         EtcdClient one = client(leaderless)) {
       leaderless.loseQuorum();
@@ -40,8 +40,8 @@ class EtcdClientOutcomeTest {
 
   @Test
   void writeWithUnknownOutcomeDoesNotFailOver() {
-    try (Served unsure = new Served();
-        Served other = new Served();
+    try (TestServer unsure = new TestServer();
+        TestServer other = new TestServer();
         EtcdClient client = client(unsure, other)) {
       unsure.loseQuorumUnnoticed();
       assertThatExceptionOfType(ClientException.Unknown.class)
@@ -55,13 +55,13 @@ class EtcdClientOutcomeTest {
   @SystemTest
   void writeWithOversizedResponseIsNotResent() {
     ServerSettings narrow =
-        Served.settings(
-            Served.replies(70_000, 70_000).replies(),
+        TestServer.settings(
+            TestServer.replies(70_000, 70_000).replies(),
             TestSettings.SERVER.connections(),
-            Served.answerTimeout(TestSettings.PAUSE_TOLERANT_MILLIS).timeouts());
-    PutRequest put = GrpcServed.putRequest("a", 70_001);
-    try (Served full = new Served(narrow);
-        Served other = new Served();
+            TestServer.responseTimeout(TestSettings.PAUSE_TOLERANT_MILLIS).timeouts());
+    PutRequest put = GrpcTestServer.putRequest("a", 70_001);
+    try (TestServer full = new TestServer(narrow);
+        TestServer other = new TestServer();
         EtcdClient client = client(full, other)) {
       client.call(Rpc.PUT, put);
       assertThatExceptionOfType(ClientException.ResponseLost.class)
@@ -73,7 +73,7 @@ class EtcdClientOutcomeTest {
 
   @Test
   void stalenessIsReportedOnlyWithExtensions() {
-    try (GrpcServed port = new GrpcServed();
+    try (GrpcTestServer port = new GrpcTestServer();
         EtcdClient extended = client(port.served)) {
       long applied = port.local.node().status().appliedIndex();
       assertThat(extended.serializableRange(ALL, null).staleness())
@@ -85,7 +85,7 @@ class EtcdClientOutcomeTest {
   @Test
   void rateLimitedClientGetsRetryAfterAndCanReadStatus() {
     RateLimits oncePerSecond = new RateLimits(1, 1, 0, 1, 10, 0);
-    try (Served served = new Served(TestSettings.SERVER.with(oncePerSecond), () -> 0);
+    try (TestServer served = new TestServer(TestSettings.SERVER.with(oncePerSecond), () -> 0);
         EtcdClient client = client(served)) {
       client.call(Rpc.PUT, PUT);
       var retryAfter = Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
@@ -107,8 +107,8 @@ class EtcdClientOutcomeTest {
     }
   }
 
-  private static EtcdClient client(Served... members) {
+  private static EtcdClient client(TestServer... members) {
     return new EtcdClient(
-        Stream.of(members).map(Served::address).toList(), TestSettings.CLIENT.withExtensions());
+        Stream.of(members).map(TestServer::address).toList(), TestSettings.CLIENT.withExtensions());
   }
 }

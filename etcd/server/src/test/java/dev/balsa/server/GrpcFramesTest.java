@@ -23,7 +23,7 @@ class GrpcFramesTest {
 
   @Test
   void acceptsAuthorityOfOldGoClients() throws IOException {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         Socket socket = connect(served)) {
       open(socket, 1, "Put", "#initially=[127.0.0.1:2379;127.0.0.1:22379]");
       message(socket, 1, 0, new byte[0]);
@@ -33,7 +33,7 @@ class GrpcFramesTest {
 
   @Test
   void unfinishedRequestsCountAgainstTheQuota() throws IOException {
-    try (Served served = new Served(Served.bodies(20_000, 20_000));
+    try (TestServer served = new TestServer(TestServer.bodies(20_000, 20_000));
         Socket socket = connect(served)) {
       for (int stream : List.of(1, 3)) {
         open(socket, stream, "Put", "localhost");
@@ -46,11 +46,11 @@ class GrpcFramesTest {
   @Test
   @SystemTest
   void disconnectsClientThatDoesNotReadLargeResponse() throws IOException {
-    try (GrpcServed port = new GrpcServed(Served.writeTimeout(10));
+    try (GrpcTestServer port = new GrpcTestServer(TestServer.writeTimeout(10));
         Socket socket = connect(port.served)) {
       port.put("a", 100_000);
       open(socket, 1, "Range", "localhost");
-      message(socket, 1, GrpcServed.ALL.getSerializedSize(), GrpcServed.ALL.toByteArray());
+      message(socket, 1, GrpcTestServer.ALL.getSerializedSize(), GrpcTestServer.ALL.toByteArray());
       // The client never increases its 64 KiB window.
       assertThat(socket.getInputStream().readAllBytes().length).isLessThan(100_000);
     }
@@ -60,14 +60,16 @@ class GrpcFramesTest {
   @SystemTest
   void disconnectsClientThatDoesNotReadEndOfStream() throws IOException {
     // Loading gRPC must not count against the short idle timeout.
-    try (GrpcServed first = new GrpcServed()) {
+    try (GrpcTestServer first = new GrpcTestServer()) {
       first.put("a", 1);
     }
-    try (GrpcServed port = new GrpcServed(Served.idleTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
+    try (GrpcTestServer port =
+        new GrpcTestServer(TestServer.idleTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
       port.put("a", 100_000);
       try (Socket socket = connect(port.served)) {
         open(socket, 1, "RangeStream", "localhost");
-        message(socket, 1, GrpcServed.ALL.getSerializedSize(), GrpcServed.ALL.toByteArray());
+        message(
+            socket, 1, GrpcTestServer.ALL.getSerializedSize(), GrpcTestServer.ALL.toByteArray());
         assertThat(socket.getInputStream().readAllBytes().length).isBetween(60_000, 100_000);
       }
     }
@@ -77,7 +79,7 @@ class GrpcFramesTest {
   @Test
   void enforcesStreamLimitWithoutSettingsAck() throws IOException {
     GrpcSettings twoStreams = new GrpcSettings(2, 0, 0, 0, 1000);
-    try (Served served = new Served(TestSettings.SERVER.with(twoStreams));
+    try (TestServer served = new TestServer(TestSettings.SERVER.with(twoStreams));
         Socket socket = connect(served)) {
       for (int stream : List.of(1, 3, 5)) {
         open(socket, stream, "Put", "localhost");
@@ -99,7 +101,7 @@ class GrpcFramesTest {
     }
   }
 
-  private static Socket connect(Served served) throws IOException {
+  private static Socket connect(TestServer served) throws IOException {
     Socket socket = new Socket(served.address().getAddress(), served.address().getPort());
     socket.setSoTimeout(TestSettings.LONG_MILLIS);
     socket.setTcpNoDelay(true);

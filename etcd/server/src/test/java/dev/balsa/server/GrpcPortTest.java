@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.GrpcServed.ALL;
-import static dev.balsa.server.GrpcServed.WAIT;
+import static dev.balsa.server.GrpcTestServer.ALL;
+import static dev.balsa.server.GrpcTestServer.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class GrpcPortTest {
   @Test
   void grpcAndJsonShareEveryAddress() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       assertThat(port.put("a", 3).getHeader().getRevision()).isEqualTo(2);
       InetSocketAddress second =
           port.served
@@ -52,7 +52,7 @@ class GrpcPortTest {
 
   @Test
   void invalidRequestsReturnEtcdErrorsAndKeepConnection() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       assertThatThrownBy(() -> port.put("", 1))
           .cause()
           .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
@@ -75,8 +75,8 @@ class GrpcPortTest {
   @Test
   @SystemTest
   void timedOutWriteIsUnknownAndTimedOutReadIsNotDone() throws Exception {
-    try (GrpcServed port =
-        new GrpcServed(Served.answerTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
+    try (GrpcTestServer port =
+        new GrpcTestServer(TestServer.responseTimeout(TestSettings.PAUSE_TOLERANT_MILLIS))) {
       port.local.inject(Fault.PAUSED);
       assertThat(failure(() -> port.range(ALL)))
           .isEqualTo("not-done UNAVAILABLE: etcdserver: request timed out");
@@ -87,8 +87,8 @@ class GrpcPortTest {
 
   @Test
   void timeoutReportsLeaderFailure() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
-      BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
+    try (GrpcTestServer port = new GrpcTestServer()) {
+      BlockingStream<Message, PutResponse> put = pendingPut(port, 1);
       port.local.reset(Fault.ISOLATED);
       port.served.cluster.expireRequests();
       assertThatThrownBy(() -> put.next(WAIT))
@@ -101,7 +101,7 @@ class GrpcPortTest {
   @Test
   @SystemTest
   void leaderLossFailsOnlyCallsThatRequireLeader() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       BlockingStream<Message, HealthCheckResponse> patient = health(port);
       port.client.setMetadata("hasleader", "true");
       BlockingStream<Message, HealthCheckResponse> demanding = health(port);
@@ -120,9 +120,9 @@ class GrpcPortTest {
 
   @Test
   void learnerServesOnlySerializableReads() throws Exception {
-    SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
+    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
     addLearner(cluster);
-    try (GrpcServed port = new GrpcServed(new Served(cluster))) {
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster))) {
       assertThat(port.range(ALL.toBuilder().setSerializable(true).build()).getCount()).isZero();
       assertThatThrownBy(() -> port.range(ALL))
           .cause()
@@ -137,9 +137,9 @@ class GrpcPortTest {
   @Test
   @SystemTest
   void inFlightWriteCompletesDuringShutdown() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       BlockingStream<Message, HealthCheckResponse> stream = health(port);
-      BlockingStream<Message, PutResponse> put = unansweredPut(port, 1);
+      BlockingStream<Message, PutResponse> put = pendingPut(port, 1);
       Thread closing = Thread.ofPlatform().start(port.served::close);
       assertThatThrownBy(() -> stream.next(WAIT)).hasMessageContaining("server stopped");
       port.local.heal();
@@ -150,8 +150,8 @@ class GrpcPortTest {
 
   @Test
   void clientIsLimitedToHalfOfAllCalls() throws Exception {
-    try (GrpcServed port =
-        new GrpcServed(
+    try (GrpcTestServer port =
+        new GrpcTestServer(
             TestSettings.SERVER.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
       BlockingStream<Message, HealthCheckResponse> first = health(port);
       for (int i = 1; i < 200; i++) {
@@ -167,11 +167,11 @@ class GrpcPortTest {
 
   @Test
   void requestsCountAgainstBodyQuota() throws Exception {
-    try (GrpcServed port = new GrpcServed(Served.bodies(100_000, 100_000))) {
+    try (GrpcTestServer port = new GrpcTestServer(TestServer.bodies(100_000, 100_000))) {
       for (int i = 0; i < 5; i++) {
         port.put("a", 60_000);
       }
-      unansweredPut(port, 60_000);
+      pendingPut(port, 60_000);
       assertThat(failure(() -> port.put("b", 60_000)))
           .isEqualTo("not-done RESOURCE_EXHAUSTED: etcdserver: too many requests");
     }
@@ -179,10 +179,10 @@ class GrpcPortTest {
 
   @Test
   void enforcesClientRateLimit() throws Exception {
-    try (GrpcServed port =
-        new GrpcServed(
-            new Served(
-                TestSettings.SERVER.with(RateLimits.STANDARD.withBytes(64 << 10, 1)), () -> 0))) {
+    try (GrpcTestServer port =
+        new GrpcTestServer(
+            new TestServer(
+                TestSettings.SERVER.with(RateLimits.DEFAULT.withBytes(64 << 10, 1)), () -> 0))) {
       port.put("a", 1500 << 10);
       assertThat(failure(() -> port.put("a", 1)))
           .startsWith("not-done RESOURCE_EXHAUSTED")
@@ -192,7 +192,7 @@ class GrpcPortTest {
 
   @Test
   void connectionWithOpenCallIsNotEvicted() throws Exception {
-    try (GrpcServed port = new GrpcServed(Served.connections(1, 1, 1))) {
+    try (GrpcTestServer port = new GrpcTestServer(TestServer.connections(1, 1, 1))) {
       health(port);
       try (RawHttp other = port.served.connect()) {
         assertThat(other.isClosed()).isTrue();
@@ -202,11 +202,11 @@ class GrpcPortTest {
 
   @Test
   void largeResponsesWaitForMemory() throws Exception {
-    try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
+    try (GrpcTestServer port = new GrpcTestServer(TestServer.replies(1 << 20, 1 << 20))) {
       port.put("a", 700_000);
       List<BlockingStream<Message, RangeResponse>> ranges =
           Stream.generate(
-                  () -> port.ask("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance()))
+                  () -> port.open("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance()))
               .limit(10)
               .toList();
       assertThat(ranges)
@@ -216,12 +216,12 @@ class GrpcPortTest {
     }
   }
 
-  private static BlockingStream<Message, PutResponse> unansweredPut(GrpcServed port, int bytes) {
+  private static BlockingStream<Message, PutResponse> pendingPut(GrpcTestServer port, int bytes) {
     port.local.inject(Fault.PAUSED);
     BlockingStream<Message, PutResponse> put =
-        port.ask(
+        port.open(
             "etcdserverpb.KV/Put",
-            GrpcServed.putRequest("a", bytes),
+            GrpcTestServer.putRequest("a", bytes),
             PutResponse.getDefaultInstance());
     port.local.awaitRequests(1);
     return put;
@@ -238,9 +238,9 @@ class GrpcPortTest {
         () -> cluster.member(1).node().status().members().configuration().isMember(1));
   }
 
-  private static BlockingStream<Message, HealthCheckResponse> health(GrpcServed port) {
+  private static BlockingStream<Message, HealthCheckResponse> health(GrpcTestServer port) {
     BlockingStream<Message, HealthCheckResponse> stream =
-        port.ask(
+        port.open(
             "grpc.health.v1.Health/Watch",
             HealthCheckRequest.getDefaultInstance(),
             HealthCheckResponse.getDefaultInstance());
@@ -261,11 +261,11 @@ class GrpcPortTest {
   /** The cluster's early entries may predate the enabling of authentication. */
   @Test
   void newMemberDoesNotServeStateFromBeforeItWasAdded() {
-    SteppedCluster cluster = Served.ledByMember2(Kind.LOW_PRIORITY, 2);
+    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 2);
     cluster.await(cluster.member(2).propose(StaleMember.put("early", "", 0)));
     cluster.member(1).inject(Fault.NO_READ_INDEX, Fault.INSTANT_TIMEOUTS);
     RangeRequest local = ALL.toBuilder().setSerializable(true).build();
-    try (GrpcServed port = new GrpcServed(new Served(cluster))) {
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster))) {
       assertThatThrownBy(() -> port.range(local)).cause().hasMessageStartingWith("UNAVAILABLE");
       addLearner(cluster);
       assertThatThrownBy(() -> port.range(local)).cause().hasMessageStartingWith("UNAVAILABLE");

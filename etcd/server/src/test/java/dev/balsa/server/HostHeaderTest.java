@@ -38,7 +38,7 @@ class HostHeaderTest {
         "GET /nothing"
       })
   void rejectsUnknownHostOnEveryPath(String line) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send(
           line
@@ -66,7 +66,7 @@ class HostHeaderTest {
         "h:1"
       })
   void acceptsAddressesLocalhostAndConfiguredNames(String host) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
       assertThat(http.receive().status()).isEqualTo(200);
@@ -86,7 +86,7 @@ class HostHeaderTest {
         "Host: ::1\r\n",
       })
   void rejectsMissingOrInvalidHostHeader(String headers) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\n" + headers + "\r\n");
       assertThat(http.receive().status()).isIn(400, 421);

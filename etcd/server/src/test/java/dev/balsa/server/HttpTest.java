@@ -28,7 +28,7 @@ class HttpTest {
 
   @Test
   void pipelinedRequestsGetResponsesInOrder() throws InterruptedException {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       StringBuilder ahead = new StringBuilder();
       for (int i = 0; i < 3000; i++) {
@@ -47,7 +47,7 @@ class HttpTest {
 
   @Test
   void acceptsRequestSentByteByByte() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       for (byte octet : RawHttp.request("POST", RANGE, KEY).getBytes(StandardCharsets.UTF_8)) {
         http.send(new byte[] {octet});
@@ -58,7 +58,7 @@ class HttpTest {
 
   @Test
   void acceptsChunkedBody() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
       http.send("4\r\n{\"ke\r\n9\r\ny\":\"YQ==\"\r\n1\r\n}\r\n0\r\n\r\n");
@@ -69,7 +69,7 @@ class HttpTest {
 
   @Test
   void respondsToExpectContinue() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send(
           "POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: "
@@ -84,7 +84,7 @@ class HttpTest {
 
   @Test
   void rejectsOversizedExpectContinueAndCloses() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send(
           "POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: "
@@ -99,7 +99,7 @@ class HttpTest {
 
   @Test
   void honorsConnectionHeader() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       try (RawHttp http = served.connect()) {
         http.send("GET /version HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
         assertThat(http.receive().headers()).containsEntry("connection", "close");
@@ -120,7 +120,7 @@ class HttpTest {
 
   @Test
   void rejectsUnknownPathsAndMethods() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       RawHttp.Reply path = http.post("/v3/kv/nope?x=1", "{}");
       assertThat(path.status()).isEqualTo(404);
@@ -139,7 +139,7 @@ class HttpTest {
 
   @Test
   void rejectsOversizedBodyImmediatelyAndKeepsConnection() {
-    try (Served served = new Served(Served.bodies(1024, 1 << 20));
+    try (TestServer served = new TestServer(TestServer.bodies(1024, 1 << 20));
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n");
       RawHttp.Reply reply = http.receive();
@@ -157,7 +157,7 @@ class HttpTest {
 
   @Test
   void honorsConnectionCloseAfterRejectedBody() {
-    try (Served served = new Served(Served.bodies(1024, 1 << 20));
+    try (TestServer served = new TestServer(TestServer.bodies(1024, 1 << 20));
         RawHttp http = served.connect()) {
       http.send(
           "POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
@@ -170,16 +170,16 @@ class HttpTest {
 
   @Test
   void limitsTotalSizeOfBodies() throws InterruptedException {
-    try (Served served = new Served(Served.bodies(1024, 1024));
+    try (TestServer served = new TestServer(TestServer.bodies(1024, 1024));
         RawHttp first = served.connect();
         RawHttp second = served.connect()) {
       String body = KEY + " ".repeat(700 - KEY.length());
       served.local.inject(Fault.PAUSED);
       first.send(RawHttp.request("POST", RANGE, body));
       served.local.awaitRequests(1);
-      RawHttp.Reply refused = second.post(RANGE, body);
-      assertThat(refused.status()).isEqualTo(429);
-      assertThat(refused.body()).contains("too many requests");
+      RawHttp.Reply rejected = second.post(RANGE, body);
+      assertThat(rejected.status()).isEqualTo(429);
+      assertThat(rejected.body()).contains("too many requests");
       served.local.reset(Fault.ISOLATED);
       served.cluster.expireRequests();
       assertThat(first.receive().status()).isEqualTo(503);
@@ -204,7 +204,7 @@ class HttpTest {
         "GET /events?after=%zz HTTP/1.1\r\nHost: h\r\n\r\n",
       })
   void rejectsMalformedHttpAndCloses(String bytes) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send(bytes);
       RawHttp.Reply reply = http.receive();
@@ -216,7 +216,7 @@ class HttpTest {
 
   @Test
   void rejectsUnsupportedHttpVersion() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("GET / HTTP/2.0\r\n\r\n");
       RawHttp.Reply reply = http.receive();
@@ -228,7 +228,7 @@ class HttpTest {
 
   @Test
   void rejectsLongRequestLinesAndHeaders() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       try (RawHttp http = served.connect()) {
         http.send("GET /" + "x".repeat(20_000) + " HTTP/1.1\r\n\r\n");
         assertThat(http.receive().status()).isEqualTo(414);
@@ -243,7 +243,7 @@ class HttpTest {
   @Test
   void corruptRequestsDoNotAffectOtherClients() {
     Random random = new Random(1);
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp other = served.connect()) {
       for (int i = 0; i < 200; i++) {
         try (RawHttp http = served.connect()) {
@@ -261,13 +261,13 @@ class HttpTest {
   @Test
   @SystemTest
   void timesOutSlowAndIdleClients() {
-    try (Served served = new Served(Served.requestTimeout(50));
+    try (TestServer served = new TestServer(TestServer.requestTimeout(50));
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 100\r\n\r\nhalf");
       assertThat(http.receive().status()).isEqualTo(408);
       assertThat(http.isClosed()).isTrue();
     }
-    try (Served served = new Served(Served.idleTimeout(100))) {
+    try (TestServer served = new TestServer(TestServer.idleTimeout(100))) {
       try (RawHttp http = served.connect()) {
         assertThat(http.isClosed()).isTrue();
       }
@@ -281,7 +281,7 @@ class HttpTest {
   @Test
   @SystemTest
   void disconnectsClientThatDoesNotRead() {
-    try (Served served = new Served(Served.writeTimeout(200));
+    try (TestServer served = new TestServer(TestServer.writeTimeout(200));
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[1_500_000]);
       String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
@@ -294,7 +294,7 @@ class HttpTest {
 
   @Test
   void busyConnectionIsNotEvicted() throws InterruptedException {
-    try (Served served = new Served(Served.connections(10, 1, 1));
+    try (TestServer served = new TestServer(TestServer.connections(10, 1, 1));
         RawHttp busy = served.connect()) {
       served.local.inject(Fault.PAUSED);
       busy.send(RawHttp.request("POST", RANGE, KEY));
@@ -311,7 +311,7 @@ class HttpTest {
   @Test
   void idleConnectionsDoNotBlockHealthChecks() {
     List<RawHttp> idle = new ArrayList<>();
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       for (int i = 0; i < TestSettings.SERVER.connections().connectionsPerAddressMax(); i++) {
         RawHttp http = served.connect();
         idle.add(http);
@@ -331,7 +331,7 @@ class HttpTest {
 
   @Test
   void rejectsCrossOriginRequests() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("GET /version HTTP/1.1\r\nHost: h:1\r\nOrigin: http://evil.example\r\n\r\n");
       RawHttp.Reply reply = http.receive();
@@ -344,13 +344,13 @@ class HttpTest {
 
   @Test
   void reportsAddressInUse() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       ServedMember member =
           new ServedMember(
               () -> new Identity(1, 1, 1, 1),
               served.local.node(),
               served.local.store(),
-              StoreLimits.STANDARD,
+              StoreLimits.DEFAULT,
               List::of,
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
@@ -364,7 +364,7 @@ class HttpTest {
 
   @Test
   void closeClosesAllConnections() {
-    Served served = new Served();
+    TestServer served = new TestServer();
     try (RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
       served.close();
@@ -376,10 +376,10 @@ class HttpTest {
   @Test
   void reportsSettingOutOfRange() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Served.bodies(1, 1 << 20))
+        .isThrownBy(() -> TestServer.bodies(1, 1 << 20))
         .withMessage("bodyBytesMax is 1; it must be from 1024 to 134217728");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Served.connections(5, 6, 1))
+        .isThrownBy(() -> TestServer.connections(5, 6, 1))
         .withMessageContaining("connectionsPerAddressMax is 6");
   }
 }

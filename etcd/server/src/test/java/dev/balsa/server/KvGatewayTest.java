@@ -27,7 +27,7 @@ class KvGatewayTest {
 
   @Test
   void jsonMatchesEtcdExactly() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       String header =
           "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
               + "\"revision\":\"2\",\"raft_term\":\"3\"}";
@@ -67,7 +67,7 @@ class KvGatewayTest {
         "{\"key\":\"YQ==\",\"x\":\"\u0001\"}",
       })
   void rejectsInvalidJsonAndKeepsConnection(String body) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       RawHttp.Reply reply = http.post(RANGE, body);
       assertThat(reply.status()).as(reply.body()).isEqualTo(400);
@@ -80,7 +80,7 @@ class KvGatewayTest {
 
   @Test
   void rejectsInvalidUtf8() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\n\r\n");
       http.send(new byte[] {(byte) 0xc3, (byte) 0x28});
@@ -90,7 +90,7 @@ class KvGatewayTest {
 
   @Test
   void blankAndNullBodiesAreEmptyRequests() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       for (String body : new String[] {"", "  ", "null", "{}"}) {
         assertThat(served.post(RANGE, body).body()).contains("key is not provided");
         assertThat(served.post("/v3/kv/txn", body).status()).isEqualTo(200);
@@ -100,7 +100,7 @@ class KvGatewayTest {
 
   @Test
   void rejectsDeeplyNestedJson() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
       assertThat(served.post(RANGE, deep).body()).contains("nesting depth (101) exceeds");
       String txn = "{\"success\":[{\"request_txn\":".repeat(30) + "{}" + "}]}".repeat(30);
@@ -110,7 +110,7 @@ class KvGatewayTest {
 
   @Test
   void rejectsOversizedCommandWithEtcdError() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[1_600_000]);
       RawHttp.Reply reply = http.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
@@ -126,7 +126,8 @@ class KvGatewayTest {
   @Test
   void reportsExceededQuota() {
     StoreLimits limits = new StoreLimits(100, 1000, 2000, 10, 3, 1000);
-    try (Served served = new Served(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
+    try (TestServer served =
+        new TestServer(TestSettings.SERVER, limits, new EventHub(1, Bytes::utf8))) {
       String value = Base64.getEncoder().encodeToString(new byte[900]);
       RawHttp.Reply reply = served.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       assertThat(reply.status()).isEqualTo(429);
@@ -151,7 +152,7 @@ class KvGatewayTest {
 
   @Test
   void requestsThatTheNodeRejectsAreNotDone() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       served.loseQuorum();
       assertUnavailable(served.post(PUT, SOME_PUT), "etcdserver: no leader");
       assertUnavailable(served.post(RANGE, SOME_RANGE), "etcdserver: no leader");
@@ -170,7 +171,7 @@ class KvGatewayTest {
 
   @Test
   void possiblyAppliedWriteHasUnknownOutcome() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       served.loseQuorumUnnoticed();
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
       assertThat(write.status()).isEqualTo(504);
@@ -190,8 +191,8 @@ class KvGatewayTest {
   @Test
   @SystemTest
   void requestsTimeOutOnStuckMember() {
-    ServerSettings impatient = Served.answerTimeout(50);
-    try (Served served = new Served(impatient)) {
+    ServerSettings impatient = TestServer.responseTimeout(50);
+    try (TestServer served = new TestServer(impatient)) {
       served.local.inject(Fault.PAUSED);
       RawHttp.Reply write = served.post(PUT, SOME_PUT);
       assertThat(write.status()).isEqualTo(504);
@@ -205,8 +206,8 @@ class KvGatewayTest {
   @Test
   @SystemTest
   void healthCheckTimesOutOnStuckMember() {
-    ServerSettings impatient = Served.healthTimeout(50);
-    try (Served served = new Served(impatient)) {
+    ServerSettings impatient = TestServer.healthTimeout(50);
+    try (TestServer served = new TestServer(impatient)) {
       served.local.inject(Fault.PAUSED);
       RawHttp.Reply reply = served.get("/health");
       assertThat(reply.status()).isEqualTo(503);
@@ -218,7 +219,7 @@ class KvGatewayTest {
 
   @Test
   void serializableReadReportsStaleness() {
-    try (Served served = new Served(Served.ledByMember2(Kind.LOW_PRIORITY, 1, 2))) {
+    try (TestServer served = new TestServer(TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2))) {
       assertThat(served.post(RANGE, SOME_RANGE).headers())
           .doesNotContainKey("x-balsa-applied-index");
       served.local.inject(Fault.APPLIER_PAUSED);
@@ -241,7 +242,7 @@ class KvGatewayTest {
 
   @Test
   void servesWideRangesAndLargeResponses() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[3000]);
       for (int i = 0; i < 200; i++) {
@@ -255,8 +256,8 @@ class KvGatewayTest {
 
   @Test
   void rejectsOversizedResponseWithAdvice() {
-    ServerSettings small = Served.replies(1024, 1024);
-    try (Served served = new Served(small)) {
+    ServerSettings small = TestServer.replies(1024, 1024);
+    try (TestServer served = new TestServer(small)) {
       String value = Base64.getEncoder().encodeToString(new byte[1025]);
       served.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       RawHttp.Reply reply = served.post(RANGE, SOME_RANGE);
@@ -267,7 +268,7 @@ class KvGatewayTest {
 
   @Test
   void servesEtcdAndBalsaStatus() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       served.post(PUT, SOME_PUT);
       served.local.inject(Fault.APPLIER_PAUSED);
       served.local.propose(StaleMember.put("a", "", 0));

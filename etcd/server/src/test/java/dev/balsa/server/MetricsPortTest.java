@@ -13,7 +13,7 @@ class MetricsPortTest {
   private static final InetSocketAddress FREE =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  private static RawHttp.Reply ask(RawHttp http, String method, String path) {
+  private static RawHttp.Reply request(RawHttp http, String method, String path) {
     http.send(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
     return http.receive();
   }
@@ -21,11 +21,11 @@ class MetricsPortTest {
   @ParameterizedTest
   @ValueSource(strings = {"/livez", "/readyz", "/health", "/metrics"})
   void bothPortsServeHealthAndMetricsForGetAndHead(String path) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp clients = served.connect();
         RawHttp metrics = new RawHttp(served.server().listenForMetrics(FREE))) {
-      RawHttp.Reply there = ask(clients, "GET", path);
-      RawHttp.Reply here = ask(metrics, "GET", path);
+      RawHttp.Reply there = request(clients, "GET", path);
+      RawHttp.Reply here = request(metrics, "GET", path);
       assertThat(here.status()).isEqualTo(200).isEqualTo(there.status());
       assertThat(here.body()).isNotEmpty();
       for (RawHttp http : new RawHttp[] {clients, metrics}) {
@@ -33,7 +33,7 @@ class MetricsPortTest {
         assertThat(http.line()).isEqualTo("HTTP/1.1 200 OK");
         String headers = http.headers();
         assertThat(headers).contains("content-length: ").doesNotContain("content-length: 0");
-        assertThat(ask(http, "GET", "/livez").body()).as("HEAD sent no body").isEqualTo("ok\n");
+        assertThat(request(http, "GET", "/livez").body()).as("HEAD sent no body").isEqualTo("ok\n");
       }
     }
   }
@@ -51,29 +51,29 @@ class MetricsPortTest {
         "/"
       })
   void servesNoOtherPaths(String path) {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.server().listenForMetrics(FREE))) {
       for (String method : new String[] {"GET", "POST"}) {
-        assertThat(ask(http, method, path).status()).isEqualTo(404);
+        assertThat(request(http, method, path).status()).isEqualTo(404);
       }
-      assertThat(ask(http, "POST", "/livez").status()).isEqualTo(405);
+      assertThat(request(http, "POST", "/livez").status()).isEqualTo(405);
     }
   }
 
   @Test
   void respondsWhenClientPortIsFullAndClosesWithServer() throws Exception {
     RawHttp open;
-    try (Served served = new Served(Served.connections(1, 1, 1));
+    try (TestServer served = new TestServer(TestServer.connections(1, 1, 1));
         RawHttp busy = served.connect()) {
       InetSocketAddress metrics = served.server().listenForMetrics(FREE);
       served.local.inject(Fault.PAUSED);
       busy.send(RawHttp.request("POST", "/v3/kv/range", "{\"key\":\"YQ==\"}"));
       served.local.awaitRequests(1);
       open = new RawHttp(metrics);
-      assertThat(ask(open, "GET", "/livez").status()).isEqualTo(200);
+      assertThat(request(open, "GET", "/livez").status()).isEqualTo(200);
       for (int i = 0; i < ApiServer.METRICS_CONNECTIONS_MAX; i++) {
         try (RawHttp another = new RawHttp(metrics)) {
-          assertThat(ask(another, "GET", "/livez").status()).isEqualTo(200);
+          assertThat(request(another, "GET", "/livez").status()).isEqualTo(200);
         }
       }
     }

@@ -22,7 +22,7 @@ class OneMemberTest {
     try (RunningMember running = new RunningMember(directory);
         EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {
       for (int i = 0; i < 100; i++) {
-        client.call(Rpc.PUT, GrpcServed.putRequest("key" + i, 5));
+        client.call(Rpc.PUT, GrpcTestServer.putRequest("key" + i, 5));
       }
       try (TextClient http = new TextClient(running.address(), null, null)) {
         assertThat(http.http("GET", "/health", "").get("health")).isEqualTo("true");
@@ -39,7 +39,7 @@ class OneMemberTest {
     }
     try (RunningMember running = new RunningMember(directory);
         EtcdClient client = new EtcdClient(running.address(), TestSettings.CLIENT)) {
-      assertThat(client.call(Rpc.RANGE, GrpcServed.ALL).getCount()).isEqualTo(100);
+      assertThat(client.call(Rpc.RANGE, GrpcTestServer.ALL).getCount()).isEqualTo(100);
       MemberStatus status = client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());
       assertThat(status.getRole()).isEqualTo("leader");
       assertThat(status.getBoot()).isEqualTo(2);

@@ -24,7 +24,7 @@ class OperateTest {
 
   @Test
   void metricsUsePrometheusTextFormat() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.address())) {
       RawHttp.Reply reply = get(http, "/metrics");
       assertThat(reply.status()).isEqualTo(200);
@@ -50,7 +50,7 @@ class OperateTest {
   @Test
   void alertsAndDashboardUseExistingMetrics() throws IOException {
     Path root = Sources.root();
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.address())) {
       String metrics = get(http, "/metrics").body();
       for (String file :
@@ -70,7 +70,7 @@ class OperateTest {
 
   @Test
   void readinessRequiresQuorum() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.address())) {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
       assertThat(get(http, "/readyz").body()).isEqualTo("ok\n");
@@ -84,7 +84,7 @@ class OperateTest {
 
   @Test
   void witnessIsLiveButNeverReady() {
-    try (Served served = new Served(Served.ledByMember2(Kind.WITNESS, 1, 2));
+    try (TestServer served = new TestServer(TestServer.ledByMember2(Kind.WITNESS, 1, 2));
         RawHttp http = new RawHttp(served.address())) {
       assertThat(get(http, "/livez").status()).isEqualTo(200);
       RawHttp.Reply ready = get(http, "/readyz");
@@ -102,7 +102,7 @@ class OperateTest {
 
   @Test
   void listsMembersAndRejectsInvalidChanges() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.address())) {
       JsonNode members = get(http, "/balsa/members").json();
       assertThat(members.get("members")).hasSize(2);
@@ -119,7 +119,7 @@ class OperateTest {
 
   @Test
   void servesExplanation() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp http = new RawHttp(served.address())) {
       JsonNode said = get(http, "/balsa/explain").json();
       assertThat(said.get("member").asLong()).isEqualTo(1);

@@ -29,7 +29,7 @@ class OutcomeTest {
   /** Larger than the bodies that are parsed on the event loop. */
   private static final int LONG = 70_000;
 
-  private static final int WORKERS = WorkerPool.THREADS_EACH;
+  private static final int WORKERS = WorkerPool.THREADS_PER_CLIENT;
 
   private final ProposalGate gate = new ProposalGate();
   private final List<Thread> occupying = new ArrayList<>();
@@ -50,7 +50,7 @@ class OutcomeTest {
         + "\"}}]}";
   }
 
-  private static boolean has(Served served, String key) {
+  private static boolean has(TestServer served, String key) {
     return served.local.store().range(RangeRequest.of(Bytes.utf8(key))).count() > 0;
   }
 
@@ -58,7 +58,7 @@ class OutcomeTest {
    * Blocks all workers. On a slow machine a request may time out before it reaches a worker, so
    * requests are repeated.
    */
-  private void occupyWorkers(Served served) throws InterruptedException {
+  private void occupyWorkers(TestServer served) throws InterruptedException {
     gate.hold(served.local, "occupying");
     for (int i = 0; i < WORKERS; i++) {
       occupying.add(Thread.ofPlatform().start(() -> occupy(served)));
@@ -66,7 +66,7 @@ class OutcomeTest {
     gate.awaitHeld(WORKERS);
   }
 
-  private void occupy(Served served) {
+  private void occupy(TestServer served) {
     while (gate.isHolding()) {
       served.post(PUT, put("occupying", LONG));
     }
@@ -82,8 +82,8 @@ class OutcomeTest {
   @Test
   @SystemTest
   void writeThatTimesOutInQueueIsNeverApplied() throws InterruptedException {
-    ServerSettings impatient = Served.answerTimeout(100);
-    try (Served served = new Served(impatient)) {
+    ServerSettings impatient = TestServer.responseTimeout(100);
+    try (TestServer served = new TestServer(impatient)) {
       occupyWorkers(served);
       RawHttp.Reply late = served.post(PUT, put("late", LONG));
       assertThat(late.status()).isEqualTo(504);
@@ -101,7 +101,7 @@ class OutcomeTest {
   @EnabledOnOs(OS.LINUX)
   void slowClientDoesNotBlockOthers() throws Exception {
     InetAddress elsewhere = InetAddress.ofLiteral("127.0.0.2");
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         RawHttp other = new RawHttp(served.address(), elsewhere)) {
       occupyWorkers(served);
       List<RawHttp> waiting = new ArrayList<>();
@@ -119,7 +119,7 @@ class OutcomeTest {
 
   @Test
   void dropsWorkOfDisconnectedClient() throws InterruptedException {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       occupyWorkers(served);
       int others = served.connectionCount();
       try (RawHttp leaving = served.connect()) {
@@ -136,8 +136,8 @@ class OutcomeTest {
 
   @Test
   void rejectsWriteBeforeProposalIfResponseCannotFit() throws InterruptedException {
-    ServerSettings narrow = Served.replies(2 * LONG, 3 * LONG);
-    try (Served served = new Served(narrow);
+    ServerSettings narrow = TestServer.replies(2 * LONG, 3 * LONG);
+    try (TestServer served = new TestServer(narrow);
         RawHttp first = served.connect()) {
       served.post(PUT, put("big", LONG));
       gate.hold(served.local, "first");
@@ -157,8 +157,8 @@ class OutcomeTest {
 
   @Test
   void appliedWriteWithOversizedResponseIsNotReportedAsRejected() {
-    ServerSettings narrow = Served.replies(LONG, LONG);
-    try (Served served = new Served(narrow)) {
+    ServerSettings narrow = TestServer.replies(LONG, LONG);
+    try (TestServer served = new TestServer(narrow)) {
       served.post(PUT, put("big", LONG + 1));
       RawHttp.Reply reply = served.post(TXN, writeAndReadBig("x", 1));
       assertThat(reply.headers().get("x-balsa-outcome"))
@@ -170,16 +170,16 @@ class OutcomeTest {
   @Test
   @SystemTest
   void writeReportedAsNotDoneIsNeverApplied() throws InterruptedException {
-    long seed = Sources.number();
+    long seed = Sources.checksum();
     System.out.println("seed " + seed);
     ServerSettings busy =
-        Served.settings(
+        TestServer.settings(
             new ServerSettings.ReplyLimits(LONG, 2 * LONG),
             TestSettings.SERVER.connections(),
-            Served.answerTimeout(20).timeouts());
+            TestServer.responseTimeout(20).timeouts());
     Queue<String> notDone = new ConcurrentLinkedQueue<>();
     Queue<String> done = new ConcurrentLinkedQueue<>();
-    try (Served served = new Served(busy)) {
+    try (TestServer served = new TestServer(busy)) {
       served.post(PUT, put("big", LONG));
       List<Thread> clients = new ArrayList<>();
       for (int client = 0; client < 8; client++) {
@@ -202,7 +202,7 @@ class OutcomeTest {
   }
 
   private static void write(
-      Served served, String name, Random random, Queue<String> notDone, Queue<String> done) {
+      TestServer served, String name, Random random, Queue<String> notDone, Queue<String> done) {
     try (RawHttp http = served.connect()) {
       for (int i = 0; i < 60; i++) {
         String key = name + i;
@@ -223,7 +223,7 @@ class OutcomeTest {
 
   @Test
   void smallReadOnlyTransactionBypassesWorkers() throws InterruptedException {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       occupyWorkers(served);
       try {
         assertThat(

@@ -5,9 +5,9 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CertificateNames;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
-import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.server.events.EventHub;
@@ -44,8 +44,8 @@ final class PeerPort implements AutoCloseable {
 
   PeerPort(Path directory) throws IOException {
     Instant from = Instant.now().minusSeconds(60);
-    TrialAuthority ca = TrialAuthority.create("ca", from, from.plusSeconds(3600));
-    TrialAuthority otherCa = TrialAuthority.create("ca", from, from.plusSeconds(3600));
+    SelfSignedCa ca = SelfSignedCa.create("ca", from, from.plusSeconds(3600));
+    SelfSignedCa otherCa = SelfSignedCa.create("ca", from, from.plusSeconds(3600));
     Path trusted = directory.resolve("ca.crt");
     ca.write(trusted);
     clients.put("plaintext", SocketFactory.getDefault());
@@ -63,7 +63,7 @@ final class PeerPort implements AutoCloseable {
     member.map("m", String.class).put("leader", "elected");
   }
 
-  private TlsFiles issue(TrialAuthority ca, String cluster, Path directory, String name)
+  private TlsFiles issue(SelfSignedCa ca, String cluster, Path directory, String name)
       throws IOException {
     ca.issue(name, CertificateNames.member(cluster, 1), List.of("127.0.0.1"))
         .write(directory, name);

@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.GrpcServed.ALL;
-import static dev.balsa.server.GrpcServed.WAIT;
+import static dev.balsa.server.GrpcTestServer.ALL;
+import static dev.balsa.server.GrpcTestServer.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class RangeStreamTest {
   @Test
   void mergedChunksEqualRangeResponse() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       for (int i = 0; i < 30; i++) {
         port.put("k" + i % 20, 50_000);
       }
@@ -38,7 +38,7 @@ class RangeStreamTest {
 
   @Test
   void largeRangeStaysAtOneRevisionDespiteCompaction() throws Exception {
-    try (GrpcServed port = new GrpcServed(Served.replies(1 << 20, 1 << 20))) {
+    try (GrpcTestServer port = new GrpcTestServer(TestServer.replies(1 << 20, 1 << 20))) {
       for (int i = 10; i < 50; i++) {
         port.put("k" + i, 500_000);
       }
@@ -55,7 +55,7 @@ class RangeStreamTest {
 
   @Test
   void rejectsSortOrdersAndFilters() throws Exception {
-    try (GrpcServed port = new GrpcServed()) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       assertThatThrownBy(
               () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
           .cause()
@@ -67,8 +67,8 @@ class RangeStreamTest {
   }
 
   private static BlockingStream<Message, RangeStreamResponse> open(
-      GrpcServed port, RangeRequest.Builder request) {
-    return port.ask(
+      GrpcTestServer port, RangeRequest.Builder request) {
+    return port.open(
         "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
   }
 

@@ -11,8 +11,8 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
-import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
@@ -77,8 +77,8 @@ class RoutesTest {
           .with(TestSettings.SERVER.rates().withRequests(0, 1))
           .withHosts(Set.of("h"));
 
-  @TempDir Path folder;
-  private final Served served = new Served(SETTINGS);
+  @TempDir Path directory;
+  private final TestServer served = new TestServer(SETTINGS);
   private final TextClient setup = new TextClient(served.address(), null, null);
   private final List<Route> routes = new ArrayList<>();
   private final List<ApiServer> servers = new ArrayList<>();
@@ -100,7 +100,7 @@ class RoutesTest {
             routes.add(new Route(methodsByPath.getOrDefault(path, path), null, verb, path)));
     routes.sort(Comparator.comparing(Route::name));
     assertThat(routes).extracting(Route::name).contains("KV/Put", "Admin/Events", "/livez");
-    setup.done("KV/Put", "key:'election/1' value:'secret'");
+    setup.callOk("KV/Put", "key:'election/1' value:'secret'");
   }
 
   @AfterEach
@@ -164,7 +164,7 @@ class RoutesTest {
   /** The peer port has its own protocol, and a client certificate is its only credential. */
   @Test
   void gatesEveryPeerRouteThroughoutLifecycle() throws IOException {
-    try (PeerPort port = new PeerPort(folder)) {
+    try (PeerPort port = new PeerPort(directory)) {
       // The member runs, but its server, which handles most calls, has not started.
       assertThat(port.servedCalls("member")).containsExactly("bootstrap id");
       expectNothingElse(port);
@@ -197,17 +197,16 @@ class RoutesTest {
 
   @Test
   void plainHttpListenerServesOnlyProbesWithMutualTls() throws IOException {
-    TrialAuthority authority =
-        TrialAuthority.create(
-            "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
-    Path ca = folder.resolve("ca.crt");
+    SelfSignedCa authority =
+        SelfSignedCa.create("ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
+    Path ca = directory.resolve("ca.crt");
     authority.write(ca);
-    authority.issue("server", "", List.of("127.0.0.1")).write(folder, "server");
+    authority.issue("server", "", List.of("127.0.0.1")).write(directory, "server");
     ApiServer server =
         start(
             SETTINGS,
             new Security.Tls(
-                TlsFiles.of(folder.resolve("server.crt"), folder.resolve("server.key"), ca)));
+                TlsFiles.of(directory.resolve("server.crt"), directory.resolve("server.key"), ca)));
 
     expect(
         List.of(
@@ -219,7 +218,7 @@ class RoutesTest {
 
   @Test
   void eventsAreDisabledByDefault() {
-    ApiServer server = start(ServerSettings.STANDARD.withHosts(Set.of("h")), PLAIN);
+    ApiServer server = start(ServerSettings.DEFAULT.withHosts(Set.of("h")), PLAIN);
     assertThat(http(server.boundAddress(), "", "GET", "/events", ""))
         .startsWith("404")
         .contains("--enable-events");
@@ -231,7 +230,7 @@ class RoutesTest {
       stream.send(RawHttp.request("GET", "/events", ""));
       assertThat(stream.receive().status()).isEqualTo(200);
       enableAuthentication();
-      Served.lead(served.events, 4);
+      TestServer.lead(served.events, 4);
       stream.line();
       assertThat(stream.line()).startsWith("{\"error\":").contains("user name is empty");
       assertThat(stream.line() + stream.line()).as("the last chunk").isEqualTo("0");
@@ -243,7 +242,7 @@ class RoutesTest {
     ApiServer server = start(SETTINGS, PLAIN);
     served.loseQuorum();
     try (TextClient client = new TextClient(server.boundAddress(), null, null)) {
-      client.done("KV/Range", "key:'a' serializable:true");
+      client.callOk("KV/Range", "key:'a' serializable:true");
     }
   }
 
@@ -253,11 +252,11 @@ class RoutesTest {
   }
 
   private String enableAuthentication() {
-    setup.done("Auth/UserAdd", "name:'root' password:'p'");
-    setup.done("Auth/RoleAdd", "name:'root'");
-    setup.done("Auth/UserGrantRole", "user:'root' role:'root'");
-    setup.done("Auth/AuthEnable", "");
-    return setup.done("Auth/Authenticate", "name:'root' password:'p'").get("token");
+    setup.callOk("Auth/UserAdd", "name:'root' password:'p'");
+    setup.callOk("Auth/RoleAdd", "name:'root'");
+    setup.callOk("Auth/UserGrantRole", "user:'root' role:'root'");
+    setup.callOk("Auth/AuthEnable", "");
+    return setup.callOk("Auth/Authenticate", "name:'root' password:'p'").get("token");
   }
 
   private static boolean isProbe(Route route) {

@@ -85,7 +85,7 @@ final class StaleMember implements AutoCloseable {
             () -> new Identity(7, 1, 1, 1),
             member.node(),
             member.store(),
-            StoreLimits.STANDARD,
+            StoreLimits.DEFAULT,
             List::of,
             new EventHub(1, Bytes::utf8),
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
@@ -173,7 +173,7 @@ final class StaleMember implements AutoCloseable {
   /** Writes through member 2, and checks that every request succeeds. */
   void write(Request... requests) {
     List<Bytes> commands =
-        Stream.of(requests).map(each -> Commands.encode(each, StoreLimits.STANDARD)).toList();
+        Stream.of(requests).map(each -> Commands.encode(each, StoreLimits.DEFAULT)).toList();
     for (var result : other.node().proposeAll(commands)) {
       assertThat(Commands.decodeResponse(cluster.await(result)))
           .isNotInstanceOf(ErrorResponse.class);

@@ -35,9 +35,9 @@ public final class TestSettings {
    * timeout.
    */
   static final MemberSettings MEMBER =
-      MemberSettings.STANDARD
-          .with(MemberSettings.STANDARD.consensus().withTimes(60_000, 80))
-          .with(MemberSettings.STANDARD.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
+      MemberSettings.DEFAULT
+          .with(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
+          .with(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
 
   private TestSettings() {}
 

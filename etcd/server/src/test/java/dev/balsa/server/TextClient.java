@@ -65,11 +65,11 @@ public final class TextClient implements AutoCloseable {
    * The fields of a response, keyed by paths such as kvs.0.key. An error has the fields code and
    * message.
    */
-  public record Answer(SortedMap<String, String> fields) {
-    static Answer of(String json) {
-      Answer answer = new Answer(new TreeMap<>());
-      answer.add("", JsonMapper.shared().readTree(json));
-      return answer;
+  public record Response(SortedMap<String, String> fields) {
+    static Response of(String json) {
+      Response response = new Response(new TreeMap<>());
+      response.add("", JsonMapper.shared().readTree(json));
+      return response;
     }
 
     private void add(String path, JsonNode value) {
@@ -118,21 +118,21 @@ public final class TextClient implements AutoCloseable {
   }
 
   /** Calls a method over gRPC and returns the first response. */
-  public Answer ask(String method, String request) {
+  public Response call(String method, String request) {
     try (BlockingStream<Message, Message> stream = open(method, request(method, request))) {
-      Answer answer = next(stream);
-      if (!describe(method).isServerStreaming() && answer.get("code").isEmpty()) {
+      Response response = next(stream);
+      if (!describe(method).isServerStreaming() && response.get("code").isEmpty()) {
         assertNull(stream.next(Await.TIMEOUT));
       }
-      return answer;
+      return response;
     }
   }
 
-  /** Like {@link #ask}, for a request that must succeed. */
-  public Answer done(String method, String request) {
-    Answer answer = ask(method, request);
-    assertEquals("", answer.error(), method + " " + request);
-    return answer;
+  /** Like {@link #call}, for a request that must succeed. */
+  public Response callOk(String method, String request) {
+    Response response = call(method, request);
+    assertEquals("", response.error(), method + " " + request);
+    return response;
   }
 
   public BlockingStream<Message, Message> open(String method, Message request) {
@@ -149,12 +149,12 @@ public final class TextClient implements AutoCloseable {
     return stream;
   }
 
-  public static Answer next(BlockingStream<Message, Message> stream) {
+  public static Response next(BlockingStream<Message, Message> stream) {
     try {
-      return Answer.of(json(EtcdCalls.next(stream)));
+      return Response.of(json(EtcdCalls.next(stream)));
     } catch (ClientException failed) {
       io.grpc.Status status = io.grpc.Status.fromThrowable(failed);
-      return Answer.of(
+      return Response.of(
           new JsonWriter()
               .number("code", status.getCode().value())
               .text("message", String.valueOf(status.getDescription()))
@@ -163,12 +163,12 @@ public final class TextClient implements AutoCloseable {
   }
 
   /** Calls a method through the JSON gateway and returns the first response. */
-  public Answer askJson(String method, String request) {
+  public Response callJson(String method, String request) {
     return http("POST", GatewayPaths.of(method).getFirst(), json(request(method, request)));
   }
 
   /** Returns the first line of a JSON response, with the HTTP status in the field http. */
-  public Answer http(String method, String path, String body) {
+  public Response http(String method, String path, String body) {
     try {
       // The JDK's newer client fails on the trailers that etcd sends.
       var http =
@@ -187,9 +187,9 @@ public final class TextClient implements AutoCloseable {
           new BufferedReader(
               new InputStreamReader(
                   status == 200 ? http.getInputStream() : http.getErrorStream(), UTF_8))) {
-        Answer answer = Answer.of(lines.readLine());
-        answer.fields().put("http", Integer.toString(status));
-        return answer;
+        Response response = Response.of(lines.readLine());
+        response.fields().put("http", Integer.toString(status));
+        return response;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -12,9 +12,9 @@ import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
-import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientName;
@@ -40,23 +40,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client port with TLS. */
 class TlsServerTest {
-  @TempDir Path folder;
-  private TrialAuthority authority;
+  @TempDir Path directory;
+  private SelfSignedCa ca;
 
   @BeforeEach
-  void makeAuthority() throws IOException {
+  void createCa() throws IOException {
     Instant now = Instant.now();
-    authority = TrialAuthority.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
-    authority.write(folder.resolve("ca.crt"));
+    ca = SelfSignedCa.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
+    ca.write(directory.resolve("ca.crt"));
   }
 
   private Path issue(String name, List<String> hosts) throws IOException {
-    authority.issue(name, "", hosts).write(folder, name);
-    return folder.resolve(name + ".crt");
+    ca.issue(name, "", hosts).write(directory, name);
+    return directory.resolve(name + ".crt");
   }
 
   private Path key(String name) {
-    return folder.resolve(name + ".key");
+    return directory.resolve(name + ".key");
   }
 
   private EtcdClient client(ApiServer server, SSLContext tls) {
@@ -65,14 +65,17 @@ class TlsServerTest {
         TestSettings.CLIENT.withTls(tls));
   }
 
-  private ApiServer serve(Served served, boolean demanding) throws IOException {
-    return serve(served, demanding, TestSettings.SERVER, System::nanoTime);
+  private ApiServer serve(TestServer served, boolean requireClientCertificate) throws IOException {
+    return serve(served, requireClientCertificate, TestSettings.SERVER, System::nanoTime);
   }
 
   private ApiServer serve(
-      Served served, boolean demanding, ServerSettings settings, LongSupplier nanoClock)
+      TestServer served,
+      boolean requireClientCertificate,
+      ServerSettings settings,
+      LongSupplier nanoClock)
       throws IOException {
-    Path trusted = demanding ? folder.resolve("ca.crt") : null;
+    Path trusted = requireClientCertificate ? directory.resolve("ca.crt") : null;
     TlsFiles files =
         new TlsFiles(issue("server", List.of("127.0.0.1")), key("server"), trusted, null, false);
     return ApiServers.start(
@@ -85,20 +88,20 @@ class TlsServerTest {
 
   /** Puts a key and returns the revision. */
   private static long put(EtcdClient client) {
-    return client.call(Rpc.PUT, GrpcServed.putRequest("a", 1)).getHeader().getRevision();
+    return client.call(Rpc.PUT, GrpcTestServer.putRequest("a", 1)).getHeader().getRevision();
   }
 
   @Test
   void grpcRequiresClientCertificate() throws Exception {
-    Path ca = folder.resolve("ca.crt");
-    try (Served served = new Served();
+    Path ca = directory.resolve("ca.crt");
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, true)) {
       try (EtcdClient known =
               client(server, TlsSockets.context(ca, issue("client", List.of()), key("client")));
-          EtcdClient nameless = client(server, TlsSockets.context(ca, null, null));
+          EtcdClient anonymous = client(server, TlsSockets.context(ca, null, null));
           EtcdClient plain = new EtcdClient(server.boundAddress(), TestSettings.CLIENT)) {
         put(known);
-        assertThatThrownBy(() -> put(nameless)).isInstanceOf(ClientException.NotDone.class);
+        assertThatThrownBy(() -> put(anonymous)).isInstanceOf(ClientException.NotDone.class);
         assertThatThrownBy(() -> put(plain)).isInstanceOf(ClientException.NotDone.class);
         assertThat(served.local.store().view().revision()).isEqualTo(2);
       }
@@ -107,18 +110,18 @@ class TlsServerTest {
 
   @Test
   void gatewayRequiresClientCertificate() throws Exception {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, true)) {
-      Path ca = folder.resolve("ca.crt");
+      Path ca = directory.resolve("ca.crt");
       InetSocketAddress address = server.boundAddress();
       try (HttpsClient known =
               new HttpsClient(
                   address, TlsSockets.context(ca, issue("client", List.of()), key("client")));
-          HttpsClient nameless = new HttpsClient(address, TlsSockets.context(ca, null, null));
+          HttpsClient anonymous = new HttpsClient(address, TlsSockets.context(ca, null, null));
           TextClient plain = new TextClient(address, null, null)) {
         assertThat(known.put()).contains("\"revision\":\"2\"");
-        assertThatThrownBy(nameless::put).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> plain.askJson("KV/Put", "key:'a'"))
+        assertThatThrownBy(anonymous::put).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> plain.callJson("KV/Put", "key:'a'"))
             .isInstanceOf(UncheckedIOException.class);
         assertThat(known.put()).contains("\"revision\":\"3\"");
       }
@@ -131,11 +134,11 @@ class TlsServerTest {
     AsyncLogger.flush(TestSettings.LONG_MILLIS);
     Logger logger = Logger.getLogger(HttpPipeline.class.getPackageName());
     logger.setFilter(line -> logged.complete(line.getMessage()));
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, true);
-        EtcdClient nameless =
-            client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null))) {
-      assertThatThrownBy(() -> put(nameless)).isInstanceOf(ClientException.class);
+        EtcdClient anonymous =
+            client(server, TlsSockets.context(directory.resolve("ca.crt"), null, null))) {
+      assertThatThrownBy(() -> put(anonymous)).isInstanceOf(ClientException.class);
       assertThat(Await.result(logged))
           .startsWith("rejected a TLS connection from /127.0.0.1:")
           .contains("no certificate");
@@ -146,14 +149,14 @@ class TlsServerTest {
 
   @Test
   void metricsReportCertificateExpiry() throws Exception {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, true);
         RawHttp http =
             new RawHttp(
                 server.listenForMetrics(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))) {
       http.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
-      long expiry = authority.certificate().getNotAfter().toInstant().getEpochSecond();
+      long expiry = ca.certificate().getNotAfter().toInstant().getEpochSecond();
       assertThat(http.receive().body().lines())
           .filteredOn(
               line -> line.startsWith("balsa_certificate_expiry_timestamp_seconds{port=\"client\""))
@@ -164,11 +167,11 @@ class TlsServerTest {
 
   @Test
   void identifiesClientsByCertificate() throws Exception {
-    RateLimits one = RateLimits.STANDARD.withRequests(1, 1);
+    RateLimits one = RateLimits.DEFAULT.withRequests(1, 1);
     ServerSettings settings = TestSettings.SERVER.with(one);
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, true, settings, () -> 0)) {
-      Path ca = folder.resolve("ca.crt");
+      Path ca = directory.resolve("ca.crt");
       try (EtcdClient app =
               client(server, TlsSockets.context(ca, issue("app", List.of()), key("app")));
           EtcdClient job =
@@ -194,20 +197,20 @@ class TlsServerTest {
   @Test
   @SystemTest
   void reloadsCertificatesWithoutInterruptingClients() throws Exception {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, false)) {
-      Path ca = folder.resolve("ca.crt");
+      Path ca = directory.resolve("ca.crt");
       try (EtcdClient old = client(server, TlsSockets.context(ca, null, null))) {
         assertThat(put(old)).isPositive();
-        TrialAuthority next =
-            TrialAuthority.create(
+        SelfSignedCa next =
+            SelfSignedCa.create(
                 "next", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
-        next.write(folder.resolve("next.crt"));
-        Files.delete(folder.resolve("server.crt"));
+        next.write(directory.resolve("next.crt"));
+        Files.delete(directory.resolve("server.crt"));
         Files.delete(key("server"));
-        next.issue("server", "", List.of("127.0.0.1")).write(folder, "server");
+        next.issue("server", "", List.of("127.0.0.1")).write(directory, "server");
         try (EtcdClient anew =
-            client(server, TlsSockets.context(folder.resolve("next.crt"), null, null))) {
+            client(server, TlsSockets.context(directory.resolve("next.crt"), null, null))) {
           assertThat(put(anew)).isPositive();
         }
         assertThat(put(old)).isPositive();
@@ -217,13 +220,13 @@ class TlsServerTest {
 
   @Test
   void clientRejectsCertificateForAnotherHost() throws Exception {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         ApiServer server = serve(served, false);
         EtcdClient client =
             new EtcdClient(
                 InetSocketAddress.createUnresolved("localhost", server.boundAddress().getPort()),
                 TestSettings.CLIENT.withTls(
-                    TlsSockets.context(folder.resolve("ca.crt"), null, null)))) {
+                    TlsSockets.context(directory.resolve("ca.crt"), null, null)))) {
       assertThatThrownBy(() -> put(client))
           .isInstanceOf(ClientException.NotDone.class)
           .hasMessageContaining("localhost");
@@ -232,7 +235,7 @@ class TlsServerTest {
 
   @Test
   void remotePlaintextRequiresUnsafeOptIn() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       assertThatExceptionOfType(InsecureListenException.class)
           .isThrownBy(() ->
               ApiServers.start(new InetSocketAddress(0), served.member(), TestSettings.SERVER))
@@ -250,26 +253,26 @@ class TlsServerTest {
 
   @Test
   void unreadLargeResponsesDoNotBlockWatchOnSameConnection() throws Exception {
-    try (GrpcServed plain = new GrpcServed();
+    try (GrpcTestServer plain = new GrpcTestServer();
         ApiServer server = serve(plain.served, false);
         EtcdClient client =
-            client(server, TlsSockets.context(folder.resolve("ca.crt"), null, null));
+            client(server, TlsSockets.context(directory.resolve("ca.crt"), null, null));
         var range = client.stream(Rpc.RANGE_STREAM);
         var watch = client.stream(Rpc.WATCH)) {
       for (int i = 0; i < 32; i++) {
         plain.put("long" + i, 1 << 20);
       }
-      range.send(GrpcServed.ALL);
+      range.send(GrpcTestServer.ALL);
       range.halfClose();
-      assertThat(range.next(GrpcServed.WAIT)).isNotNull();
+      assertThat(range.next(GrpcTestServer.WAIT)).isNotNull();
 
       WatchRequest.Builder create = WatchRequest.newBuilder();
       create.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("short"));
       watch.send(create.build());
-      assertThat(watch.next(GrpcServed.WAIT).getCreated()).isTrue();
+      assertThat(watch.next(GrpcTestServer.WAIT).getCreated()).isTrue();
       for (int i = 0; i < 50; i++) {
         plain.put("short", 1);
-        assertThat(watch.next(GrpcServed.WAIT).getEventsCount()).isOne();
+        assertThat(watch.next(GrpcTestServer.WAIT).getEventsCount()).isOne();
       }
     }
   }

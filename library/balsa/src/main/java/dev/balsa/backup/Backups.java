@@ -31,8 +31,8 @@ public final class Backups {
    * @throws FormerClusterRunningException if the cluster that was backed up is still running
    * @throws IOException if the backup is corrupt or the disk fails; no directory is left behind
    */
-  public static void restore(Path folder, Cluster cluster, long member) throws IOException {
-    LogBackup backup = LogBackup.open(folder);
+  public static void restore(Path directory, Cluster cluster, long member) throws IOException {
+    LogBackup backup = LogBackup.open(directory);
     NewCluster.createMember(
         new NewCluster.Backup(backup, backup.lastIndex()), cluster, member, /* force= */ false);
   }

@@ -16,7 +16,7 @@ import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.member.MemberAssembly;
 import dev.balsa.net.tcp.PeerCalls;
@@ -38,7 +38,7 @@ import java.util.List;
  */
 public final class NewCluster {
   private static final int PROBE_MILLIS = 1000;
-  private static final Bytes RESTORE = Commands.encode(new RestoreRequest(), StoreLimits.STANDARD);
+  private static final Bytes RESTORE = Commands.encode(new RestoreRequest(), StoreLimits.DEFAULT);
 
   /** The data that a new cluster starts with. */
   public sealed interface Source {}
@@ -65,7 +65,7 @@ public final class NewCluster {
    * @param formerName the name of the cluster that the directory belongs to
    * @param data the contents of the directory
    */
-  public record Survivor(String formerName, DirectoryLook data) implements Source {}
+  public record Survivor(String formerName, DirectorySummary data) implements Source {}
 
   private NewCluster() {}
 
@@ -120,7 +120,7 @@ public final class NewCluster {
   }
 
   /** Returns the other voters of a stopped member's cluster that accept connections. */
-  public static List<Long> listeningVoters(DirectoryLook data) {
+  public static List<Long> listeningVoters(DirectorySummary data) {
     return data.members().electorate().parallelStream()
         .filter(each -> each != data.identity().memberId() && listens(data.address(each)))
         .toList();
@@ -139,7 +139,7 @@ public final class NewCluster {
         yield 2 * running.size() > backup.voterAddresses().size() ? running : List.of();
       }
       case Survivor survivor -> {
-        DirectoryLook data = survivor.data();
+        DirectorySummary data = survivor.data();
         List<Long> running = listeningVoters(data);
         long self = data.identity().memberId();
         yield data.members().isQuorum(each -> each == self || running.contains(each))

@@ -82,7 +82,7 @@ public final class CombinedMachine implements StateMachine {
 
   /** Validates a command. May be called from any thread. */
   @Override
-  public @Nullable String refusal(Bytes bytes) {
+  public @Nullable String rejection(Bytes bytes) {
     MachineCommand command;
     try {
       command = MachineCommand.decode(bytes);
@@ -90,7 +90,7 @@ public final class CombinedMachine implements StateMachine {
       return malformed.getMessage();
     }
     if (command == null) {
-      return store.refusal(bytes);
+      return store.rejection(bytes);
     }
     MachineType<?, ?, ?> type = types.get(command.machine());
     if (type == null) {

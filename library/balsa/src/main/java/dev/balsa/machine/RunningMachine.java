@@ -37,7 +37,7 @@ final class RunningMachine<C, R, S> {
           e);
     }
     try {
-      return type.answers().encode(machine.apply(command));
+      return type.responses().encode(machine.apply(command));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       throw new IllegalStateException(
           type.name() + " cannot apply " + shortened(command.toString()) + ": " + e, e);

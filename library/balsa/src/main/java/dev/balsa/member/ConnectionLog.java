@@ -1,13 +1,13 @@
 package dev.balsa.member;
 
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.LineRate;
+import dev.balsa.log.LogRateLimiter;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
-import dev.balsa.net.NetEvent.Refused;
+import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.net.NetListener;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,10 +33,10 @@ final class ConnectionLog implements NetListener {
   private final List<NetListener> next;
   private final LongSupplier nanoClock;
   private final Consumer<String> warnings;
-  private final Map<String, String> refusals = new HashMap<>();
+  private final Map<String, String> rejections = new HashMap<>();
   private final Set<Long> lost = new HashSet<>();
-  private final LineRate strangers = new LineRate();
-  private final LineRate named = new LineRate();
+  private final LogRateLimiter unidentified = new LogRateLimiter();
+  private final LogRateLimiter named = new LogRateLimiter();
 
   /** Creates a log that forwards events to the listeners in the given order. */
   ConnectionLog(long self, NetListener... next) {
@@ -55,7 +55,7 @@ final class ConnectionLog implements NetListener {
   public void on(NetEvent event) {
     switch (event) {
       case NetEvent.Connected made -> {
-        refusals.remove(made.direction() + " " + made.member());
+        rejections.remove(made.direction() + " " + made.member());
         if (made.direction() == Direction.OUTBOUND) {
           boolean again = lost.remove(made.member());
           LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
@@ -67,12 +67,12 @@ final class ConnectionLog implements NetListener {
           LOG.log(Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
         }
       }
-      case NetEvent.Refused refused -> log(refused);
-      case NetEvent.Retired retired ->
-          LOG.log(Level.ERROR, "member " + self + " " + retired.fencedDirectory().text());
+      case NetEvent.Rejected rejected -> log(rejected);
+      case NetEvent.Fenced fenced ->
+          LOG.log(Level.ERROR, "member " + self + " " + fenced.fencedDirectory().text());
       case NetEvent.CertificatesLoaded loaded ->
           LOG.log(Level.INFO, "member " + self + ": " + loaded.text());
-      case NetEvent.CertificatesKept kept ->
+      case NetEvent.CertificateReloadFailed kept ->
           LOG.log(Level.ERROR, "member " + self + ": " + kept.text());
       case NetEvent.Failed failed ->
           LOG.log(Level.ERROR, "member " + self + ": " + failed.text(), failed.cause());
@@ -85,40 +85,41 @@ final class ConnectionLog implements NetListener {
     return "member " + self + " " + what + " member " + MemberId.text(other);
   }
 
-  private void log(Refused refused) {
-    if (refused.reason() == RefusalReason.NOT_FORMED && refused.direction() == Direction.INBOUND) {
+  private void log(Rejected rejected) {
+    if (rejected.reason() == RejectionReason.NOT_FORMED
+        && rejected.direction() == Direction.INBOUND) {
       // This happens in every restore, and must not use up the rate limit for real rejections.
       return;
     }
-    String key = refused.direction() + " " + refused.member();
-    if (refused.text().equals(refusals.get(key))) {
+    String key = rejected.direction() + " " + rejected.member();
+    if (rejected.text().equals(rejections.get(key))) {
       return;
     }
-    String line = text(refused);
-    if (refused.direction() == Direction.INBOUND) {
+    String line = text(rejected);
+    if (rejected.direction() == Direction.INBOUND) {
       // Use separate limits, so that unidentified peers cannot hide the rejection of a known
       // member.
-      line = (refused.member() == 0 ? strangers : named).pass(line, nanoClock.getAsLong());
+      line = (rejected.member() == 0 ? unidentified : named).pass(line, nanoClock.getAsLong());
     }
     if (line != null) {
-      if (refusals.size() >= REMEMBERED_MAX) {
-        refusals.clear();
+      if (rejections.size() >= REMEMBERED_MAX) {
+        rejections.clear();
       }
-      refusals.put(key, refused.text());
+      rejections.put(key, rejected.text());
       warnings.accept(line);
     }
   }
 
-  private String text(Refused refused) {
+  private String text(Rejected rejected) {
     String other =
-        (refused.member() == 0
+        (rejected.member() == 0
                 ? "an unidentified peer"
-                : "member " + MemberId.text(refused.member()))
-            + (refused.remote() == null ? "" : " at " + refused.remote());
+                : "member " + MemberId.text(rejected.member()))
+            + (rejected.remote() == null ? "" : " at " + rejected.remote());
     String who =
-        refused.byPeer()
+        rejected.byPeer()
             ? other + " rejected member " + self
             : "member " + self + " rejected " + other;
-    return who + ": " + refused.text();
+    return who + ": " + rejected.text();
   }
 }

@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
  *
  * @param lengthNanos the duration, or {@link Long#MAX_VALUE} for no deadline
  */
-public record Deadline(ProgramThreads threads, long beganNanos, long lengthNanos) {
+public record Deadline(ApplicationThreads threads, long startNanos, long lengthNanos) {
   /** Returns a deadline that expires after the given time. A negative time is treated as zero. */
-  public static Deadline after(ProgramThreads threads, Duration time) {
+  public static Deadline after(ApplicationThreads threads, Duration time) {
     return new Deadline(threads, threads.nanos(), Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
   }
 
-  public static Deadline never(ProgramThreads threads) {
+  public static Deadline never(ApplicationThreads threads) {
     return new Deadline(threads, threads.nanos(), Long.MAX_VALUE);
   }
 
   /** Returns the remaining time, which is zero or negative once the deadline has passed. */
-  public long leftNanos() {
-    return lengthNanos - (threads.nanos() - beganNanos);
+  public long remainingNanos() {
+    return lengthNanos - (threads.nanos() - startNanos);
   }
 
-  public boolean isOver() {
-    return leftNanos() <= 0;
+  public boolean hasExpired() {
+    return remainingNanos() <= 0;
   }
 }

@@ -27,7 +27,7 @@ public final class LeaderCallbacks {
   /** An onLeader callback and the last term passed to it. Confined to the callback thread. */
   private static final class LeaderListener {
     private final LongConsumer listener;
-    private long toldTerm;
+    private long notifiedTerm;
 
     LeaderListener(LongConsumer listener) {
       this.listener = listener;
@@ -35,7 +35,7 @@ public final class LeaderCallbacks {
   }
 
   private final String threadName;
-  private final ProgramThreads threads;
+  private final ApplicationThreads threads;
   private final ReentrantLock lock = new ReentrantLock();
   private final List<LeaderListener> leaderListeners = new ArrayList<>();
   private final List<LongConsumer> followerListeners = new ArrayList<>();
@@ -45,7 +45,8 @@ public final class LeaderCallbacks {
   /** Completes on the next change. Guarded by the lock. */
   private CompletableFuture<Object> changed = new CompletableFuture<>();
 
-  private volatile CompletableFuture<Object> followerTold = CompletableFuture.completedFuture(true);
+  private volatile CompletableFuture<Object> followerNotified =
+      CompletableFuture.completedFuture(true);
 
   /** The term in which the application is the leader, or 0. Guarded by the lock. */
   private volatile long readyTerm;
@@ -53,11 +54,11 @@ public final class LeaderCallbacks {
   /** The term last announced to the application, or 0. Confined to the callback thread. */
   private long announcedTerm;
 
-  private boolean news;
+  private boolean hasChange;
   private boolean closed;
   private boolean isInOnFollower;
 
-  public LeaderCallbacks(String threadName, ProgramThreads threads) {
+  public LeaderCallbacks(String threadName, ApplicationThreads threads) {
     this.threadName = threadName;
     this.threads = threads;
   }
@@ -74,20 +75,20 @@ public final class LeaderCallbacks {
     lock.lock();
     try {
       readyTerm = closed ? 0 : term;
-      look();
+      signalChange();
     } finally {
       lock.unlock();
     }
   }
 
   /** Waits until onFollower has returned for the last announced term. */
-  public void awaitTold() throws InterruptedException {
-    threads.await(followerTold, Long.MAX_VALUE);
+  public void awaitFollowerNotified() throws InterruptedException {
+    threads.await(followerNotified, Long.MAX_VALUE);
   }
 
-  /** Returns whether {@link #awaitTold} would return immediately. */
-  public boolean isTold() {
-    return followerTold.isDone();
+  /** Returns whether {@link #awaitFollowerNotified} would return immediately. */
+  public boolean isFollowerNotified() {
+    return followerNotified.isDone();
   }
 
   public boolean hasFollowerListener() {
@@ -98,8 +99,8 @@ public final class LeaderCallbacks {
     return Thread.currentThread().equals(thread);
   }
 
-  private void look() {
-    news = true;
+  private void signalChange() {
+    hasChange = true;
     CompletableFuture<Object> before = changed;
     changed = new CompletableFuture<>();
     before.complete(this);
@@ -118,7 +119,7 @@ public final class LeaderCallbacks {
     lock.lock();
     try {
       leaderListeners.add(new LeaderListener(listener));
-      look();
+      signalChange();
     } finally {
       lock.unlock();
     }
@@ -208,33 +209,33 @@ public final class LeaderCallbacks {
 
   private void run() {
     try {
-      tellAll();
+      dispatchLoop();
     } finally {
       ended.complete(this);
     }
   }
 
-  private void tellAll() {
-    while (awaitNews()) {
+  private void dispatchLoop() {
+    while (awaitChange()) {
       long ready = readyTerm;
       if (announcedTerm != 0 && announcedTerm != ready) {
         long over = announcedTerm;
         announcedTerm = 0;
         setInOnFollower(true);
-        copy(followerListeners).forEach(listener -> tell(listener, over));
+        copy(followerListeners).forEach(listener -> invoke(listener, over));
         setInOnFollower(false);
-        followerTold.complete(this);
+        followerNotified.complete(this);
       }
       if (ready != 0) {
         if (announcedTerm == 0) {
-          followerTold = new CompletableFuture<>();
+          followerNotified = new CompletableFuture<>();
         }
         announcedTerm = ready;
         for (LeaderListener listener : copy(leaderListeners)) {
           // The term may have ended while the previous listener was running.
-          if (listener.toldTerm != ready && readyTerm == ready) {
-            listener.toldTerm = ready;
-            tell(listener.listener, ready);
+          if (listener.notifiedTerm != ready && readyTerm == ready) {
+            listener.notifiedTerm = ready;
+            invoke(listener.listener, ready);
           }
         }
       }
@@ -242,13 +243,13 @@ public final class LeaderCallbacks {
   }
 
   /** Waits for a change since the last call. Returns false once closed. */
-  private boolean awaitNews() {
+  private boolean awaitChange() {
     while (true) {
       CompletableFuture<Object> next;
       lock.lock();
       try {
-        if (news) {
-          news = false;
+        if (hasChange) {
+          hasChange = false;
           return true;
         }
         if (closed) {
@@ -275,7 +276,7 @@ public final class LeaderCallbacks {
     }
   }
 
-  private static void tell(LongConsumer listener, long term) {
+  private static void invoke(LongConsumer listener, long term) {
     try {
       listener.accept(term);
     } catch (Throwable thrown) {

@@ -53,7 +53,7 @@ public record MemberAssembly(
     Store store,
     CombinedMachine machines,
     RaftNode node,
-    PeerStore keeper)
+    PeerStore peerStore)
     implements RunningMember {
   /** The maximum time that closing waits for a blocked logger. */
   private static final long LOG_FLUSH_MILLIS_MAX = 200;
@@ -133,27 +133,27 @@ public record MemberAssembly(
   }
 
   @Override
-  public ProgramThreads threads() {
+  public ApplicationThreads threads() {
     return RealThreads.INSTANCE;
   }
 
   @Override
-  public CompletableFuture<@Nullable Void> retired() {
-    CompletableFuture<@Nullable Void> retired = new CompletableFuture<>();
+  public CompletableFuture<@Nullable Void> fenced() {
+    CompletableFuture<@Nullable Void> fenced = new CompletableFuture<>();
     var unused =
-        keeper
+        peerStore
             .fenced()
             .thenAccept(cause -> {
               Kind kind = cause.isDirectoryGone() ? Kind.DIRECTORY_GONE : Kind.RETIRED;
-              retired.completeExceptionally(
+              fenced.completeExceptionally(
                   new BalsaStartException(kind, String.valueOf(cause.getMessage()), null));
             });
-    return retired;
+    return fenced;
   }
 
   @Override
   public void entriesLost(EntriesLostException lost) {
-    keeper.entriesLost(lost);
+    peerStore.entriesLost(lost);
   }
 
   @Override
@@ -207,7 +207,7 @@ public record MemberAssembly(
       case Problem.Locked locked -> Kind.DIRECTORY_LOCKED;
       case Problem.WrongCluster wrong -> Kind.WRONG_IDENTITY;
       case Problem.WrongMember wrong -> Kind.WRONG_IDENTITY;
-      case Problem.Retired retired -> Kind.RETIRED;
+      case Problem.Fenced fenced -> Kind.RETIRED;
       case Problem.Damaged damaged -> Kind.DAMAGED;
       case Problem.IdentityMissing missing -> Kind.DAMAGED;
       case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
@@ -269,7 +269,7 @@ public record MemberAssembly(
   @Override
   public void close() {
     closeQuietly(node);
-    closeQuietly(keeper);
+    closeQuietly(peerStore);
     // A thread that is blocked in disk I/O may still write to the log.
     if (log.isClosed()) {
       closeQuietly(directory);

@@ -28,12 +28,12 @@ public record MemberNumbers(MembershipTarget members) {
   }
 
   /** Returns the membership with member numbers in place of IDs. */
-  public MembershipTarget shown() {
+  public MembershipTarget withNumbers() {
     return translated(members, MemberId::number);
   }
 
   /** Translates member numbers to IDs. A new member's ID is its number. */
-  public MembershipTarget meant(MembershipTarget change) {
+  public MembershipTarget withIds(MembershipTarget change) {
     return translated(change, this::id);
   }
 

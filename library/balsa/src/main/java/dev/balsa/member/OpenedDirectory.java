@@ -41,7 +41,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
       if (path == null
           || !(cluster.part().rejoins() || reusesNumber(cluster, path, lost))
           || cluster.members().size() == 1
-          || !hasLostItsPast(lost)) {
+          || !isDataLoss(lost)) {
         throw lost;
       }
       String text =
@@ -126,7 +126,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
   }
 
   /** Returns whether the failure indicates data loss, as opposed to a directory that is in use. */
-  private static boolean hasLostItsPast(BalsaStartException failure) {
+  private static boolean isDataLoss(BalsaStartException failure) {
     return failure.kind() == Kind.DAMAGED || failure.kind() == Kind.RETIRED;
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** An implementation that uses real threads and the system clock. */
-public final class RealThreads implements ProgramThreads {
+public final class RealThreads implements ApplicationThreads {
   public static final RealThreads INSTANCE = new RealThreads();
 
   private final Executor callbacks =

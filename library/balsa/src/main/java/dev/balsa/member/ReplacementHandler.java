@@ -36,7 +36,7 @@ final class ReplacementHandler implements NetListener, ReplicaReplacement.Listen
   }
 
   @Override
-  public void begins(long former, long successor) {
+  public void started(long former, long successor) {
     LOG.log(
         Level.WARNING,
         name(former)
@@ -45,7 +45,7 @@ final class ReplacementHandler implements NetListener, ReplicaReplacement.Listen
   }
 
   @Override
-  public void ended(long former, long successor, @Nullable Throwable failure) {
+  public void completed(long former, long successor, @Nullable Throwable failure) {
     if (failure == null) {
       LOG.log(Level.INFO, name(former) + " has rejoined as " + MemberId.text(successor));
     } else {

@@ -20,7 +20,7 @@ public interface RunningMember extends AutoCloseable {
   /** Returns the identity of the data directory. */
   Identity identity();
 
-  ProgramThreads threads();
+  ApplicationThreads threads();
 
   TcpTransport transport();
 
@@ -36,7 +36,7 @@ public interface RunningMember extends AutoCloseable {
    * Returns a future that fails when the member must stop permanently, for example when it is
    * fenced.
    */
-  CompletableFuture<@Nullable Void> retired();
+  CompletableFuture<@Nullable Void> fenced();
 
   /** Fences the data directory: the member has lost entries that it had acknowledged. */
   void entriesLost(EntriesLostException lost);

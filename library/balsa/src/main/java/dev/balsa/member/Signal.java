@@ -13,7 +13,7 @@ public final class Signal {
 
   /** Waits until the signal is raised or the deadline passes. */
   public void await(Deadline deadline) throws InterruptedException {
-    deadline.threads().await(raised, deadline.leftNanos());
+    deadline.threads().await(raised, deadline.remainingNanos());
     // A signal raised before this line is not lost, because the caller rechecks its condition.
     raised = new CompletableFuture<>();
   }

@@ -101,7 +101,7 @@ public final class DistributedBarrier {
       List<KeyValue> group =
           queue.keys(view).stream().filter(each -> !hasPassed(each)).limit(parties).toList();
       if (pair == null || !own.isHeld()) {
-        if (deadline.isOver()) {
+        if (deadline.hasExpired()) {
           throw timeout(group);
         }
         return 0;
@@ -110,7 +110,7 @@ public final class DistributedBarrier {
       try {
         if (step != null) {
           succeeds(step);
-        } else if (!deadline.isOver()) {
+        } else if (!deadline.hasExpired()) {
           changed.await(deadline);
         } else if (own.closeBy(
             () ->

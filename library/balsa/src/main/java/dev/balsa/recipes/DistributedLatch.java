@@ -53,7 +53,7 @@ public final class DistributedLatch {
     boolean isOpen = count.in(start) <= 0;
     KeyRange key = KeyRange.of(count.key(), Bytes.EMPTY);
     try (var cursor = new ChangeCursor(context.requests().watches(), key, start.revision())) {
-      while (!isOpen && !deadline.isOver()) {
+      while (!isOpen && !deadline.hasExpired()) {
         isOpen =
             cursor.next(deadline).changes().stream().anyMatch(DistributedLatch::opens)
                 || count.in(context.view()) <= 0;

@@ -82,7 +82,7 @@ public final class Election implements AutoCloseable {
    * @return the token, or nothing if the time is over or the election is closed
    */
   public OptionalLong waitUntilLeader(Duration atMost) throws InterruptedException {
-    context.refuseInTransaction();
+    context.rejectInTransaction();
     long token = token();
     return token != 0 ? OptionalLong.of(token) : callbacks.await(atMost);
   }
@@ -127,7 +127,7 @@ public final class Election implements AutoCloseable {
     isClosed = true;
     callbacks.close(CALLBACKS_MILLIS_MAX);
     LeasedKey own = candidacy;
-    if (own != null && callbacks.isTold() && !isLeftToExpire) {
+    if (own != null && callbacks.isFollowerNotified() && !isLeftToExpire) {
       own.abandon();
     }
     changed.raise();
@@ -154,9 +154,9 @@ public final class Election implements AutoCloseable {
     try {
       while (!isClosed) {
         try {
-          stand();
-        } catch (KvException refused) {
-          refused.throwUnless(KvError.NO_SPACE);
+          campaign();
+        } catch (KvException rejected) {
+          rejected.throwUnless(KvError.NO_SPACE);
           changed.await(context.deadline(RETRY));
         } catch (RequestException failure) {
           Retries.pauseOrThrow(failure, context.noDeadline());
@@ -172,7 +172,7 @@ public final class Election implements AutoCloseable {
     }
   }
 
-  private void stand() throws InterruptedException {
+  private void campaign() throws InterruptedException {
     LeasedKey own =
         LeasedKey.create(context, queue.prefix(), text, context.deadline(Duration.ZERO), changed);
     candidacy = own;
@@ -184,7 +184,7 @@ public final class Election implements AutoCloseable {
       while (isLeader()) {
         changed.await(context.noDeadline());
       }
-      callbacks.awaitTold();
+      callbacks.awaitFollowerNotified();
       if (isLeftToExpire) {
         return;
       }

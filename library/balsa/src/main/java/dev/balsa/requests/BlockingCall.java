@@ -1,6 +1,6 @@
 package dev.balsa.requests;
 
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.Uninterruptibly;
 import dev.balsa.node.RequestException;
 import java.util.concurrent.CompletableFuture;
@@ -10,32 +10,32 @@ import java.util.concurrent.TimeUnit;
 /**
  * Blocks the calling thread until a response arrives.
  *
- * @param longestMillis the maximum time to wait for one response
+ * @param timeoutMillis the maximum time to wait for one response
  */
-public record BlockingCall(ProgramThreads threads, long longestMillis) {
+public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
   /** Returns the response, or throws the exception with which the request failed. */
-  public <A> A join(CompletableFuture<A> answer) {
-    return result(answer, () -> hasEnded(answer));
+  public <A> A join(CompletableFuture<A> response) {
+    return result(response, () -> hasEnded(response));
   }
 
   /** Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status. */
-  <A> A joinUninterruptibly(CompletableFuture<A> answer) {
-    return result(answer, () -> Uninterruptibly.await(() -> hasEnded(answer)));
+  <A> A joinUninterruptibly(CompletableFuture<A> response) {
+    return result(response, () -> Uninterruptibly.await(() -> hasEnded(response)));
   }
 
-  private boolean hasEnded(CompletableFuture<?> answer) throws InterruptedException {
-    return threads.await(answer, TimeUnit.MILLISECONDS.toNanos(longestMillis));
+  private boolean hasEnded(CompletableFuture<?> response) throws InterruptedException {
+    return threads.await(response, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
   }
 
-  private <A> A result(CompletableFuture<A> answer, Uninterruptibly.Wait wait) {
+  private <A> A result(CompletableFuture<A> response, Uninterruptibly.Wait wait) {
     try {
       if (!wait.run()) {
         throw new RequestException.Unknown(
             "no response within "
-                + longestMillis
+                + timeoutMillis
                 + " ms; read the state to find out whether the request was applied");
       }
-      return answer.join();
+      return response.join();
     } catch (CompletionException e) {
       Throwable cause = e.getCause();
       if (cause instanceof Error error) {

@@ -18,7 +18,7 @@ final class ExpiryLeases {
   private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(36_500);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Shared(long sentNanos, CompletableFuture<LeaseGrantResponse> answer) {}
+  private record Shared(long sentNanos, CompletableFuture<LeaseGrantResponse> response) {}
 
   private final Requests requests;
 
@@ -36,7 +36,7 @@ final class ExpiryLeases {
           "time to live must be positive and at most 100 years: " + timeToLive);
     }
     Shared shared = share(timeToLive);
-    return requests.result(shared::answer).await().id();
+    return requests.result(shared::response).await().id();
   }
 
   private synchronized Shared share(Duration timeToLive) {
@@ -48,7 +48,7 @@ final class ExpiryLeases {
     long seconds = timeToLive.toSeconds() + 1;
     Shared shared = recent.get(seconds);
     if (shared == null
-        || shared.answer().isCompletedExceptionally()
+        || shared.response().isCompletedExceptionally()
         || nowNanos - shared.sentNanos() + timeToLive.toNanos() > seconds * SECOND_NANOS) {
       var grant = new LeaseGrantRequest(requests.threads().randomId(), seconds);
       shared = new Shared(nowNanos, requests.write(grant, LeaseGrantResponse.class).send());

@@ -48,8 +48,8 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     PutRequest put = PutRequest.of(key, codec.encode(value));
     try {
       requests.write(put.withLease(requests.expiryLease(timeToLive)), PutResponse.class).await();
-    } catch (KvException refused) {
-      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+    } catch (KvException rejected) {
+      rejected.throwUnless(KvError.LEASE_NOT_FOUND);
       throw new NotDone(
           NotDone.Reason.LOST,
           "the time to live of "
@@ -80,7 +80,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     T wanted = expected == null ? null : codec.decode(codec.encode(expected));
     PutRequest put = PutRequest.of(key, codec.encode(update));
     long deadlineNanos = requests.deadlineNanos();
-    try (Turns.Turn turn = requests.turn(key)) {
+    try (ContentionBackoff.Permit turn = requests.turn(key)) {
       KeyValue pair = requests.read(this::pair).await();
       while (Objects.equals(value(pair), wanted)) {
         TxnResponse response = attempt(turn, pair, put);
@@ -97,7 +97,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   /** Replaces the value with the result of a function. Null means absent in both directions. */
   public @Nullable T update(UnaryOperator<@Nullable T> function) {
     long deadlineNanos = requests.deadlineNanos();
-    try (Turns.Turn turn = requests.turn(key)) {
+    try (ContentionBackoff.Permit turn = requests.turn(key)) {
       KeyValue pair = requests.read(this::pair).await();
       while (true) {
         T next = function.apply(value(pair));
@@ -116,10 +116,11 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     }
   }
 
-  private TxnResponse attempt(Turns.Turn turn, @Nullable KeyValue pair, RequestOp change) {
+  private TxnResponse attempt(
+      ContentionBackoff.Permit turn, @Nullable KeyValue pair, RequestOp change) {
     turn.begins(pair == null ? 0 : pair.modRevision());
     TxnRequest request = ifUnchanged(pair, change);
-    List<RequestOp> otherwise = new ArrayList<>(turn.ifLost(key));
+    List<RequestOp> otherwise = new ArrayList<>(turn.onConflict(key));
     otherwise.addAll(request.failure());
     TxnResponse response =
         requests

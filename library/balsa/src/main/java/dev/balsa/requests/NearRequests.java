@@ -4,7 +4,7 @@ import dev.balsa.LocalRead;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +32,12 @@ public record NearRequests(Requests cluster, long staleMillisMax) implements Sto
   }
 
   @Override
-  public Turns.Turn turn(Bytes key) {
+  public ContentionBackoff.Permit turn(Bytes key) {
     return cluster.turn(key);
   }
 
   @Override
-  public ProgramThreads threads() {
+  public ApplicationThreads threads() {
     return cluster.threads();
   }
 

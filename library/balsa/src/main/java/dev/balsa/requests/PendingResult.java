@@ -1,13 +1,13 @@
 package dev.balsa.requests;
 
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unsent request, and a function that maps its response. {@link #await} and {@link #later} send
+ * An unsent request, and a function that maps its response. {@link #await} and {@link #async} send
  * the request.
  *
  * @param <A> the response type
@@ -15,29 +15,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingResult<A, T extends @Nullable Object> {
   private final Supplier<CompletableFuture<A>> request;
-  private final Function<A, T> meaning;
+  private final Function<A, T> mapper;
   private final BlockingCall blockingCall;
 
   public PendingResult(
       Supplier<CompletableFuture<A>> request, Function<A, T> meaning, BlockingCall blockingCall) {
     this.request = request;
-    this.meaning = meaning;
+    this.mapper = meaning;
     this.blockingCall = blockingCall;
   }
 
   /** Returns the same request with an additional mapping of its result. */
   public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
-    return new PendingResult<>(request, answer -> next.apply(meaning.apply(answer)), blockingCall);
+    return new PendingResult<>(
+        request, response -> next.apply(mapper.apply(response)), blockingCall);
   }
 
   /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
-    return meaning.apply(blockingCall.join(request.get()));
+    return mapper.apply(blockingCall.join(request.get()));
   }
 
   /** Like {@link #await}, for a response that must not be lost to an interrupt. */
   public T awaitUninterruptibly() {
-    return meaning.apply(blockingCall.joinUninterruptibly(request.get()));
+    return mapper.apply(blockingCall.joinUninterruptibly(request.get()));
   }
 
   /**
@@ -45,16 +46,16 @@ public final class PendingResult<A, T extends @Nullable Object> {
    * applications.
    */
   public CompletableFuture<T> send() {
-    return request.get().thenApply(meaning);
+    return request.get().thenApply(mapper);
   }
 
   /**
    * Sends the request. The mapping and the caller's callbacks run on {@link
-   * ProgramThreads#callbacks}.
+   * ApplicationThreads#callbacks}.
    */
-  public CompletableFuture<T> later() {
+  public CompletableFuture<T> async() {
     try {
-      return blockingCall.threads().after(request.get(), meaning);
+      return blockingCall.threads().after(request.get(), mapper);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -62,7 +62,7 @@ public final class RequestObservers implements NodeObserver {
       return read.get();
     }
     List<Observation> observations = begin("Read");
-    return read.get().whenComplete((answer, failure) -> ended(observations, failure));
+    return read.get().whenComplete((response, failure) -> ended(observations, failure));
   }
 
   /** Starts an observed write to the store. */
@@ -74,7 +74,7 @@ public final class RequestObservers implements NodeObserver {
         begin(request.getClass().getSimpleName().replace("Request", ""));
     return propose(session, command, observations)
         .whenComplete(
-            (result, failure) -> ended(observations, result == null ? failure : refusal(result)));
+            (result, failure) -> ended(observations, result == null ? failure : rejection(result)));
   }
 
   /** Starts an observed command for an application state machine. */
@@ -96,14 +96,14 @@ public final class RequestObservers implements NodeObserver {
             payload -> {
               payloads.add(payload);
               writes.put(payload, observations);
-              tell(observations, Observation::sent);
+              notifyEach(observations, Observation::sent);
             })
         .whenComplete((result, failure) -> payloads.forEach(writes::remove));
   }
 
-  private static @Nullable KvException refusal(Bytes result) {
-    return Commands.decodeResponse(result) instanceof ErrorResponse refused
-        ? new KvException(refused.error())
+  private static @Nullable KvException rejection(Bytes result) {
+    return Commands.decodeResponse(result) instanceof ErrorResponse rejected
+        ? new KvException(rejected.error())
         : null;
   }
 
@@ -130,22 +130,22 @@ public final class RequestObservers implements NodeObserver {
       // The entry may be applied before the turn that committed it is reported.
       Map.Entry<Long, Long> commit = commitNanos.ceilingEntry(entry.index());
       long sinceNanos = commit == null ? 0 : clock.nanos() - commit.getValue();
-      tell(observations, each -> each.applied(entry.index(), sinceNanos));
+      notifyEach(observations, each -> each.applied(entry.index(), sinceNanos));
     }
   }
 
   private List<Observation> begin(String operation) {
     List<Observation> observations = new ArrayList<>();
-    tell(observers, observer -> observations.add(observer.begin(operation)));
+    notifyEach(observers, observer -> observations.add(observer.begin(operation)));
     return observations;
   }
 
   private void ended(List<Observation> observations, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    tell(observations, each -> each.ended(cause));
+    notifyEach(observations, each -> each.ended(cause));
   }
 
-  private <T> void tell(List<T> receivers, Consumer<T> news) {
+  private <T> void notifyEach(List<T> receivers, Consumer<T> news) {
     for (T receiver : receivers) {
       try {
         news.accept(receiver);

@@ -11,7 +11,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.machine.MachineCommand;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.RunningMember;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.NodeSettings;
@@ -39,12 +39,12 @@ public final class Requests implements StoreRequests {
 
   private final RaftNode node;
   private final Store store;
-  private final ProgramThreads threads;
+  private final ApplicationThreads threads;
   private final StoreLimits limits;
   private final long timeoutNanos;
   private final BlockingCall blockingCall;
   private final ClientSession session;
-  private final Turns turns;
+  private final ContentionBackoff turns;
   private final RequestObservers observers;
   private final KeyWatches watches;
   private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
@@ -61,7 +61,9 @@ public final class Requests implements StoreRequests {
     this.store = member.store();
     this.threads = member.threads();
     this.limits =
-        memberSettings.store().withCommandBytes(room(memberSettings.store().commandBytesMax()));
+        memberSettings
+            .store()
+            .withCommandBytes(payloadBytesMax(memberSettings.store().commandBytesMax()));
     NodeSettings settings = node.settings();
     this.session =
         new ClientSession(
@@ -74,15 +76,14 @@ public final class Requests implements StoreRequests {
                 settings.limits().timeouts().retryMillis()));
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     this.blockingCall = new BlockingCall(threads, 2L * timeoutMillis + 1000);
-    this.turns = new Turns(threads);
+    this.turns = new ContentionBackoff(threads);
     this.observers = observers;
     this.watches = new KeyWatches(store);
   }
 
   /** Returns the maximum command size after subtracting the session overhead. */
-  private static int room(int commandBytesMax) {
-    return Math.max(
-        StoreLimits.COMMAND_BYTES_LEAST, commandBytesMax - SessionCommand.OVERHEAD_BYTES);
+  private static int payloadBytesMax(int commandBytesMax) {
+    return Math.max(StoreLimits.COMMAND_BYTES_MIN, commandBytesMax - SessionCommand.OVERHEAD_BYTES);
   }
 
   @Override
@@ -106,31 +107,31 @@ public final class Requests implements StoreRequests {
   }
 
   /** Creates a command for an application state machine. */
-  public <R> PendingResult<Bytes, R> command(MachineCommand command, Codec<R> answers) {
+  public <R> PendingResult<Bytes, R> command(MachineCommand command, Codec<R> responses) {
     return new PendingResult<>(
-        () -> observers.command(session, command.encode()), answers::decode, blockingCall);
+        () -> observers.command(session, command.encode()), responses::decode, blockingCall);
   }
 
   /**
    * Creates a linearizable read of an application state machine, which runs on the applier thread.
    */
-  public <T extends @Nullable Object> PendingResult<T, T> ask(Supplier<T> question) {
+  public <T extends @Nullable Object> PendingResult<T, T> query(Supplier<T> question) {
     return new PendingResult<>(
-        () -> observers.read(() -> node.read(question)), answer -> answer, blockingCall);
+        () -> observers.read(() -> node.read(question)), response -> response, blockingCall);
   }
 
   /**
    * Proposes a write that returns no result, which also works on a witness. It is applied at least
    * once.
    */
-  public void writeUnanswered(Request request) {
-    blockingCall.join(node.proposeUnanswered(Commands.encode(request, limits)));
+  public void writeWithoutResult(Request request) {
+    blockingCall.join(node.proposeWithoutResult(Commands.encode(request, limits)));
   }
 
   /** Closes the session, so that the cluster does not have to wait for it to expire. */
   public void close() {
     try {
-      threads.await(session.end(), SESSION_END_NANOS);
+      threads.await(session.closeAsync(), SESSION_END_NANOS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -178,7 +179,7 @@ public final class Requests implements StoreRequests {
    * Fails on a witness, whose empty store would look like an empty cluster. Its node rejects the
    * read.
    */
-  public void refuseIfWitness() {
+  public void rejectIfWitness() {
     if (node.status().witness()) {
       blockingCall.join(node.read(Consistency.LOCAL, store::view));
     }
@@ -196,7 +197,7 @@ public final class Requests implements StoreRequests {
   @Override
   public <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question) {
     NodeStatus status = node.status();
-    refuseIfWitness();
+    rejectIfWitness();
     T value = question.apply(store.view()::range);
     return new LocalRead<>(
         value,
@@ -206,12 +207,12 @@ public final class Requests implements StoreRequests {
   }
 
   @Override
-  public Turns.Turn turn(Bytes key) {
-    return turns.take(key);
+  public ContentionBackoff.Permit turn(Bytes key) {
+    return turns.acquire(key);
   }
 
   @Override
-  public ProgramThreads threads() {
+  public ApplicationThreads threads() {
     return threads;
   }
 

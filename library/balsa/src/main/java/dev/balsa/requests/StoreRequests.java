@@ -6,7 +6,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +32,9 @@ public interface StoreRequests {
   long expiryLease(Duration timeToLive);
 
   /** Waits until the caller may start a read-modify-write of a key. */
-  Turns.Turn turn(Bytes key);
+  ContentionBackoff.Permit turn(Bytes key);
 
-  ProgramThreads threads();
+  ApplicationThreads threads();
 
   /** Returns the deadline for a request that starts now; see {@link #isOver}. */
   long deadlineNanos();

@@ -23,7 +23,7 @@ import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -48,14 +48,14 @@ public final class TransactionRequests implements StoreRequests {
   private final StoreView before;
   private final Set<Compare> conditions = new LinkedHashSet<>();
   private final Set<Bytes> written = new LinkedHashSet<>();
-  private final Turns turns;
+  private final ContentionBackoff turns;
   private StoreView now;
   private boolean isOver;
 
   public TransactionRequests(Requests cluster, StoreView before) {
     this.cluster = cluster;
     this.before = before;
-    this.turns = new Turns(cluster.threads());
+    this.turns = new ContentionBackoff(cluster.threads());
     this.now = before;
   }
 
@@ -67,7 +67,7 @@ public final class TransactionRequests implements StoreRequests {
   private Response run(Request request) {
     StoreView.Trial trial =
         request instanceof PutSequentialRequest put ? append(put) : now.attempt(request);
-    note(request, trial.response());
+    record(request, trial.response());
     now = trial.after();
     return trial.response();
   }
@@ -91,26 +91,26 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   /** Records the keys that a completed request has read and written. */
-  private void note(Request request, Response response) {
+  private void record(Request request, Response response) {
     switch (request) {
       case ControlRequest control ->
           throw new IllegalArgumentException("not supported in a transaction: " + control);
-      case RangeRequest range -> noteRead(range);
+      case RangeRequest range -> recordRead(range);
       case PutRequest put -> {
         if (put.prevKv() || put.ignoreValue() || put.ignoreLease()) {
-          noteRead(RangeRequest.of(put.key()));
+          recordRead(RangeRequest.of(put.key()));
         }
         written.add(put.key());
       }
       case TakeRequest take ->
           throw new IllegalArgumentException("not supported in a transaction: " + take);
       case AddRequest add -> {
-        noteRead(RangeRequest.of(add.key()));
+        recordRead(RangeRequest.of(add.key()));
         written.add(add.key());
       }
       case PutSequentialRequest put -> {
         KeyRange numbered = PutSequentialRequest.numbered(put.prefix());
-        noteRead(
+        recordRead(
             RangeRequest.range(numbered.from(), Objects.requireNonNull(numbered.to()))
                 .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND)
                 .withLimit(1));
@@ -120,23 +120,23 @@ public final class TransactionRequests implements StoreRequests {
       }
       case DeleteRangeRequest delete -> {
         RangeRequest deleted = RangeRequest.range(delete.key(), delete.rangeEnd());
-        noteRead(deleted).forEach(pair -> written.add(pair.key()));
+        recordRead(deleted).forEach(pair -> written.add(pair.key()));
       }
       case TxnRequest txn -> {
         for (Compare compare : txn.compare()) {
-          noteRead(RangeRequest.range(compare.key(), compare.rangeEnd()));
+          recordRead(RangeRequest.range(compare.key(), compare.rangeEnd()));
         }
         if (response instanceof TxnResponse done) {
           List<RequestOp> operations = done.succeeded() ? txn.success() : txn.failure();
           for (int i = 0; i < operations.size(); i++) {
-            note(operations.get(i), done.responses().get(i));
+            record(operations.get(i), done.responses().get(i));
           }
         }
       }
     }
   }
 
-  private List<KeyValue> noteRead(RangeRequest read) {
+  private List<KeyValue> recordRead(RangeRequest read) {
     RangeRequest pairs = read.countOnly() ? RangeRequest.range(read.key(), read.rangeEnd()) : read;
     List<KeyValue> found = now.range(pairs).kvs();
     for (KeyValue pair : found) {
@@ -165,7 +165,7 @@ public final class TransactionRequests implements StoreRequests {
   }
 
   private RangeResponse range(RangeRequest request) {
-    noteRead(request);
+    recordRead(request);
     return now.range(request);
   }
 
@@ -219,20 +219,20 @@ public final class TransactionRequests implements StoreRequests {
               .write(new TxnRequest(List.copyOf(conditions), writes, List.of()), TxnResponse.class)
               .await()
               .succeeded();
-    } catch (KvException refused) {
+    } catch (KvException rejected) {
       // A TTL elapsed while the body was running. The retry gets a new lease.
-      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      rejected.throwUnless(KvError.LEASE_NOT_FOUND);
       return false;
     }
   }
 
   @Override
-  public Turns.Turn turn(Bytes key) {
-    return turns.take(key);
+  public ContentionBackoff.Permit turn(Bytes key) {
+    return turns.acquire(key);
   }
 
   @Override
-  public ProgramThreads threads() {
+  public ApplicationThreads threads() {
     return cluster.threads();
   }
 

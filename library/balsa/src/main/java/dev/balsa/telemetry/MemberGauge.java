@@ -44,9 +44,9 @@ public enum MemberGauge {
   /** The value for a member in a state. */
   public long read(NodeStatus status, StoreView store, StoreLimits limits) {
     return switch (this) {
-      case UP -> truth(status.phase() == NodeStatus.Phase.RUNNING);
-      case LEADS -> truth(status.role() == RoleName.LEADER);
-      case KNOWS_LEADER -> truth(status.leader() != HardState.NONE);
+      case UP -> toLong(status.phase() == NodeStatus.Phase.RUNNING);
+      case LEADS -> toLong(status.role() == RoleName.LEADER);
+      case KNOWS_LEADER -> toLong(status.leader() != HardState.NONE);
       case TERM -> status.term();
       case LAST_INDEX -> status.lastIndex();
       case DURABLE_INDEX -> status.durableIndex();
@@ -54,8 +54,8 @@ public enum MemberGauge {
       case APPLIED_INDEX -> status.appliedIndex();
       case SNAPSHOT_INDEX -> status.snapshotIndex();
       case LEADER_CONTACT_MILLIS -> status.lastContactMillis();
-      case DISK_IS_FULL -> truth(status.diskFull());
-      case MEMBERS_CHANGING -> truth(status.members().isChanging());
+      case DISK_IS_FULL -> toLong(status.diskFull());
+      case MEMBERS_CHANGING -> toLong(status.members().isChanging());
       case STORE_KEYS -> store.keyCount();
       case STORE_BYTES ->
           limits.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED
@@ -66,7 +66,7 @@ public enum MemberGauge {
     };
   }
 
-  private static long truth(boolean value) {
+  private static long toLong(boolean value) {
     return value ? 1 : 0;
   }
 }

@@ -8,7 +8,7 @@ import dev.balsa.Cluster;
 import dev.balsa.Clusters;
 import dev.balsa.StableLeader;
 import dev.balsa.net.NetEvent;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -21,23 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clusters that are restored from one backup, with the same name and at the same addresses. */
 @SystemTest
 class RestoredClusterTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Cluster cluster = Clusters.of(3).observing(new StableLeader());
   private Path backup;
 
   @BeforeEach
   void backUp() throws IOException {
-    backup = folder.resolve("backup");
+    backup = directory.resolve("backup");
     try (Balsa one = member("former", 1).start(1);
         Balsa two = member("former", 2).start(2)) {
       one.map("m", String.class).put("k", "saved");
       assertThat(two.map("m", String.class).get("k")).isEqualTo("saved");
-      Backups.create(folder.resolve("former2"), backup);
+      Backups.create(directory.resolve("former2"), backup);
     }
   }
 
   private Cluster member(String restore, long id) {
-    return cluster.directory(folder.resolve(restore + id));
+    return cluster.directory(directory.resolve(restore + id));
   }
 
   private Cluster restored(String restore, long id) throws IOException {
@@ -76,15 +76,16 @@ class RestoredClusterTest {
           member("first", 3)
               .netListener(event -> {
                 if (event instanceof NetEvent.Connected
-                    || (event instanceof NetEvent.Refused refused && refused.member() == 1)) {
+                    || (event instanceof NetEvent.Rejected rejected && rejected.member() == 1)) {
                   outcome.complete(event);
                 }
               });
       try (Balsa three = leftover.start(3)) {
         assertThat(Await.result(outcome))
             .isInstanceOfSatisfying(
-                NetEvent.Refused.class,
-                refused -> assertThat(refused.reason()).isEqualTo(RefusalReason.OTHER_BEGINNING));
+                NetEvent.Rejected.class,
+                rejected ->
+                    assertThat(rejected.reason()).isEqualTo(RejectionReason.OTHER_BEGINNING));
         assertThat(three.identity().bootstrapId()).isEqualTo(id);
       }
 
@@ -101,7 +102,7 @@ class RestoredClusterTest {
     try (Balsa one = member("former", 1).start(1);
         Balsa two = member("former", 2).start(2)) {
       assertThatThrownBy(() -> restored("new", 3)).hasMessageContaining("still has a majority");
-      assertThat(folder.resolve("new3")).doesNotExist();
+      assertThat(directory.resolve("new3")).doesNotExist();
     }
   }
 }

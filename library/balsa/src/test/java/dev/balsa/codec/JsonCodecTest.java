@@ -235,13 +235,13 @@ class JsonCodecTest {
       values.add(lists);
       values.add(maps);
     }
-    int refused = 0;
+    int rejected = 0;
     for (Object value : values) {
       for (Class<?> type : List.of(value.getClass(), Object.class)) {
-        refused += writtenAndRead(value, type) ? 0 : 1;
+        rejected += writtenAndRead(value, type) ? 0 : 1;
       }
     }
-    assertThat(refused).isBetween(1, 2 * values.size() - 1);
+    assertThat(rejected).isBetween(1, 2 * values.size() - 1);
   }
 
   /** Returns whether the codec accepted the value. */
@@ -253,7 +253,7 @@ class JsonCodecTest {
     Bytes written;
     try {
       written = codec.encode(value);
-    } catch (CodecException refused) {
+    } catch (CodecException rejected) {
       return false;
     }
     Object read = codec.decode(written);

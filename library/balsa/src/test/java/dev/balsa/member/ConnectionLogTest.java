@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
-import dev.balsa.net.NetEvent.Refused;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.net.NetEvent.Rejected;
+import dev.balsa.node.admission.RejectionReason;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,16 +20,16 @@ class ConnectionLogTest {
 
   private final ConnectionLog log = new ConnectionLog(1, () -> nowNanos, lines::add);
 
-  private void refuse(Direction direction, long member, String text) {
+  private void reject(Direction direction, long member, String text) {
     InetSocketAddress remote = new InetSocketAddress("10.0.0.9", 1 + lines.size());
-    log.on(new Refused(direction, false, member, remote, RefusalReason.MALFORMED, text));
+    log.on(new Rejected(direction, false, member, remote, RejectionReason.MALFORMED, text));
   }
 
   @Test
   void randomHandshakesWriteOneLineInTenSeconds() {
     Random random = new Random(7);
     for (int i = 0; i < 6_000; i++) {
-      refuse(Direction.INBOUND, 0, "byte " + random.nextInt() + " is no handshake");
+      reject(Direction.INBOUND, 0, "byte " + random.nextInt() + " is no handshake");
       nowNanos += TimeUnit.MILLISECONDS.toNanos(5);
     }
     assertThat(lines).hasSize(3);
@@ -40,7 +40,7 @@ class ConnectionLogTest {
   void handshakesWithRandomMemberIdsAreAlsoLimited() {
     Random random = new Random(8);
     for (int i = 0; i < 6_000; i++) {
-      refuse(Direction.INBOUND, 1 + random.nextInt(1_000_000), "cluster " + random.nextInt());
+      reject(Direction.INBOUND, 1 + random.nextInt(1_000_000), "cluster " + random.nextInt());
       nowNanos += TimeUnit.MILLISECONDS.toNanos(5);
     }
     assertThat(lines).hasSize(3);
@@ -48,16 +48,16 @@ class ConnectionLogTest {
 
   @Test
   void unidentifiedPeersDoNotHideMisconfiguredMember() {
-    refuse(Direction.INBOUND, 0, "noise");
-    refuse(Direction.INBOUND, 2, "another cluster");
-    refuse(Direction.OUTBOUND, 2, "another cluster");
-    refuse(Direction.OUTBOUND, 3, "another cluster");
+    reject(Direction.INBOUND, 0, "noise");
+    reject(Direction.INBOUND, 2, "another cluster");
+    reject(Direction.OUTBOUND, 2, "another cluster");
+    reject(Direction.OUTBOUND, 3, "another cluster");
     assertThat(lines).hasSize(4);
     nowNanos += TimeUnit.SECONDS.toNanos(60);
-    refuse(Direction.INBOUND, 2, "another cluster");
+    reject(Direction.INBOUND, 2, "another cluster");
     assertThat(lines).as("a repeated rejection is logged once").hasSize(4);
     log.on(new NetEvent.Connected(2, Direction.INBOUND, null));
-    refuse(Direction.INBOUND, 2, "another cluster");
+    reject(Direction.INBOUND, 2, "another cluster");
     assertThat(lines).hasSize(5);
   }
 }

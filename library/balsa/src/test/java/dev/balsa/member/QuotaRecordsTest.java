@@ -36,7 +36,7 @@ class QuotaRecordsTest {
   }
 
   private void apply(QuotaRequest request) {
-    var command = Commands.encode(request, StoreLimits.STANDARD);
+    var command = Commands.encode(request, StoreLimits.DEFAULT);
     store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
   }
 }

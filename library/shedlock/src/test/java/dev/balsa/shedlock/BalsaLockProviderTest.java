@@ -58,12 +58,12 @@ class BalsaLockProviderTest {
 
   @Test
   void ofMembersThatAskAtOnceOneGetsTheLock(TestCluster cluster) {
-    var answers =
+    var responses =
         Stream.of(1, 2, 3)
             .map(member -> cluster.member(member).async(() -> lock(cluster, member, 60, 0)))
             .toList();
 
-    assertThat(answers.stream().flatMap(answer -> answer.join().stream())).hasSize(1);
+    assertThat(responses.stream().flatMap(response -> response.join().stream())).hasSize(1);
   }
 
   @Test

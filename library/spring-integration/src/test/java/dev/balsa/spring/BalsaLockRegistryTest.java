@@ -38,7 +38,7 @@ class BalsaLockRegistryTest {
   }
 
   @Test
-  void aKeyThatIsNoStringIsRefused(TestCluster cluster) {
+  void aKeyThatIsNoStringIsRejected(TestCluster cluster) {
     assertThatThrownBy(() -> new BalsaLockRegistry(cluster.member(1)).obtain(new Object()))
         .hasMessageContaining("must be a String");
   }

@@ -70,13 +70,13 @@ public final class DemoClient implements AutoCloseable {
           }
         };
     DemoClient client = new DemoClient(pauseMillis, first, second, variable, done);
-    balsa.onLeader(client::leads);
-    balsa.onFollower(term -> client.leads(0));
+    balsa.onLeader(client::setLeaderTerm);
+    balsa.onFollower(term -> client.setLeaderTerm(0));
     return client;
   }
 
   /** Records the term in which the node is the leader, or 0 if it is no longer the leader. */
-  synchronized void leads(long term) {
+  synchronized void setLeaderTerm(long term) {
     leadingTerm = term;
     notifyAll();
   }
@@ -85,12 +85,12 @@ public final class DemoClient implements AutoCloseable {
     long servedTerm = 0;
     try {
       while (true) {
-        long term = awaitOther(servedTerm);
+        long term = awaitNewLeaderTerm(servedTerm);
         if (term == 0) {
           return;
         }
         servedTerm = term;
-        if (keepsLeading(term, pauseMillis) && written(term)) {
+        if (keepsLeading(term, pauseMillis) && tryWrite(term)) {
           return;
         }
       }
@@ -103,7 +103,7 @@ public final class DemoClient implements AutoCloseable {
    * Waits until the node is the leader in a term other than {@code servedTerm}. Returns that term,
    * or 0 if closed.
    */
-  private synchronized long awaitOther(long servedTerm) throws InterruptedException {
+  private synchronized long awaitNewLeaderTerm(long servedTerm) throws InterruptedException {
     while (!closed && (leadingTerm == 0 || leadingTerm == servedTerm)) {
       wait();
     }
@@ -127,7 +127,7 @@ public final class DemoClient implements AutoCloseable {
   }
 
   /** Writes the next value if one is due, and returns whether it was written. */
-  private boolean written(long term) throws InterruptedException {
+  private boolean tryWrite(long term) throws InterruptedException {
     try {
       String present = variable.get();
       String next = present == null ? first : second;

@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.Student;
@@ -63,46 +63,47 @@ final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Path folder;
+    Path directory;
     Student student;
     Course course;
     try {
       Course requested = profile == null ? Course.DEFAULT : Course.read(profile);
-      folder =
+      directory =
           named != null
               ? named
-              : Path.of(srn == null ? LabNodeArguments.FOLDER_STANDARD : requested.directory(srn));
-      Student before = Student.of(folder);
+              : Path.of(
+                  srn == null ? LabNodeArguments.DIRECTORY_DEFAULT : requested.directory(srn));
+      Student before = Student.of(directory);
       student =
           new Student(
               srn == null ? before.srn() : srn,
               name == null ? before.name() : name,
               section == null ? before.section() : section);
-      course = profile == null ? Course.of(folder) : requested;
-      if (Files.exists(FolderSettings.read(folder).layout(folder).transcript(1))
-          && !course.assignment(student).equals(Course.of(folder).assignment(before))) {
+      course = profile == null ? Course.of(directory) : requested;
+      if (Files.exists(DirectorySettings.read(directory).layout(directory).transcript(1))
+          && !course.assignment(student).equals(Course.of(directory).assignment(before))) {
         throw new IllegalArgumentException(
-            folder
+            directory
                 + " contains a run for a different student number or course. To delete that run:"
                 + " balsa lab reset --dir "
-                + folder);
+                + directory);
       }
     } catch (IllegalArgumentException | IOException invalid) {
       spec.commandLine().getErr().println(invalid.getMessage());
       return ExitCode.USAGE.number();
     }
-    return FolderCommands.explained(() -> create(folder, student, course));
+    return DirectoryCommands.runReportingErrors(() -> create(directory, student, course));
   }
 
-  private int create(Path folder, Student student, Course course) throws IOException {
-    FolderSettings settings = FolderSettings.read(folder).with(size, basePort);
-    Layout layout = settings.layout(folder);
-    settings.write(folder);
+  private int create(Path directory, Student student, Course course) throws IOException {
+    DirectorySettings settings = DirectorySettings.read(directory).with(size, basePort);
+    Layout layout = settings.layout(directory);
+    settings.write(directory);
     if (!student.equals(Student.NONE)) {
-      student.write(folder);
+      student.write(directory);
     }
     if (profile != null) {
-      course.write(folder);
+      course.write(directory);
     }
     for (long node : layout.nodes()) {
       if (!Files.exists(layout.customLog(node))) {
@@ -113,9 +114,9 @@ final class InitCommand implements Callable<Integer> {
         .getOut()
         .println(
             "Initialized "
-                + folder.toAbsolutePath()
+                + directory.toAbsolutePath()
                 + ". Run lab commands in that directory, or pass --dir "
-                + folder
+                + directory
                 + ".");
     return ExitCode.DONE.number();
   }

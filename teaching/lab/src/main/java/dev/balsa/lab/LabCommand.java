@@ -3,7 +3,7 @@ package dev.balsa.lab;
 import dev.balsa.core.Check;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.lab.guide.GuidedRun;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.BuiltPage;
 import dev.balsa.lab.page.Observation;
@@ -15,8 +15,8 @@ import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.screen.Watch;
 import dev.balsa.lab.script.AutoRun;
 import dev.balsa.lab.script.CrashRounds;
+import dev.balsa.lab.script.Directory;
 import dev.balsa.lab.script.Failover;
-import dev.balsa.lab.script.Folder;
 import dev.balsa.lab.script.LabCluster;
 import dev.balsa.lab.script.Repair;
 import dev.balsa.lab.script.Report;
@@ -54,10 +54,10 @@ import picocli.CommandLine.Option;
     },
     subcommands = {
       InitCommand.class,
-      FolderCommands.Reset.class,
-      FolderCommands.Ps.class,
-      FolderCommands.Stop.class,
-      FolderCommands.Explain.class,
+      DirectoryCommands.Reset.class,
+      DirectoryCommands.Ps.class,
+      DirectoryCommands.Stop.class,
+      DirectoryCommands.Explain.class,
       SubmissionCommands.Submit.class,
       SubmissionCommands.Check.class,
       SubmissionCommands.Grade.class,
@@ -65,7 +65,7 @@ import picocli.CommandLine.Option;
     })
 public final class LabCommand implements Callable<Integer> {
   private static final double PAUSE_AUTO = 1;
-  private static final double PAUSE_PERSON = 5;
+  private static final double PAUSE_INTERACTIVE = 5;
   private static final int SIZE = 3;
   private static final int STEP_SECONDS_MAX = 2;
   private static final String TRANSCRIPT = "transcript.txt";
@@ -91,7 +91,7 @@ public final class LabCommand implements Callable<Integer> {
   private boolean noBrowser;
 
   /** An action that fails if its directory or ports are in use. */
-  private interface Act {
+  private interface Action {
     boolean run(RunPlan plan, Report report)
         throws IOException, InterruptedException, BusyException;
   }
@@ -99,12 +99,12 @@ public final class LabCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (page) {
-      Layout layout = options.settings(null).layout(options.chosenFolder());
-      if (!new ProcessRegistry(layout.folder()).alive().isEmpty()) {
+      Layout layout = options.settings(null).layout(options.chosenDirectory());
+      if (!new ProcessRegistry(layout.directory()).alive().isEmpty()) {
         return showRunning(layout);
       }
       return act(
-          options.plan(PAUSE_PERSON, false), options.settings(null).size(), true, this::show);
+          options.plan(PAUSE_INTERACTIVE, false), options.settings(null).size(), true, this::show);
     }
     if (auto || thorough || !Terminal.present()) {
       return act(
@@ -113,7 +113,7 @@ public final class LabCommand implements Callable<Integer> {
           true,
           (plan, report) -> new AutoRun(plan, report).run());
     }
-    return act(options.plan(PAUSE_PERSON, false), SIZE, false, GuidedRun::run);
+    return act(options.plan(PAUSE_INTERACTIVE, false), SIZE, false, GuidedRun::run);
   }
 
   /** Shows nodes that another process started, so the page cannot control them. */
@@ -135,12 +135,12 @@ public final class LabCommand implements Callable<Integer> {
   private boolean show(RunPlan plan, Report report)
       throws IOException, InterruptedException, BusyException {
     byte[] built = BuiltPage.read(ProcessBuilder.Redirect.INHERIT);
-    FolderSettings settings = options.settings(null);
+    DirectorySettings settings = options.settings(null);
     Layout layout = plan.layout("", settings.size());
-    Folder.clear(layout);
-    try (LabCluster labCluster = LabCluster.set(plan, layout, List.of());
+    Directory.clear(layout);
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of());
         PageServer server = labCluster.serve(built)) {
-      report.say("The page is at " + server.address() + " until you press Ctrl-C.");
+      report.print("The page is at " + server.address() + " until you press Ctrl-C.");
       if (!noBrowser) {
         BuiltPage.open(server.address());
       }
@@ -165,15 +165,15 @@ public final class LabCommand implements Callable<Integer> {
           "'lab watch' requires an interactive terminal. Use 'balsa lab --auto' without one.");
       return ExitCode.USAGE.number();
     }
-    FolderSettings settings = watchOptions.settings(size);
+    DirectorySettings settings = watchOptions.settings(size);
     return attempt(
-        watchOptions.plan(PAUSE_PERSON, false),
+        watchOptions.plan(PAUSE_INTERACTIVE, false),
         settings.size(),
         false,
         (plan, report) -> {
-          settings.write(plan.folder());
+          settings.write(plan.directory());
           try (LabCluster labCluster =
-              LabCluster.set(plan, plan.layout("", settings.size()), List.of())) {
+              LabCluster.create(plan, plan.layout("", settings.size()), List.of())) {
             Watch.run(labCluster);
           }
           return true;
@@ -306,17 +306,17 @@ public final class LabCommand implements Callable<Integer> {
    * Runs an action that first deletes the previous run. Fails instead if that run is a student's
    * finished work.
    */
-  private static int act(RunPlan plan, int size, boolean printing, Act act) {
-    Path folder = plan.folder().toAbsolutePath().normalize();
-    return FolderCommands.explained(() -> {
-      if (Files.exists(folder.resolve(Student.FILE))
-          && new ProcessRegistry(folder).alive().isEmpty()
-          && Inspection.ofFolder(folder, true).passed()) {
+  private static int act(RunPlan plan, int size, boolean printing, Action act) {
+    Path directory = plan.directory().toAbsolutePath().normalize();
+    return DirectoryCommands.runReportingErrors(() -> {
+      if (Files.exists(directory.resolve(Student.FILE))
+          && new ProcessRegistry(directory).alive().isEmpty()
+          && Inspection.ofDirectory(directory, true).passed()) {
         System.err.println(
-            folder
+            directory
                 + " contains your finished run, which this command would delete. Use another"
                 + " --dir, or delete the run first: balsa lab reset --dir "
-                + folder);
+                + directory);
         return ExitCode.USAGE.number();
       }
       return attempt(plan, size, printing, act);
@@ -326,7 +326,7 @@ public final class LabCommand implements Callable<Integer> {
   /**
    * Runs an action with a report. On failure, prints the cause and returns the matching exit code.
    */
-  private static int attempt(RunPlan plan, int size, boolean printing, Act act) {
+  private static int attempt(RunPlan plan, int size, boolean printing, Action act) {
     PrintStream out =
         printing
             ? System.out
@@ -346,15 +346,15 @@ public final class LabCommand implements Callable<Integer> {
     }
   }
 
-  private static int reported(RunPlan plan, PrintStream out, Act act)
+  private static int reported(RunPlan plan, PrintStream out, Action act)
       throws IOException, InterruptedException, BusyException {
-    Path folder = plan.folder().toAbsolutePath().normalize();
-    try (Report report = new Report(out, folder.resolve(TRANSCRIPT))) {
-      report.say("Balsa lab in " + folder);
+    Path directory = plan.directory().toAbsolutePath().normalize();
+    try (Report report = new Report(out, directory.resolve(TRANSCRIPT))) {
+      report.print("Balsa lab in " + directory);
       boolean good = act.run(plan, report);
-      System.out.println("Files and transcript: " + folder);
-      if (!Student.of(folder).equals(Student.NONE)) {
-        System.out.println("To submit your work: balsa lab submit --dir " + plan.folder());
+      System.out.println("Files and transcript: " + directory);
+      if (!Student.of(directory).equals(Student.NONE)) {
+        System.out.println("To submit your work: balsa lab submit --dir " + plan.directory());
       }
       return good ? ExitCode.DONE.number() : ExitCode.FAILED.number();
     }

@@ -5,7 +5,7 @@ import dev.balsa.BalsaStartException;
 import dev.balsa.Cluster;
 import dev.balsa.MemberSettings;
 import dev.balsa.lab.mirror.ConsoleWording;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.StandbyRecorder;
 import dev.balsa.lab.process.PortOwner;
@@ -45,11 +45,11 @@ public final class LabNode implements Server.Lifecycle {
    */
   private static final Pattern CUT = Pattern.compile("cut ([\\d,]*)");
 
-  private static final long SHOWN_MILLIS = 2_000;
+  private static final long FLUSH_TIMEOUT_MILLIS = 2_000;
   private static final int ONE_STEP_SECONDS_MAX = 60;
 
   /** A strong reference, because a garbage-collected logger loses its level. */
-  private static final Logger MEMBER_LINES = Logger.getLogger("dev.balsa.member");
+  private static final Logger MEMBER_LOGGER = Logger.getLogger("dev.balsa.member");
 
   private final LabNodeArguments arguments;
   private final Layout layout;
@@ -83,7 +83,7 @@ public final class LabNode implements Server.Lifecycle {
   public static int run(LabNodeArguments arguments, MemberSettings member, ServerSettings server) {
     // Limit the console to the output that the assignment requires. The mirrors report leader
     // changes.
-    MEMBER_LINES.setLevel(Level.WARNING);
+    MEMBER_LOGGER.setLevel(Level.WARNING);
     LabNode labNode;
     try {
       labNode = new LabNode(arguments, checked(arguments));
@@ -97,9 +97,11 @@ public final class LabNode implements Server.Lifecycle {
   }
 
   private static Layout checked(LabNodeArguments arguments) {
-    Path folder = arguments.chosenFolder();
+    Path directory = arguments.chosenDirectory();
     Layout layout =
-        FolderSettings.read(folder).with(arguments.size, arguments.basePort).layout(folder);
+        DirectorySettings.read(directory)
+            .with(arguments.size, arguments.basePort)
+            .layout(directory);
     if (!layout.nodes().contains(arguments.node)) {
       throw new IllegalArgumentException(
           "There is no node "
@@ -126,7 +128,7 @@ public final class LabNode implements Server.Lifecycle {
         (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
             .directory(layout.store(node))
             // Stopping a lab node simulates a crash, so disable leadership transfer.
-            .settings(member.with(member.node().withHandOver(0)))
+            .settings(member.with(member.node().withTransferTimeout(0)))
             .observing(mirrors);
     return ServerConfig.of(
         cluster, node, layout.client(node), server.with(ServiceSettings.Events.UNGATED));
@@ -153,7 +155,7 @@ public final class LabNode implements Server.Lifecycle {
   public synchronized void started(Server server) throws IOException {
     boolean isFirstStart = balsa == null;
     balsa = server.member();
-    new ProcessRegistry(layout.folder()).enter(node);
+    new ProcessRegistry(layout.directory()).register(node);
     if (!arguments.withoutDemo) {
       demo =
           DemoClient.start(
@@ -162,21 +164,21 @@ public final class LabNode implements Server.Lifecycle {
               assignment.variable(),
               assignment.first(),
               assignment.second(),
-              this::written);
+              this::reportWrite);
     }
     if (!arguments.supervised) {
       recorder = new StandbyRecorder(layout, node, assignment.variable());
     } else if (isFirstStart) {
-      Thread.ofPlatform().name("supervision").daemon().start(this::obey);
+      Thread.ofPlatform().name("supervision").daemon().start(this::readCommands);
     }
-    sayHello();
+    printStartLine();
   }
 
   @Override
   public synchronized void stopping(boolean exiting) {
     close(demo);
-    close(() -> new ProcessRegistry(layout.folder()).leave(node));
-    mirrors.quiet();
+    close(() -> new ProcessRegistry(layout.directory()).unregister(node));
+    mirrors.closeConsole();
   }
 
   @Override
@@ -200,16 +202,16 @@ public final class LabNode implements Server.Lifecycle {
   }
 
   /** Reports the demo client's write, after waiting for the mirror files to show it. */
-  private void written() {
+  private void reportWrite() {
     try {
-      mirrors.mirrors().flush(SHOWN_MILLIS);
+      mirrors.mirrors().flush(FLUSH_TIMEOUT_MILLIS);
       mirrors.console().done(assignment.variable());
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void sayHello() {
+  private void printStartLine() {
     System.out.println(
         "Node "
             + node
@@ -220,7 +222,7 @@ public final class LabNode implements Server.Lifecycle {
             + ", clients at "
             + layout.client(node).getPort()
             + ", folder "
-            + layout.folder().toAbsolutePath().normalize()
+            + layout.directory().toAbsolutePath().normalize()
             + ", pid "
             + ProcessHandle.current().pid());
     System.out.flush();
@@ -232,10 +234,10 @@ public final class LabNode implements Server.Lifecycle {
       case DIRECTORY_LOCKED ->
           "Node " + node + " is already running" + runningPid() + ": " + message;
       case ADDRESS_BUSY ->
-          PortOwner.free(layout.peerPort(node))
-              ? PortOwner.sentence(layout.clientPort(node))
+          PortOwner.isFree(layout.peerPort(node))
+              ? PortOwner.inUseMessage(layout.clientPort(node))
                   + " Stop that process or choose another --base-port."
-              : PortOwner.sentence(layout.peerPort(node)) + " " + message;
+              : PortOwner.inUseMessage(layout.peerPort(node)) + " " + message;
       default -> message;
     };
   }
@@ -247,7 +249,7 @@ public final class LabNode implements Server.Lifecycle {
 
   private String runningPid() {
     try {
-      for (ProcessRecord record : new ProcessRegistry(layout.folder()).alive()) {
+      for (ProcessRecord record : new ProcessRegistry(layout.directory()).alive()) {
         if (record.node() == node) {
           return " (pid " + record.pid() + ")";
         }
@@ -259,7 +261,7 @@ public final class LabNode implements Server.Lifecycle {
   }
 
   /** Executes commands from the parent process, and exits when the parent closes stdin. */
-  private void obey() {
+  private void readCommands() {
     try (BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))) {
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
@@ -283,7 +285,7 @@ public final class LabNode implements Server.Lifecycle {
   private void cut(Set<Long> members) {
     Balsa member = balsa;
     if (member != null) {
-      member.transport().cutOff(members);
+      member.transport().partitionFrom(members);
     }
   }
 }

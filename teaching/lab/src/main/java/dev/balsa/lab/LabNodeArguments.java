@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init")
 public final class LabNodeArguments {
   /** The working directory to use if none is given and the current directory is not one. */
-  public static final String FOLDER_STANDARD = "balsa-lab";
+  public static final String DIRECTORY_DEFAULT = "balsa-lab";
 
   // Constants, because picocli cannot display the defaults of mutually exclusive options.
   private static final int PAUSE_SECONDS = 5;
@@ -46,7 +46,7 @@ public final class LabNodeArguments {
       paramLabel = "DIR",
       description =
           "The lab directory (default: the current directory if 'lab init' created it, otherwise balsa-lab).")
-  public @Nullable Path folder;
+  public @Nullable Path directory;
 
   @Option(
       names = "--pause",
@@ -120,15 +120,16 @@ public final class LabNodeArguments {
    *     values are equal
    */
   Assignment assignment() {
-    return assignment(chosenFolder(), variable, first, second);
+    return assignment(chosenDirectory(), variable, first, second);
   }
 
   /** Returns the assignment of a directory, overridden by the non-null arguments. */
   static Assignment assignment(
-      Path folder, @Nullable String variable, @Nullable String first, @Nullable String second) {
+      Path directory, @Nullable String variable, @Nullable String first, @Nullable String second) {
     Assignment assignment;
     try {
-      assignment = Course.of(folder).assignment(Student.of(folder)).with(variable, first, second);
+      assignment =
+          Course.of(directory).assignment(Student.of(directory)).with(variable, first, second);
     } catch (IOException unreadable) {
       throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
     }
@@ -139,18 +140,18 @@ public final class LabNodeArguments {
   }
 
   /** Returns the working directory that these options select. */
-  public Path chosenFolder() {
-    return chosenFolder(folder);
+  public Path chosenDirectory() {
+    return chosenDirectory(directory);
   }
 
   /**
    * Returns the given directory if it is not null, else the current directory if it is a working
-   * directory, else {@value #FOLDER_STANDARD}.
+   * directory, else {@value #DIRECTORY_DEFAULT}.
    */
-  public static Path chosenFolder(@Nullable Path named) {
+  public static Path chosenDirectory(@Nullable Path named) {
     if (named != null) {
       return named;
     }
-    return Files.isDirectory(Path.of(Layout.HIDDEN)) ? Path.of("") : Path.of(FOLDER_STANDARD);
+    return Files.isDirectory(Path.of(Layout.HIDDEN)) ? Path.of("") : Path.of(DIRECTORY_DEFAULT);
   }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.script.RunPlan;
 import dev.balsa.lab.transcript.Assignment;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ final class LabOptions {
       paramLabel = "DIR",
       description =
           "The lab directory (default: the current directory if 'lab init' created it, otherwise balsa-lab).")
-  @Nullable Path folder;
+  @Nullable Path directory;
 
   @Option(
       names = "--base-port",
@@ -48,25 +48,25 @@ final class LabOptions {
       description = "The value that the next leader writes (default: see 'balsa node --help').")
   @Nullable String second;
 
-  Path chosenFolder() {
-    return LabNodeArguments.chosenFolder(folder);
+  Path chosenDirectory() {
+    return LabNodeArguments.chosenDirectory(directory);
   }
 
   /**
    * Creates a run plan from these options.
    *
-   * @param pauseStandard the default pause in seconds
+   * @param pauseDefault the default pause in seconds
    * @throws IllegalArgumentException if an option is out of range
    */
-  RunPlan plan(double pauseStandard, boolean thorough) {
-    double pause = pauseSeconds == null ? pauseStandard : pauseSeconds;
+  RunPlan plan(double pauseDefault, boolean thorough) {
+    double pause = pauseSeconds == null ? pauseDefault : pauseSeconds;
     if (Double.isNaN(pause)) {
       throw new IllegalArgumentException("invalid --pause: must be a number");
     }
-    Assignment assignment = LabNodeArguments.assignment(chosenFolder(), variable, first, second);
+    Assignment assignment = LabNodeArguments.assignment(chosenDirectory(), variable, first, second);
     RunPlan plan =
         new RunPlan(
-            chosenFolder(),
+            chosenDirectory(),
             settings(null).basePort(),
             Math.round(pause * 1_000),
             assignment.variable(),
@@ -82,7 +82,7 @@ final class LabOptions {
    *
    * @param size the number of nodes, or null to use the saved value
    */
-  FolderSettings settings(@Nullable Integer size) {
-    return FolderSettings.read(chosenFolder()).with(size, basePort);
+  DirectorySettings settings(@Nullable Integer size) {
+    return DirectorySettings.read(chosenDirectory()).with(size, basePort);
   }
 }

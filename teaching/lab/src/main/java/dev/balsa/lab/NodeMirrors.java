@@ -84,11 +84,11 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
     try {
       ConsoleLog opened = new ConsoleLog(wording, layout, node);
       console = opened;
-      narrator = new Narrator(log.recovered().lastIndex(), layout::address, opened::tell);
+      narrator = new Narrator(log.recovered().lastIndex(), layout::address, opened::info);
       mirrors =
           Mirrors.start(
               layout.mirrors(node),
-              MirrorSettings.STANDARD,
+              MirrorSettings.DEFAULT,
               log.recovered().hardState(),
               lastEntries(log),
               layout::address,
@@ -96,7 +96,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
       return this;
     } catch (IOException failed) {
       throw new UncheckedIOException(
-          "cannot write the mirror files in " + layout.folder() + ": " + failed, failed);
+          "cannot write the mirror files in " + layout.directory() + ": " + failed, failed);
     }
   }
 
@@ -111,8 +111,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
   /** Returns the most recent entries, enough to fill the log mirror. */
   private static List<Entry> lastEntries(SegmentedLog log) throws IOException {
     long last = log.lastIndex();
-    long next =
-        Math.max(log.start().index() + 1, last - 2L * MirrorSettings.STANDARD.logLinesMax());
+    long next = Math.max(log.start().index() + 1, last - 2L * MirrorSettings.DEFAULT.logLinesMax());
     List<Entry> entries = new ArrayList<>();
     while (next <= last) {
       List<Entry> part = log.read(next, READ_BYTES_MAX);
@@ -143,7 +142,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
       case NodeEvent.TurnEnded turn -> {
         Recorder writing = recorder;
         if (writing != null) {
-          writing.turned(turn.nowNanos(), turn.events(), turn.effects());
+          writing.recordTurn(turn.nowNanos(), turn.events(), turn.effects());
         }
       }
       case NodeEvent.Restored restored -> restored(restored.meta());
@@ -204,7 +203,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
   }
 
   /** Stops logging leader changes, because losing the leader during shutdown is expected. */
-  void quiet() {
+  void closeConsole() {
     ConsoleLog opened = console;
     if (opened != null) {
       opened.close();
@@ -213,7 +212,7 @@ final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseabl
 
   @Override
   public void close() {
-    quiet();
+    closeConsole();
     Mirrors started = mirrors;
     if (started != null) {
       started.close();

@@ -44,7 +44,7 @@ final class NodeProgress {
   }
 
   private static String contact(NodeView self) {
-    if (self.leads()) {
+    if (self.isLeader()) {
       return "it is the leader";
     }
     return self.lastContactMillis() < 0
@@ -55,7 +55,7 @@ final class NodeProgress {
   private static @Nullable NodeView leader(Map<Long, NodeView> views) {
     NodeView leader = null;
     for (NodeView view : views.values()) {
-      if (view.leads() && (leader == null || view.term() > leader.term())) {
+      if (view.isLeader() && (leader == null || view.term() > leader.term())) {
         leader = view;
       }
     }
@@ -70,7 +70,7 @@ final class NodeProgress {
     if (leader.node() == self.node()) {
       return "It is the leader of the latest term among the nodes that responded.";
     }
-    if (self.leads()) {
+    if (self.isLeader()) {
       return "It acts as the leader of an earlier term: it has not yet learned of term "
           + leader.term()
           + ".";

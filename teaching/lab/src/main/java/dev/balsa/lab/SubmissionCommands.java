@@ -8,7 +8,7 @@ import dev.balsa.lab.grading.Grading;
 import dev.balsa.lab.grading.ProgressBar;
 import dev.balsa.lab.grading.Result;
 import dev.balsa.lab.grading.Row;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRecord;
 import dev.balsa.lab.process.ProcessRegistry;
@@ -131,12 +131,13 @@ final class SubmissionCommands {
   }
 
   /** Returns the given profile, else that of the working directory, else the default. */
-  private static Course course(@Nullable Path profile, @Nullable Path folder) throws ExitException {
+  private static Course course(@Nullable Path profile, @Nullable Path directory)
+      throws ExitException {
     try {
       if (profile != null) {
         return Course.read(profile);
       }
-      return folder == null ? Course.DEFAULT : Course.of(folder);
+      return directory == null ? Course.DEFAULT : Course.of(directory);
     } catch (IOException invalid) {
       throw new ExitException(ExitCode.USAGE, invalid.getMessage());
     }
@@ -148,8 +149,8 @@ final class SubmissionCommands {
     }
   }
 
-  private static void requireStopped(Path folder) throws ExitException, IOException {
-    List<ProcessRecord> alive = new ProcessRegistry(folder).alive();
+  private static void requireStopped(Path directory) throws ExitException, IOException {
+    List<ProcessRecord> alive = new ProcessRegistry(directory).alive();
     if (!alive.isEmpty()) {
       throw new ExitException(
           ExitCode.SECOND_COPY,
@@ -158,7 +159,7 @@ final class SubmissionCommands {
               + " is still running (pid "
               + alive.getFirst().pid()
               + "). Stop the nodes first: balsa lab stop --all --dir "
-              + shown(folder));
+              + shown(directory));
     }
   }
 
@@ -189,20 +190,20 @@ final class SubmissionCommands {
 
     @Override
     ExitCode run() throws ExitException, IOException, InterruptedException {
-      Path folder = LabNodeArguments.chosenFolder(named);
-      if (!Files.isDirectory(folder.resolve(Layout.HIDDEN))) {
+      Path directory = LabNodeArguments.chosenDirectory(named);
+      if (!Files.isDirectory(directory.resolve(Layout.HIDDEN))) {
         throw new ExitException(
-            ExitCode.USAGE, folder + " is not a working directory. Create one: balsa lab init");
+            ExitCode.USAGE, directory + " is not a working directory. Create one: balsa lab init");
       }
-      requireStopped(folder);
-      Course course = course(null, folder);
-      String missing = course.missingOptions(Student.of(folder));
+      requireStopped(directory);
+      Course course = course(null, directory);
+      String missing = course.missingOptions(Student.of(directory));
       if (!missing.isEmpty()) {
         throw new ExitException(
             ExitCode.USAGE,
-            "Your details are incomplete. Run: balsa lab init --dir " + shown(folder) + missing);
+            "Your details are incomplete. Run: balsa lab init --dir " + shown(directory) + missing);
       }
-      Inspection inspection = Inspection.ofFolder(folder, course, anyBuild);
+      Inspection inspection = Inspection.ofDirectory(directory, course, anyBuild);
       Result result = Result.of(inspection, challengeJar);
       if (!json) {
         print(result);
@@ -210,7 +211,8 @@ final class SubmissionCommands {
       String name = course.archive(inspection.student());
       String archive =
           result.passed()
-              ? shown(Archive.write(folder, name, reports(folder, name, inspection))).toString()
+              ? shown(Archive.write(directory, name, reports(directory, name, inspection)))
+                  .toString()
               : "";
       if (json) {
         out().println(GradeTable.json(result).text("archive", archive).end());
@@ -226,13 +228,13 @@ final class SubmissionCommands {
     }
 
     /** Writes the report into the working directory, and returns the files to add, by name. */
-    private Map<String, byte[]> reports(Path folder, String name, Inspection inspection)
+    private Map<String, byte[]> reports(Path directory, String name, Inspection inspection)
         throws IOException, InterruptedException {
-      Layout layout = FolderSettings.read(folder).layout(folder);
+      Layout layout = DirectorySettings.read(directory).layout(directory);
       List<String> machine = MachineFacts.gather(layout).lines();
-      Path html = folder.resolve(name + ".html");
-      Path pdf = folder.resolve(name + ".pdf");
-      String title = String.valueOf(shown(folder).getFileName());
+      Path html = directory.resolve(name + ".html");
+      Path pdf = directory.resolve(name + ".pdf");
+      String title = String.valueOf(shown(directory).getFileName());
       Files.writeString(html, EvidencePage.html(inspection, title, layout, machine));
       Map<String, byte[]> reports = new TreeMap<>();
       reports.put("report.html", Files.readAllBytes(html));
@@ -282,14 +284,14 @@ final class SubmissionCommands {
 
     @Override
     ExitCode run() throws ExitException, IOException, InterruptedException {
-      Path path = LabNodeArguments.chosenFolder(named);
+      Path path = LabNodeArguments.chosenDirectory(named);
       requireExists(path);
       if (Files.isDirectory(path)) {
         requireStopped(path);
       }
       // For an archive, this is the working directory in which 'lab submit' left it.
-      Path folder = Files.isDirectory(path) ? path : path.resolveSibling("");
-      Result result = grading(course(profile, folder), false).check(path);
+      Path directory = Files.isDirectory(path) ? path : path.resolveSibling("");
+      Result result = grading(course(profile, directory), false).check(path);
       if (json) {
         out().println(GradeTable.json(result).end());
       } else {

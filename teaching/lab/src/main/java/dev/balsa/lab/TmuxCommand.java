@@ -2,7 +2,7 @@ package dev.balsa.lab;
 
 import dev.balsa.faults.Launch;
 import dev.balsa.lab.mirror.ConsoleLog;
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.BusyException;
@@ -67,11 +67,11 @@ final class TmuxCommand implements Callable<Integer> {
       System.err.println("'lab tmux' requires an interactive terminal.");
       return ExitCode.USAGE.number();
     }
-    FolderSettings settings = options.settings(size);
-    Layout layout = settings.layout(options.chosenFolder());
+    DirectorySettings settings = options.settings(size);
+    Layout layout = settings.layout(options.chosenDirectory());
     try {
       LabNodes.checkFree(layout);
-      settings.write(layout.folder());
+      settings.write(layout.directory());
       return open(layout);
     } catch (BusyException busy) {
       System.err.println(busy.getMessage());
@@ -92,13 +92,13 @@ final class TmuxCommand implements Callable<Integer> {
     }
     writeStartScript(layout);
     int size = layout.size();
-    String session = session(layout.folder());
-    tmux("new-session", "-d", "-s", session, "-x", "160", "-y", "48", "-c", folder(layout));
+    String session = session(layout.directory());
+    tmux("new-session", "-d", "-s", session, "-x", "160", "-y", "48", "-c", directory(layout));
     tmux("set-option", "-t", session, "mouse", "on");
     tmux("set-option", "-t", session, "pane-border-status", "top");
     tmux("set-option", "-t", session, "pane-border-format", " #{pane_title} ");
     nameKeys(session);
-    tmux("split-window", "-h", "-t", session + ":0.0", "-c", folder(layout));
+    tmux("split-window", "-h", "-t", session + ":0.0", "-c", directory(layout));
     splitIntoRows(session, 0, layout);
     splitIntoRows(session, size, layout);
     for (long node : layout.nodes()) {
@@ -121,7 +121,7 @@ final class TmuxCommand implements Callable<Integer> {
     new ProcessBuilder("tmux", "-L", SERVER, "attach", "-t", session).inheritIO().start().waitFor();
     try {
       // One at a time and before their shells, so that the recording shows each node stop.
-      new ProcessRegistry(layout.folder()).stopAll();
+      new ProcessRegistry(layout.directory()).stopAll();
     } finally {
       // The session is already gone if the user has closed all panes.
       command("kill-session", "-t", "=" + session)
@@ -130,7 +130,8 @@ final class TmuxCommand implements Callable<Integer> {
           .waitFor();
     }
     System.out.println("The session is closed and all its nodes are stopped.");
-    System.out.println("To replay the run: balsa page " + layout.folder().resolve(Recording.FILE));
+    System.out.println(
+        "To replay the run: balsa page " + layout.directory().resolve(Recording.FILE));
     return ExitCode.DONE.number();
   }
 
@@ -155,17 +156,17 @@ final class TmuxCommand implements Callable<Integer> {
     for (int row = 1; row < rows; row++) {
       int share = 100 - 100 / (rows - row + 1);
       String above = session + ":0." + (pane + row - 1);
-      tmux("split-window", "-v", "-l", share + "%", "-t", above, "-c", folder(layout));
+      tmux("split-window", "-v", "-l", share + "%", "-t", above, "-c", directory(layout));
     }
   }
 
-  private static String session(Path folder) {
-    String name = folder.toAbsolutePath().normalize().getFileName().toString();
+  private static String session(Path directory) {
+    String name = directory.toAbsolutePath().normalize().getFileName().toString();
     return name.replaceAll("[^A-Za-z0-9_-]", "_");
   }
 
-  private static String folder(Layout layout) {
-    return layout.folder().toAbsolutePath().normalize().toString();
+  private static String directory(Layout layout) {
+    return layout.directory().toAbsolutePath().normalize().toString();
   }
 
   /**

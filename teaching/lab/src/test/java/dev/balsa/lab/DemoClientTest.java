@@ -80,11 +80,11 @@ class DemoClientTest {
   void lc25_firstTwoLeadersWriteFirstAndSecondValue() {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
-      one.leads(1);
+      one.setLeaderTerm(1);
       Await.until("write 1 is reported", () -> doneCount() == 1);
       assertThat(cell.value()).isEqualTo("first");
-      one.leads(0);
-      two.leads(2);
+      one.setLeaderTerm(0);
+      two.setLeaderTerm(2);
       Await.until("write 2 is reported", () -> doneCount() == 2);
       assertThat(cell.value()).isEqualTo("second");
     }
@@ -95,10 +95,10 @@ class DemoClientTest {
   void s10_thirdLeaderWritesNothing() {
     cell.set("second");
     try (DemoClient client = client(0)) {
-      client.leads(3);
+      client.setLeaderTerm(3);
       Await.until("read 1 is made", () -> cell.reads() == 1);
-      client.leads(0);
-      client.leads(4);
+      client.setLeaderTerm(0);
+      client.setLeaderTerm(4);
       Await.until("read 2 is made", () -> cell.reads() == 2);
     }
     assertThat(cell.writes()).isZero();
@@ -108,7 +108,7 @@ class DemoClientTest {
   @Test
   void lc31_followerWritesNothing() {
     try (DemoClient client = client(0)) {
-      client.leads(0);
+      client.setLeaderTerm(0);
     }
     assertThat(cell.reads()).isZero();
   }
@@ -117,12 +117,12 @@ class DemoClientTest {
   void writesOnceEvenIfReelected() {
     try (DemoClient one = client(0);
         DemoClient two = client(0)) {
-      one.leads(1);
+      one.setLeaderTerm(1);
       Await.until("write 1 is reported", () -> doneCount() == 1);
-      one.leads(1);
-      one.leads(0);
-      one.leads(2);
-      two.leads(3);
+      one.setLeaderTerm(1);
+      one.setLeaderTerm(0);
+      one.setLeaderTerm(2);
+      two.setLeaderTerm(3);
       Await.until("write 2 is reported", () -> doneCount() == 2);
     }
     assertThat(cell.reads()).isEqualTo(2);
@@ -132,9 +132,9 @@ class DemoClientTest {
   @Test
   void s4_leadershipLostDuringPauseWritesNothing() {
     try (DemoClient client = client(600_000)) {
-      client.leads(1);
-      client.leads(0);
-      client.leads(2);
+      client.setLeaderTerm(1);
+      client.setLeaderTerm(0);
+      client.setLeaderTerm(2);
     }
     assertThat(cell.reads()).isZero();
     assertThat(done).isEmpty();
@@ -143,10 +143,10 @@ class DemoClientTest {
   @Test
   void leadershipLostBetweenReadAndWriteWritesNothing() {
     DemoClient[] holder = new DemoClient[1];
-    cell.betweenReadAndWrite = () -> holder[0].leads(0);
+    cell.betweenReadAndWrite = () -> holder[0].setLeaderTerm(0);
     try (DemoClient client = client(0)) {
       holder[0] = client;
-      client.leads(1);
+      client.setLeaderTerm(1);
       Await.until("read 1 is made", () -> cell.reads() == 1);
     }
     assertThat(cell.writes()).isZero();
@@ -156,7 +156,7 @@ class DemoClientTest {
   void failedCompareAndSetIsNotReported() {
     cell.betweenReadAndWrite = () -> cell.value = "another client's";
     try (DemoClient client = client(0)) {
-      client.leads(1);
+      client.setLeaderTerm(1);
       Await.until("write 1 is made", () -> cell.writes() == 1);
     }
     assertThat(cell.value()).isEqualTo("another client's");
@@ -169,13 +169,13 @@ class DemoClientTest {
         new RequestException.NotDone(
             RequestException.NotDone.Reason.NO_LEADER, "there is no leader");
     try (DemoClient client = client(0)) {
-      client.leads(1);
+      client.setLeaderTerm(1);
       Await.until("read 1 is made", () -> cell.reads() == 1);
       synchronized (cell) {
         cell.trouble = null;
       }
-      client.leads(0);
-      client.leads(2);
+      client.setLeaderTerm(0);
+      client.setLeaderTerm(2);
       Await.until("write 1 is reported", () -> doneCount() == 1);
     }
     assertThat(cell.value()).isEqualTo("first");

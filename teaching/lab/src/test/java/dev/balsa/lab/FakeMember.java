@@ -76,8 +76,7 @@ public final class FakeMember implements AutoCloseable {
   private final class Methods extends HandlerRegistry
       implements MethodDescriptor.Marshaller<byte[]> {
     @Override
-    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
-        String name, @Nullable String authority) {
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String ca) {
       var handler = handlers.get(name);
       if (handler == null) {
         return null;

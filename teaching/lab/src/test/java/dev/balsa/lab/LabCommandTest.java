@@ -3,7 +3,7 @@ package dev.balsa.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.lab.mirror.FolderSettings;
+import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.server.process.ExitCode;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class LabCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private int lab(String... arguments) {
     CommandLine line = new CommandLine(new LabCommand());
@@ -32,7 +32,7 @@ class LabCommandTest {
   }
 
   private String dir() {
-    return folder.resolve("lab").toString();
+    return directory.resolve("lab").toString();
   }
 
   @Test
@@ -48,34 +48,35 @@ class LabCommandTest {
     assertThat(lab("explain", "--dir", dir(), "--node", "4")).isEqualTo(2);
     assertThat(lab("init", "--srn", "../x")).isEqualTo(2);
     assertThat(lab("dance")).isEqualTo(2);
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test
   void directoryStoresClusterSize() throws IOException {
     // Nothing listens on the client port of node 5.
-    FolderSettings settings =
-        new FolderSettings(5, Ports.reserve() - Layout.CLIENT_PORT_OFFSET - 4);
-    settings.write(folder);
-    String dir = folder.toString();
+    DirectorySettings settings =
+        new DirectorySettings(5, Ports.reserve() - Layout.CLIENT_PORT_OFFSET - 4);
+    settings.write(directory);
+    String dir = directory.toString();
     assertThat(lab("explain", "--dir", dir, "--node", "6")).isEqualTo(ExitCode.USAGE.number());
     // Node 5 exists but is not responding.
     assertThat(lab("explain", "--dir", dir, "--node", "5")).isEqualTo(ExitCode.FAILED.number());
     assertThat(lab("explain", "--dir", dir, "--node", "5", "--size", "4"))
         .isEqualTo(ExitCode.USAGE.number());
-    assertThat(FolderSettings.read(folder)).isEqualTo(settings);
+    assertThat(DirectorySettings.read(directory)).isEqualTo(settings);
 
     assertThat(lab("reset", "--dir", dir)).isZero();
-    assertThat(folder.resolve("node5_CUSTOMLOG.log")).isEmptyFile();
+    assertThat(directory.resolve("node5_CUSTOMLOG.log")).isEmptyFile();
   }
 
   @Test
   void invalidSettingsErrorNamesFile() throws IOException {
-    new FolderSettings(5, 18_000).write(folder);
-    Path file = folder.resolve(".lab/settings");
+    new DirectorySettings(5, 18_000).write(directory);
+    Path file = directory.resolve(".lab/settings");
     Files.writeString(file, "size=many\n");
-    assertThatThrownBy(() -> FolderSettings.read(folder)).hasMessageContaining(file.toString());
-    assertThat(lab("explain", "--dir", folder.toString(), "--node", "1"))
+    assertThatThrownBy(() -> DirectorySettings.read(directory))
+        .hasMessageContaining(file.toString());
+    assertThat(lab("explain", "--dir", directory.toString(), "--node", "1"))
         .isEqualTo(ExitCode.USAGE.number());
   }
 
@@ -86,21 +87,23 @@ class LabCommandTest {
       String port = Integer.toString(socket.getLocalPort());
       assertThat(lab("--auto", "--dir", dir(), "--base-port", port))
           .isEqualTo(ExitCode.ADDRESS_BUSY.number());
-      assertThat(folder).isEmptyDirectory();
+      assertThat(directory).isEmptyDirectory();
     }
   }
 
   @Test
   void lc51_runningNodeBlocksRunAndReset() throws IOException {
-    new ProcessRegistry(folder).enter(1);
-    assertThat(lab("--auto", "--dir", folder.toString())).isEqualTo(ExitCode.SECOND_COPY.number());
-    assertThat(lab("reset", "--dir", folder.toString())).isEqualTo(ExitCode.SECOND_COPY.number());
-    assertThat(folder.resolve("transcript.txt")).doesNotExist();
+    new ProcessRegistry(directory).register(1);
+    assertThat(lab("--auto", "--dir", directory.toString()))
+        .isEqualTo(ExitCode.SECOND_COPY.number());
+    assertThat(lab("reset", "--dir", directory.toString()))
+        .isEqualTo(ExitCode.SECOND_COPY.number());
+    assertThat(directory.resolve("transcript.txt")).doesNotExist();
   }
 
   @Test
   void resetRejectsNonLabDirectory() {
-    assertThat(lab("reset", "--dir", folder.toString())).isEqualTo(ExitCode.USAGE.number());
+    assertThat(lab("reset", "--dir", directory.toString())).isEqualTo(ExitCode.USAGE.number());
   }
 
   @Test

@@ -34,23 +34,23 @@ class LabNodeTest {
   /** The first ports of reserved blocks that no layout uses yet. */
   private static final Set<Integer> SPARE_BLOCKS = new HashSet<>();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static int run(LabNodeArguments arguments) {
-    return LabNode.run(arguments, MemberSettings.STANDARD, ServerSettings.STANDARD);
+    return LabNode.run(arguments, MemberSettings.DEFAULT, ServerSettings.DEFAULT);
   }
 
   private Layout layout() {
-    return freeLayout(folder, 1);
+    return freeLayout(directory, 1);
   }
 
   /** Returns a layout whose peer ports and client ports, a fixed distance apart, are reserved. */
-  static synchronized Layout freeLayout(Path folder, int size) {
+  static synchronized Layout freeLayout(Path directory, int size) {
     while (true) {
       int block = Ports.reserve(99).getFirst();
       int basePort = block - Layout.CLIENT_PORT_OFFSET;
       if (SPARE_BLOCKS.remove(basePort)) {
-        return new Layout(folder, size, basePort);
+        return new Layout(directory, size, basePort);
       }
       SPARE_BLOCKS.add(block);
     }
@@ -76,7 +76,7 @@ class LabNodeTest {
           .singleElement()
           .asString()
           .startsWith("Node 1 of 1 runs at " + layout.address(1));
-      assertThat(new ProcessRegistry(folder).alive())
+      assertThat(new ProcessRegistry(directory).alive())
           .singleElement()
           .matches(r -> r.pid() == node.pid());
       Await.until(
@@ -104,7 +104,7 @@ class LabNodeTest {
       assertThat(again.awaitExit(TIMEOUT_MILLIS)).isEqualTo(ExitCode.INTERRUPTED.number());
       assertThat(printed(layout, "out").lines().toList().getLast()).isEqualTo("Node 1 stops.");
       assertThat(printed(layout, "err")).doesNotContain("\tat ", "INFO");
-      assertThat(new ProcessRegistry(folder).alive()).isEmpty();
+      assertThat(new ProcessRegistry(directory).alive()).isEmpty();
     }
   }
 
@@ -125,7 +125,7 @@ class LabNodeTest {
   @Test
   void lc08_unknownNodeCreatesNoFiles() throws Exception {
     LabNodeArguments arguments = new LabNodeArguments();
-    arguments.folder = folder.resolve("lab");
+    arguments.directory = directory.resolve("lab");
     arguments.node = 4;
     assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
     arguments.node = 1;
@@ -134,7 +134,7 @@ class LabNodeTest {
     arguments.edition = "standard";
     arguments.pauseSeconds = Double.NaN;
     assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test
@@ -145,11 +145,11 @@ class LabNodeTest {
     arguments.node = 1;
     arguments.size = 1;
     arguments.basePort = layout.basePort();
-    arguments.folder = folder;
+    arguments.directory = directory;
     Files.createDirectories(layout.store(1).getParent());
     Files.createFile(layout.store(1));
     assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
-    arguments.folder = Files.createFile(folder.resolve("a-file"));
+    arguments.directory = Files.createFile(directory.resolve("a-file"));
     assertThat(run(arguments)).isEqualTo(ExitCode.USAGE.number());
   }
 }

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class LabPageTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private URI page = URI.create("http://localhost/");
 
   /** Posts an action, as the page's buttons do. */
-  private String ask(String action) throws Exception {
+  private String post(String action) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(page.resolve("/act"))
             .header("X-Balsa-Key", page.getFragment().substring("key=".length()))
@@ -54,8 +54,8 @@ class LabPageTest {
 
   @Test
   void actionsReachNodesAndAreRecorded() throws Exception {
-    Layout layout = LabNodeTest.freeLayout(folder, 2);
-    Path recording = folder.resolve(Recording.FILE);
+    Layout layout = LabNodeTest.freeLayout(directory, 2);
+    Path recording = directory.resolve(Recording.FILE);
     try (LocalCluster cluster =
             new LabNodes(layout, Launch.java(NodeMain.class), List.of("--no-demo")).cluster();
         Observation seen = Observation.ofChildren(layout, cluster, "V");
@@ -65,26 +65,26 @@ class LabPageTest {
                 0,
                 new PageServer.Source.Live(seen.events(), new LabActions(cluster)))) {
       page = server.address();
-      assertThat(ask("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
+      assertThat(post("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
       // A write fails, or has an unknown outcome, whenever an election is in progress.
       Await.until(
           "a write succeeds",
           () ->
-              ask("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}")
+              post("{\"what\":\"propose\",\"one\":1,\"text\":\"{\\\"V\\\":\\\"soup\\\"}\"}")
                   .isEmpty());
       awaitLine(recording, "\"persist\"", "soup");
-      assertThat(ask("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
+      assertThat(post("{\"what\":\"cut\",\"one\":1,\"two\":2}")).isEmpty();
       awaitLine(recording, "\"cut\"", "\"from\":1");
       awaitLine(recording, "\"explained\"", "\"node\":1", "can reach 1 of 2 voters");
       awaitLine(recording, "\"explained\"", "\"node\":2", "can reach 1 of 2 voters");
-      assertThat(ask("{\"what\":\"heal\"},{\"what\":\"pause\",\"one\":2}")).isEmpty();
+      assertThat(post("{\"what\":\"heal\"},{\"what\":\"pause\",\"one\":2}")).isEmpty();
       awaitLine(recording, "\"mended\"");
       awaitLine(recording, "\"paused\"", "\"node\":2");
-      assertThat(ask("{\"what\":\"resume\",\"one\":2},{\"what\":\"kill\",\"one\":1}")).isEmpty();
+      assertThat(post("{\"what\":\"resume\",\"one\":2},{\"what\":\"kill\",\"one\":1}")).isEmpty();
       awaitLine(recording, "\"stopped\"", "\"node\":1", "killed");
-      assertThat(ask("{\"what\":\"kill\",\"one\":1}")).contains("node 1 is not running");
-      assertThat(ask("{\"what\":\"kill\",\"one\":3}")).contains("unknown node 3");
-      assertThat(ask("{\"what\":\"interrupt\",\"one\":2}")).isEmpty();
+      assertThat(post("{\"what\":\"kill\",\"one\":1}")).contains("node 1 is not running");
+      assertThat(post("{\"what\":\"kill\",\"one\":3}")).contains("unknown node 3");
+      assertThat(post("{\"what\":\"interrupt\",\"one\":2}")).isEmpty();
       awaitLine(recording, "\"stopped\"", "\"node\":2", "interrupted");
     }
     assertThat(Recording.read(recording)).startsWith("{\"kind\":\"recording\"");

@@ -13,10 +13,10 @@ final class NodeMain {
   @Mixin private LabNodeArguments arguments = new LabNodeArguments();
 
   @Option(names = "--snapshot-every")
-  private long everyBytes = SnapshotLimits.STANDARD.everyBytes();
+  private long everyBytes = SnapshotLimits.DEFAULT.everyBytes();
 
   @Option(names = "--snapshot-kept")
-  private long keptBytes = SnapshotLimits.STANDARD.keptBytes();
+  private long keptBytes = SnapshotLimits.DEFAULT.keptBytes();
 
   private NodeMain() {}
 
@@ -25,10 +25,10 @@ final class NodeMain {
     new CommandLine(main)
         .registerConverter(long.class, NodeMain::number)
         .parseArgs(Arrays.copyOfRange(words, 1, words.length));
-    SnapshotLimits snapshots = SnapshotLimits.STANDARD.withLog(main.everyBytes, main.keptBytes);
+    SnapshotLimits snapshots = SnapshotLimits.DEFAULT.withLog(main.everyBytes, main.keptBytes);
     System.exit(
         LabNode.run(
-            main.arguments, MemberSettings.STANDARD.with(snapshots), ServerSettings.STANDARD));
+            main.arguments, MemberSettings.DEFAULT.with(snapshots), ServerSettings.DEFAULT));
   }
 
   private static long number(String text) {

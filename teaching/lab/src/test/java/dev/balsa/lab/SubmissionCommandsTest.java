@@ -7,7 +7,7 @@ import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.replay.SimulatedRun;
 import dev.balsa.lab.submission.Archive;
 import dev.balsa.lab.submission.Course;
-import dev.balsa.lab.submission.HandIn;
+import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.process.ExitCode;
@@ -28,7 +28,7 @@ import picocli.CommandLine;
 class SubmissionCommandsTest {
   private static final String FILE = "B_PES1UG20CS001_Asha-Rao_E4";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private StringWriter printed = new StringWriter();
 
@@ -42,15 +42,15 @@ class SubmissionCommandsTest {
   @BrowserTest
   void finishedExerciseIsSubmittedAndChecked() throws Exception {
     Prerequisites.require(Browser.find().isPresent(), "no Chromium or Chrome is installed");
-    HandIn.folder(folder, HandIn.ASHA, 0);
-    Files.writeString(folder.resolve("run.ndjson"), "{\"kind\":\"recording\",\"schema\":1}\n");
-    Files.writeString(folder.resolve("quiz.json"), HandIn.quiz(9));
-    Files.writeString(folder.resolve("challenges.txt"), "a link\n");
-    Files.writeString(folder.resolve("notes.txt"), "mine");
+    LabFixtures.directory(directory, LabFixtures.ASHA, 0);
+    Files.writeString(directory.resolve("run.ndjson"), "{\"kind\":\"recording\",\"schema\":1}\n");
+    Files.writeString(directory.resolve("quiz.json"), LabFixtures.quiz(9));
+    Files.writeString(directory.resolve("challenges.txt"), "a link\n");
+    Files.writeString(directory.resolve("notes.txt"), "mine");
 
-    assertThat(lab("submit", "--dir", folder.toString())).isZero();
+    assertThat(lab("submit", "--dir", directory.toString())).isZero();
 
-    Path archive = folder.resolve(FILE + ".zip");
+    Path archive = directory.resolve(FILE + ".zip");
     try (ZipFile zip = new ZipFile(archive.toFile())) {
       assertThat(zip.stream().map(each -> each.getName()))
           .contains(
@@ -68,68 +68,69 @@ class SubmissionCommandsTest {
               "student.json")
           .doesNotContain("notes.txt", "run.ndjson");
     }
-    assertThat(folder.resolve(FILE + ".html")).isNotEmptyFile();
+    assertThat(directory.resolve(FILE + ".html")).isNotEmptyFile();
     assertThat(lab("check", archive.toString())).isZero();
-    assertThat(lab("check", folder.toString())).isZero();
+    assertThat(lab("check", directory.toString())).isZero();
 
     // Without the launcher there is no challenges.jar, so grade fails although submit succeeded.
-    assertThat(lab("grade", folder.toString(), "--reports", folder + "/reports"))
+    assertThat(lab("grade", directory.toString(), "--reports", directory + "/reports"))
         .isEqualTo(ExitCode.FAILED.number());
     assertThat(printed.toString()).contains("Cannot replay the challenges.");
   }
 
   @Test
   void rejectsUnfinishedExercise() throws IOException {
-    String dir = folder.toString();
+    String dir = directory.toString();
     assertThat(lab("submit", "--dir", dir))
         .as("no working directory")
         .isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("init", "--dir", dir, "--srn", "PES1UG20CS001")).isZero();
     assertThat(lab("submit", "--dir", dir)).as("no name").isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("init", "--dir", dir, "--name", "Asha Rao", "--section", "B")).isZero();
-    assertThat(Student.of(folder)).isEqualTo(HandIn.ASHA);
+    assertThat(Student.of(directory)).isEqualTo(LabFixtures.ASHA);
     assertThat(lab("submit", "--dir", dir)).as("not done").isEqualTo(ExitCode.FAILED.number());
     assertThat(lab("check", dir)).isEqualTo(ExitCode.FAILED.number());
-    new ProcessRegistry(folder).enter(1);
+    new ProcessRegistry(directory).register(1);
     assertThat(lab("submit", "--dir", dir)).as("running").isEqualTo(ExitCode.SECOND_COPY.number());
-    assertThat(folder.resolve(FILE + ".zip")).doesNotExist();
+    assertThat(directory.resolve(FILE + ".zip")).doesNotExist();
   }
 
   @Test
   void initRejectsStudentChangeAfterRun() throws Exception {
-    HandIn.folder(folder, HandIn.ASHA, 0);
-    assertThat(lab("init", "--dir", folder.toString(), "--srn", "OTHER"))
+    LabFixtures.directory(directory, LabFixtures.ASHA, 0);
+    assertThat(lab("init", "--dir", directory.toString(), "--srn", "OTHER"))
         .isEqualTo(ExitCode.USAGE.number());
-    assertThat(Student.of(folder)).isEqualTo(HandIn.ASHA);
+    assertThat(Student.of(directory)).isEqualTo(LabFixtures.ASHA);
   }
 
   @Test
   void missingPathIsUsageError() {
-    assertThat(lab("check", folder.resolve("x.zip").toString())).isEqualTo(ExitCode.USAGE.number());
-    assertThat(lab("grade", folder.resolve("x").toString())).isEqualTo(ExitCode.USAGE.number());
+    assertThat(lab("check", directory.resolve("x.zip").toString()))
+        .isEqualTo(ExitCode.USAGE.number());
+    assertThat(lab("grade", directory.resolve("x").toString())).isEqualTo(ExitCode.USAGE.number());
     assertThat(lab("grade")).isEqualTo(ExitCode.USAGE.number());
   }
 
   @Test
   void gradingNothingFails() throws IOException {
-    assertThat(lab("grade", folder.toString())).isEqualTo(ExitCode.FAILED.number());
+    assertThat(lab("grade", directory.toString())).isEqualTo(ExitCode.FAILED.number());
     assertThat(printed.toString()).contains("No submissions were found");
-    Path corrupt = Files.writeString(folder.resolve("download.zip"), "<html>Please log in");
+    Path corrupt = Files.writeString(directory.resolve("download.zip"), "<html>Please log in");
     assertThat(lab("grade", "--json", corrupt.toString())).isEqualTo(ExitCode.FAILED.number());
   }
 
   @Test
   void newRunDoesNotDeleteFinishedRun() throws Exception {
-    HandIn.folder(folder, HandIn.ASHA, 0);
-    assertThat(lab("rounds", "--count", "1", "--dir", folder.toString()))
+    LabFixtures.directory(directory, LabFixtures.ASHA, 0);
+    assertThat(lab("rounds", "--count", "1", "--dir", directory.toString()))
         .isEqualTo(ExitCode.USAGE.number());
-    assertThat(lab("check", "--json", folder.toString())).isZero();
+    assertThat(lab("check", "--json", directory.toString())).isZero();
     assertThat(printed.toString()).contains("\"2c\":true");
   }
 
   @Test
   void courseProfileAppliesToLabAndGrading() throws Exception {
-    String profile = folder.resolve("cs440.properties").toString();
+    String profile = directory.resolve("cs440.properties").toString();
     Files.writeString(
         Path.of(profile),
         """
@@ -140,7 +141,7 @@ class SubmissionCommandsTest {
         first-value = red
         second-value = blue
         """);
-    Path dir = folder.resolve("work");
+    Path dir = directory.resolve("work");
     assertThat(lab("init", "--course", profile, "--dir", dir.toString(), "--id", "jd7")).isZero();
     assertThat(lab("init", "--dir", dir.toString(), "--name", "Jane Doe")).isZero();
     Assignment values = LabNodeArguments.assignment(dir, null, null, null);
@@ -151,11 +152,11 @@ class SubmissionCommandsTest {
         .isEqualTo(ExitCode.FAILED.number());
 
     Student jane = Student.of(dir);
-    HandIn.folder(dir, jane, SimulatedRun.exercise(values, false));
+    LabFixtures.directory(dir, jane, SimulatedRun.exercise(values, false));
     Path archive = Archive.write(dir, Course.of(dir).archive(jane), Map.of());
     assertThat(archive).hasFileName("raft-jd7.zip");
     assertThat(lab("check", archive.toString())).isZero();
-    String reports = folder.resolve("reports").toString();
+    String reports = directory.resolve("reports").toString();
     assertThat(lab("grade", archive.toString(), "--course", profile, "--reports", reports))
         .isZero();
     assertThat(printed.toString())

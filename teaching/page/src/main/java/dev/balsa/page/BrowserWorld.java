@@ -59,7 +59,7 @@ public final class BrowserWorld {
                 new Plan.Links(delayMicrosMin, delayMicrosMax, 0, 0),
                 new Plan.Disks(syncMicrosMin, syncMicrosMax),
                 new Plan.Load(0, 1, 24),
-                new Plan.Trouble(0, DAY_MILLIS, 0)));
+                new Plan.FaultSchedule(0, DAY_MILLIS, 0)));
     world = fresh;
     lines = new EventLines(fresh);
     return lines().write(fresh.seen());
@@ -97,12 +97,12 @@ public final class BrowserWorld {
   public static String act(String what, int one, int two, String text) {
     switch (what) {
       case "kill" -> world().kill(one);
-      case "power" -> world().cutPower(one);
+      case "power" -> world().powerOff(one);
       case "start" -> world().start(one);
       case "pause" -> world().pause(one, world().nowNanos() + two * NANOS_PER_MILLI);
       case "hang" -> world().hangDisk(one, world().nowNanos() + two * NANOS_PER_MILLI);
       case "cut" -> world().cut(one, two);
-      case "mend" -> world().mend(one, two);
+      case "mend" -> world().restore(one, two);
       case "heal" -> world().heal();
       case "propose" ->
           world()
@@ -159,7 +159,7 @@ public final class BrowserWorld {
     Attempt current = Objects.requireNonNull(attempt);
     boolean possible = current.play(Move.parse(move, Challenge.of(challenge).nodes()).get(0));
     return new JsonWriter()
-        .truth("possible", possible)
+        .bool("possible", possible)
         .text("outcome", current.outcome().name())
         .text("detail", current.detail())
         .number("nanos", current.nowNanos())

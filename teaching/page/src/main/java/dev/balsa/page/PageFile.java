@@ -37,12 +37,12 @@ public final class PageFile {
   private static final Pattern RENAMED = Pattern.compile("([\\w$]+)\\s+as\\s+([\\w$]+)");
   private static final Path CORE = Path.of("core.js");
 
-  private final Path folder;
+  private final Path directory;
   private final Set<Path> seen = new HashSet<>();
   private final Map<Path, String> modules = new LinkedHashMap<>();
 
-  private PageFile(Path folder, String core, String version) {
-    this.folder = folder;
+  private PageFile(Path directory, String core, String version) {
+    this.directory = directory;
     seen.add(CORE);
     modules.put(CORE, core(core, version));
   }
@@ -73,20 +73,21 @@ public final class PageFile {
   /**
    * Returns the bundled page.
    *
-   * @param folder the directory that contains {@code index.html} and the files that it references
+   * @param directory the directory that contains {@code index.html} and the files that it
+   *     references
    * @param core the source of the module {@code core.js}
    * @param version identifies the core in links
    */
-  static String join(Path folder, String core, String version) throws IOException {
-    return new PageFile(folder, core, version).join();
+  static String join(Path directory, String core, String version) throws IOException {
+    return new PageFile(directory, core, version).join();
   }
 
   private String join() throws IOException {
-    String index = Files.readString(folder.resolve("index.html"));
+    String index = Files.readString(directory.resolve("index.html"));
     StringBuilder style = new StringBuilder();
     Matcher styles = STYLE.matcher(index);
     while (styles.find()) {
-      style.append(dense(Files.readString(folder.resolve(styles.group(1)))));
+      style.append(minify(Files.readString(directory.resolve(styles.group(1)))));
     }
     Matcher script = SCRIPT.matcher(index);
     if (!script.find()) {
@@ -114,17 +115,17 @@ public final class PageFile {
     if (!seen.add(name)) {
       return;
     }
-    String text = Files.readString(folder.resolve(name));
+    String text = Files.readString(directory.resolve(name));
     Matcher imports = IMPORT.matcher(text);
     while (imports.find()) {
       add(name.resolveSibling(imports.group(1)).normalize());
     }
     String body = EXPORT.matcher(IMPORT.matcher(text).replaceAll("")).replaceAll("");
-    modules.put(name, dense(body).strip() + "\n");
+    modules.put(name, minify(body).strip() + "\n");
   }
 
   /** Strips comments and indentation. String literals therefore must not span lines. */
-  private static String dense(String text) {
+  private static String minify(String text) {
     return INDENT.matcher(COMMENT.matcher(text).replaceAll("")).replaceAll("");
   }
 

@@ -16,10 +16,10 @@ final class Clients {
   private final World world;
   private final Plan.Load load;
   private final long untilNanos;
-  private final Chance chance;
+  private final SplitMix64 chance;
   private long commands;
 
-  Clients(World world, Plan plan, long untilNanos, Chance chance) {
+  Clients(World world, Plan plan, long untilNanos, SplitMix64 chance) {
     this.world = world;
     this.load = plan.load();
     this.untilNanos = untilNanos;

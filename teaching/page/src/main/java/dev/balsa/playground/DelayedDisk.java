@@ -31,7 +31,7 @@ final class DelayedDisk {
   private final World world;
   private final Machine machine;
   private final Plan.Disks disks;
-  private final Chance chance;
+  private final SplitMix64 chance;
 
   private HardState hardState = HardState.INITIAL;
   private final List<Entry> log = new ArrayList<>();
@@ -41,9 +41,9 @@ final class DelayedDisk {
   private List<Effect.ToLog> waiting = new ArrayList<>();
   private List<Effect.ToLog> group = new ArrayList<>();
   private long hangsUntilNanos;
-  private int life;
+  private int incarnation;
 
-  DelayedDisk(World world, Machine machine, Plan.Disks disks, Chance chance) {
+  DelayedDisk(World world, Machine machine, Plan.Disks disks, SplitMix64 chance) {
     this.world = world;
     this.machine = machine;
     this.disks = disks;
@@ -78,7 +78,7 @@ final class DelayedDisk {
     Snapshot taken = new Snapshot(meta, List.copyOf(log.subList(0, (int) meta.index())));
     afterSync(() -> {
       snapshot = taken;
-      machine.hear(new Event.SnapshotTaken(meta, meta.index()));
+      machine.enqueue(new Event.SnapshotTaken(meta, meta.index()));
     });
   }
 
@@ -86,16 +86,16 @@ final class DelayedDisk {
   void receive(Snapshot sent) {
     afterSync(() -> {
       received = sent;
-      machine.hear(new Event.SnapshotReceived(sent.meta()));
+      machine.enqueue(new Event.SnapshotReceived(sent.meta()));
     });
   }
 
   private void afterSync(Runnable action) {
-    int began = life;
+    int began = incarnation;
     world.at(
         Math.max(syncedNanos(), hangsUntilNanos),
         () -> {
-          if (life == began) {
+          if (incarnation == began) {
             action.run();
           }
         });
@@ -125,11 +125,11 @@ final class DelayedDisk {
   }
 
   private void finishAt(long nanos) {
-    int began = life;
+    int began = incarnation;
     world.at(
         nanos,
         () -> {
-          if (life != began) {
+          if (incarnation != began) {
             return;
           }
           if (hangsUntilNanos > world.nowNanos()) {
@@ -150,16 +150,16 @@ final class DelayedDisk {
           attested.addAll(write.thenSend());
           synced = write.sequence();
         }
-        case Effect.ReadLog read -> machine.hear(read(read));
+        case Effect.ReadLog read -> machine.enqueue(read(read));
       }
     }
     group.clear();
     if (synced > 0) {
-      world.saw(new WorldEvent.Synced(machine.id(), synced));
+      world.emit(new WorldEvent.Synced(machine.id(), synced));
       for (Message message : attested) {
         machine.send(message);
       }
-      machine.hear(new Event.Persisted(synced));
+      machine.enqueue(new Event.Persisted(synced));
     }
     if (!waiting.isEmpty()) {
       beginGroup();
@@ -214,14 +214,14 @@ final class DelayedDisk {
       }
     }
     int lost = writes(waiting);
-    forget();
+    discardPending();
     return lost;
   }
 
   /**
    * Simulates a power failure and returns the number of writes that are partly or entirely lost.
    */
-  int cutPower() {
+  int powerOff() {
     int kept = chance.below(writes(group) + 1);
     int lost = writes(waiting) + writes(group) - kept;
     for (Effect.ToLog order : group) {
@@ -235,7 +235,7 @@ final class DelayedDisk {
         kept--;
       }
     }
-    forget();
+    discardPending();
     return lost;
   }
 
@@ -247,8 +247,8 @@ final class DelayedDisk {
     return count;
   }
 
-  private void forget() {
-    life++;
+  private void discardPending() {
+    incarnation++;
     waiting.clear();
     group.clear();
     hangsUntilNanos = 0;

@@ -22,13 +22,13 @@ final class Digest {
 
   private int low = 0x811c9dc5;
   private int high = 0x9747b28c;
-  private int happenings;
+  private int eventCount;
 
   Digest copy() {
     Digest copy = new Digest();
     copy.low = low;
     copy.high = high;
-    copy.happenings = happenings;
+    copy.eventCount = eventCount;
     return copy;
   }
 
@@ -75,7 +75,7 @@ final class Digest {
       case WorldEvent.Dropped dropped -> add(17, dropped.flight(), 0);
       case WorldEvent.Lost lost -> {
         add(3, lost.message().from(), lost.message().to());
-        add(lost.why().name());
+        add(lost.reason().name());
       }
       case WorldEvent.Synced synced -> add(4, synced.member(), synced.sequence());
       case WorldEvent.Stopped stopped -> add(5, stopped.member(), stopped.writesLost());
@@ -88,14 +88,14 @@ final class Digest {
       case WorldEvent.DiskHung hung -> add(9, hung.member(), hung.untilNanos());
       case WorldEvent.LinkCut cut -> add(10, cut.from(), cut.to());
       case WorldEvent.LinksHealed ignored -> add(11);
-      case WorldEvent.LinkMended mended -> add(12, mended.from(), mended.to());
+      case WorldEvent.LinkRestored mended -> add(12, mended.from(), mended.to());
       case WorldEvent.SnapshotSent sent -> {
         add(14, sent.from(), sent.to());
         add(15, sent.index(), sent.arrivesNanos());
       }
     }
-    happenings++;
-    if (happenings % TEXT_EVERY == 0) {
+    eventCount++;
+    if (eventCount % TEXT_EVERY == 0) {
       add(worldEvent.text());
     }
   }
@@ -147,9 +147,9 @@ final class Digest {
         add(35, proposed.id(), proposed.firstIndex());
         add(proposed.count(), proposed.term(), 0);
       }
-      case Effect.Refused refused -> {
-        add(36, refused.id(), refused.leader());
-        add(refused.reason().name());
+      case Effect.Refused rejected -> {
+        add(36, rejected.id(), rejected.leader());
+        add(rejected.reason().name());
       }
       case Effect.Transferred transferred ->
           add(54, transferred.outcome().name().length(), transferred.leader());

@@ -18,7 +18,7 @@ public final class Digests {
     return "seed "
         + seed
         + " happenings "
-        + world.happenings()
+        + world.eventCount()
         + " committed "
         + world.committed().size()
         + " digest "

@@ -25,14 +25,14 @@ public final class EventLines {
   private static final EventJson JSON = new EventJson(Integer.MAX_VALUE, EventLines::text);
 
   private final World world;
-  private final @Nullable MemberState[] told;
-  private final String[] toldProgress = new String[Configuration.VOTERS_MAX];
+  private final @Nullable MemberState[] reportedStates;
+  private final String[] reportedProgress = new String[Configuration.VOTERS_MAX];
   private long written;
 
   /** Creates a formatter for the given world. */
   public EventLines(World world) {
     this.world = world;
-    this.told = new @Nullable MemberState[Configuration.VOTERS_MAX];
+    this.reportedStates = new @Nullable MemberState[Configuration.VOTERS_MAX];
   }
 
   /**
@@ -40,22 +40,22 @@ public final class EventLines {
    *
    * @return newline-terminated lines, or an empty string if nothing has changed
    */
-  public String write(List<WorldEvent> happenings) {
+  public String write(List<WorldEvent> events) {
     StringBuilder out = new StringBuilder();
-    for (WorldEvent worldEvent : happenings) {
+    for (WorldEvent worldEvent : events) {
       write(out, worldEvent);
     }
     for (MemberState member : world.members()) {
       int place = (int) member.id() - 1;
-      if (!member.equals(told[place])) {
-        told[place] = member;
+      if (!member.equals(reportedStates[place])) {
+        reportedStates[place] = member;
         end(out, EventJson.add(line("state", member.id()), member));
       }
       String progress = member.role() == RoleName.LEADER ? progress(member.id()) : "";
-      if (!progress.isEmpty() && !progress.equals(toldProgress[place])) {
+      if (!progress.isEmpty() && !progress.equals(reportedProgress[place])) {
         end(out, line("progress", member.id()).json("followers", progress));
       }
-      toldProgress[place] = progress;
+      reportedProgress[place] = progress;
     }
     return out.toString();
   }
@@ -122,7 +122,7 @@ public final class EventLines {
       case WorldEvent.Dropped dropped ->
           end(out, line("message-dropped").number("flight", dropped.flight()));
       case WorldEvent.Lost lost ->
-          end(out, JSON.add(line("lost"), lost.message()).text("why", word(lost.why())));
+          end(out, JSON.add(line("lost"), lost.message()).text("why", word(lost.reason())));
       case WorldEvent.SnapshotSent sent ->
           end(
               out,
@@ -144,7 +144,7 @@ public final class EventLines {
           end(out, line("disk-hung", hung.member()).number("until", hung.untilNanos()));
       case WorldEvent.LinkCut cut ->
           end(out, line("cut").number("from", cut.from()).number("to", cut.to()));
-      case WorldEvent.LinkMended mended ->
+      case WorldEvent.LinkRestored mended ->
           end(out, line("mended").number("from", mended.from()).number("to", mended.to()));
       case WorldEvent.LinksHealed ignored -> end(out, line("healed"));
     }
@@ -197,8 +197,8 @@ public final class EventLines {
     };
   }
 
-  private static String word(WorldEvent.Loss why) {
-    return switch (why) {
+  private static String word(WorldEvent.Loss reason) {
+    return switch (reason) {
       case CHANCE -> "chance";
       case CUT -> "cut";
       case NOBODY_THERE -> "nobody-there";

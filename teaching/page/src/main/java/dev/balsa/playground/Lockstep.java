@@ -51,7 +51,7 @@ public final class Lockstep {
             new Plan.Links(1, 1, 0, 0),
             new Plan.Disks(1, 1),
             new Plan.Load(0, 1, 24),
-            new Plan.Trouble(0, 86_400_000, 0));
+            new Plan.FaultSchedule(0, 86_400_000, 0));
     world = new World(plan, true, listener);
     world.withholdHints();
     lines = new EventLines(world);

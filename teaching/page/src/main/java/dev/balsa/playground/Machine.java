@@ -29,15 +29,15 @@ final class Machine {
   private final long id;
   private final Configuration configuration;
   private final Plan plan;
-  private final Chance chance;
+  private final SplitMix64 chance;
   private final DelayedDisk disk;
   private final long originNanos;
 
   private @Nullable Raft raft;
-  private int life;
-  private final List<Event> mail = new ArrayList<>();
-  private boolean turnWaits;
-  private boolean tickWaits;
+  private int incarnation;
+  private final List<Event> pendingEvents = new ArrayList<>();
+  private boolean turnPending;
+  private boolean tickPending;
   private long pausedUntilNanos;
 
   /** In lockstep, the clock advances only by this amount. */
@@ -49,7 +49,7 @@ final class Machine {
    * @param configuration the initial configuration, or {@link Configuration#NONE} for a joining
    *     member
    */
-  Machine(World world, Plan plan, Configuration configuration, long id, Chance chance) {
+  Machine(World world, Plan plan, Configuration configuration, long id, SplitMix64 chance) {
     this.world = world;
     this.id = id;
     this.plan = plan;
@@ -105,7 +105,7 @@ final class Machine {
     Raft fresh = new Raft(id, configuration, plan.settings(), chance.next(), found, nowNanos);
     raft = fresh;
     world.safety().started(id, found.hardState(), disk.log());
-    world.saw(
+    world.emit(
         new WorldEvent.Started(
             id, found.hardState().term(), found.hardState().votedFor(), found.lastIndex()));
     tickAt(fresh.deadlineNanos());
@@ -117,30 +117,30 @@ final class Machine {
     }
   }
 
-  void cutPower() {
+  void powerOff() {
     if (raft != null) {
-      stopped(disk.cutPower());
+      stopped(disk.powerOff());
     }
   }
 
   private void stopped(int writesLost) {
     raft = null;
-    life++;
-    mail.clear();
-    turnWaits = false;
-    tickWaits = false;
+    incarnation++;
+    pendingEvents.clear();
+    turnPending = false;
+    tickPending = false;
     pausedUntilNanos = 0;
-    world.saw(new WorldEvent.Stopped(id, writesLost));
+    world.emit(new WorldEvent.Stopped(id, writesLost));
     world.safety().stopped(id);
   }
 
   void pauseUntil(long nanos) {
     pausedUntilNanos = nanos;
-    inThisLife(
+    scheduleInIncarnation(
         nanos,
         () -> {
           if (pausedUntilNanos == nanos) {
-            world.saw(new WorldEvent.Resumed(id));
+            world.emit(new WorldEvent.Resumed(id));
           }
         });
   }
@@ -163,7 +163,7 @@ final class Machine {
   }
 
   void receive(Message message) {
-    hear(new Event.Received(message));
+    enqueue(new Event.Received(message));
   }
 
   void send(Message message) {
@@ -175,19 +175,19 @@ final class Machine {
    * Removes the conflict hint from a rejection, so that the leader backs up one entry at a time.
    */
   private static Message withoutHint(Message message) {
-    if (message instanceof Message.AppendEntriesResponse answer
-        && !answer.success()
-        && answer.prevLogIndex() > 0) {
+    if (message instanceof Message.AppendEntriesResponse response
+        && !response.success()
+        && response.prevLogIndex() > 0) {
       return new Message.AppendEntriesResponse(
-          answer.from(),
-          answer.to(),
-          answer.term(),
-          answer.round(),
+          response.from(),
+          response.to(),
+          response.term(),
+          response.round(),
           false,
-          answer.prevLogIndex(),
+          response.prevLogIndex(),
           0,
-          answer.term(),
-          answer.prevLogIndex() - 1);
+          response.term(),
+          response.prevLogIndex() - 1);
     }
     return message;
   }
@@ -199,34 +199,34 @@ final class Machine {
   }
 
   /** Enqueues an event for the core, or drops it if the member is stopped. */
-  void hear(Event event) {
+  void enqueue(Event event) {
     if (raft == null) {
       return;
     }
-    mail.add(event);
-    if (!turnWaits) {
-      turnWaits = true;
+    pendingEvents.add(event);
+    if (!turnPending) {
+      turnPending = true;
       long nanos =
           chance.between(1, world.isLockstep() ? 1 : TURN_WAITS_MICROS_MAX) * NANOS_PER_MICRO;
-      inThisLife(Math.max(world.nowNanos() + nanos, pausedUntilNanos), this::turn);
+      scheduleInIncarnation(Math.max(world.nowNanos() + nanos, pausedUntilNanos), this::turn);
     }
   }
 
   private void tickAt(long deadlineNanos) {
-    if (!tickWaits && !world.isLockstep()) {
-      tickWaits = true;
-      inThisLife(Math.max(deadlineNanos - originNanos, pausedUntilNanos), this::tick);
+    if (!tickPending && !world.isLockstep()) {
+      tickPending = true;
+      scheduleInIncarnation(Math.max(deadlineNanos - originNanos, pausedUntilNanos), this::tick);
     }
   }
 
   private void tick() {
-    tickWaits = false;
+    tickPending = false;
     Raft running = running();
     if (localNanos(world.nowNanos()) - running.deadlineNanos() < 0) {
       tickAt(running.deadlineNanos());
     } else if (pausedUntilNanos > world.nowNanos()) {
-      tickWaits = true;
-      inThisLife(pausedUntilNanos, this::tick);
+      tickPending = true;
+      scheduleInIncarnation(pausedUntilNanos, this::tick);
     } else {
       turn();
     }
@@ -234,23 +234,23 @@ final class Machine {
 
   private void turn() {
     if (pausedUntilNanos > world.nowNanos()) {
-      inThisLife(pausedUntilNanos, this::turn);
+      scheduleInIncarnation(pausedUntilNanos, this::turn);
       return;
     }
     Raft running = running();
-    turnWaits = false;
-    List<Event> events = List.copyOf(mail);
-    mail.clear();
+    turnPending = false;
+    List<Event> events = List.copyOf(pendingEvents);
+    pendingEvents.clear();
     List<Effect> effects = running.step(localNanos(world.nowNanos()), events);
-    world.saw(new WorldEvent.Turned(id, events, effects));
+    world.emit(new WorldEvent.Turned(id, events, effects));
     world.safety().turned(id, effects);
     for (Effect effect : effects) {
-      carryOut(effect);
+      execute(effect);
     }
     tickAt(running.deadlineNanos());
   }
 
-  private void carryOut(Effect effect) {
+  private void execute(Effect effect) {
     switch (effect) {
       case Effect.ToLog order -> disk.take(order);
       case Effect.Send send -> send(send.message());
@@ -275,12 +275,12 @@ final class Machine {
     return originNanos + (world.isLockstep() ? skippedNanos : worldNanos);
   }
 
-  private void inThisLife(long nanos, Runnable action) {
-    int began = life;
+  private void scheduleInIncarnation(long nanos, Runnable action) {
+    int began = incarnation;
     world.at(
         nanos,
         () -> {
-          if (life == began) {
+          if (incarnation == began) {
             action.run();
           }
         });

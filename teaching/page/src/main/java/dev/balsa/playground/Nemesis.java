@@ -12,9 +12,9 @@ final class Nemesis {
   private final World world;
   private final Plan plan;
   private final long untilNanos;
-  private final Chance chance;
+  private final SplitMix64 chance;
 
-  Nemesis(World world, Plan plan, long untilNanos, Chance chance) {
+  Nemesis(World world, Plan plan, long untilNanos, SplitMix64 chance) {
     this.world = world;
     this.plan = plan;
     this.untilNanos = untilNanos;
@@ -22,40 +22,40 @@ final class Nemesis {
   }
 
   void begin() {
-    if (plan.trouble().pauseMillisMax() > 0) {
-      strikeLater();
+    if (plan.faults().pauseMillisMax() > 0) {
+      scheduleFault();
       world.at(untilNanos, this::repair);
     }
   }
 
-  private void strikeLater() {
+  private void scheduleFault() {
     long nanos =
-        world.nowNanos() + chance.between(1, plan.trouble().pauseMillisMax()) * NANOS_PER_MILLI;
+        world.nowNanos() + chance.between(1, plan.faults().pauseMillisMax()) * NANOS_PER_MILLI;
     if (nanos < untilNanos) {
       world.at(
           nanos,
           () -> {
-            strike();
-            strikeLater();
+            injectFault();
+            scheduleFault();
           });
     }
   }
 
-  private void strike() {
+  private void injectFault() {
     switch (chance.below(19)) {
       case 0 -> withSome(true, world::kill);
-      case 1, 2 -> withSome(true, world::cutPower);
-      case 3 -> world.cutPower(leader());
+      case 1, 2 -> withSome(true, world::powerOff);
+      case 3 -> world.powerOff(leader());
       case 4, 5, 6, 7, 8, 9 -> withSome(false, world::start);
       case 10, 11 -> isolate(leader());
       case 12 -> split();
-      case 13 -> world.cut(anyone(), anyone());
+      case 13 -> world.cut(randomMember(), randomMember());
       case 14, 15 -> world.heal();
       case 16 -> world.hangDisk(leader(), soon());
-      case 17 -> world.pause(anyone(), soon());
+      case 17 -> world.pause(randomMember(), soon());
       default -> {
         for (MemberState member : world.members()) {
-          world.cutPower(member.id());
+          world.powerOff(member.id());
         }
       }
     }
@@ -89,7 +89,7 @@ final class Nemesis {
     }
   }
 
-  private long anyone() {
+  private long randomMember() {
     return chance.between(1, plan.members());
   }
 
@@ -103,7 +103,7 @@ final class Nemesis {
         term = member.term();
       }
     }
-    return leader == 0 ? anyone() : leader;
+    return leader == 0 ? randomMember() : leader;
   }
 
   private void isolate(long member) {

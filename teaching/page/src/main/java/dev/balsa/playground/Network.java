@@ -26,32 +26,32 @@ public final class Network {
 
   private final World world;
   private final Plan.Links links;
-  private final Chance chance;
+  private final SplitMix64 chance;
   private final boolean[][] cut;
-  private final long patienceNanos;
+  private final long snapshotTimeoutNanos;
   private final List<Flight> inFlight = new ArrayList<>();
   private long flights;
 
-  Network(World world, Plan plan, Chance chance) {
+  Network(World world, Plan plan, SplitMix64 chance) {
     this.world = world;
     this.links = plan.links();
     this.chance = chance;
     this.cut = new boolean[Configuration.VOTERS_MAX + 1][Configuration.VOTERS_MAX + 1];
-    this.patienceNanos = plan.settings().electionTimeoutMillis() * NANOS_PER_MILLI;
+    this.snapshotTimeoutNanos = plan.settings().electionTimeoutMillis() * NANOS_PER_MILLI;
   }
 
   void send(Message message) {
     if (isCut(message)) {
-      world.saw(new WorldEvent.Lost(message, WorldEvent.Loss.CUT));
+      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.CUT));
       return;
     }
     if (chance.perMille(links.lostPerMille())) {
-      world.saw(new WorldEvent.Lost(message, WorldEvent.Loss.CHANCE));
+      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.CHANCE));
       return;
     }
-    fly(message);
+    transmit(message);
     if (chance.perMille(links.doubledPerMille())) {
-      fly(message);
+      transmit(message);
     }
   }
 
@@ -59,7 +59,7 @@ public final class Network {
   void send(long from, long to, Snapshot snapshot) {
     long index = snapshot.meta().index();
     long arrivesNanos = arrivalNanos();
-    world.saw(new WorldEvent.SnapshotSent(from, to, index, arrivesNanos));
+    world.emit(new WorldEvent.SnapshotSent(from, to, index, arrivesNanos));
     world.at(
         arrivesNanos,
         () -> {
@@ -68,8 +68,8 @@ public final class Network {
           }
         });
     world.at(
-        arrivesNanos + patienceNanos,
-        () -> world.machine(from).hear(new Event.SnapshotSent(to, index, false)));
+        arrivesNanos + snapshotTimeoutNanos,
+        () -> world.machine(from).enqueue(new Event.SnapshotSent(to, index, false)));
   }
 
   private long arrivalNanos() {
@@ -80,11 +80,11 @@ public final class Network {
         + chance.between(links.delayMicrosMin(), links.delayMicrosMax()) * NANOS_PER_MICRO;
   }
 
-  private void fly(Message message) {
+  private void transmit(Message message) {
     flights++;
     Flight flight = new Flight(flights, message, arrivalNanos());
     inFlight.add(flight);
-    world.saw(new WorldEvent.Sent(message, flight.number, flight.arrivesNanos));
+    world.emit(new WorldEvent.Sent(message, flight.number, flight.arrivesNanos));
     scheduleArrival(flight);
   }
 
@@ -116,7 +116,7 @@ public final class Network {
       return false;
     }
     inFlight.remove(flight);
-    world.saw(new WorldEvent.Dropped(flight.number));
+    world.emit(new WorldEvent.Dropped(flight.number));
     return true;
   }
 
@@ -133,7 +133,7 @@ public final class Network {
       return false;
     }
     flight.arrivesNanos += nanos;
-    world.saw(new WorldEvent.Delayed(flight.number, flight.arrivesNanos));
+    world.emit(new WorldEvent.Delayed(flight.number, flight.arrivesNanos));
     scheduleArrival(flight);
     return true;
   }
@@ -156,9 +156,9 @@ public final class Network {
   private void arrive(Message message) {
     Machine receiver = world.machine(message.to());
     if (isCut(message)) {
-      world.saw(new WorldEvent.Lost(message, WorldEvent.Loss.CUT));
+      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.CUT));
     } else if (!receiver.isRunning()) {
-      world.saw(new WorldEvent.Lost(message, WorldEvent.Loss.NOBODY_THERE));
+      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.NOBODY_THERE));
     } else {
       receiver.receive(message);
     }
@@ -172,7 +172,7 @@ public final class Network {
     cut[(int) from][(int) to] = true;
   }
 
-  void mend(long from, long to) {
+  void restore(long from, long to) {
     cut[(int) from][(int) to] = false;
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param links the network behavior
  * @param disks the disk latency
  * @param load the client workload
- * @param trouble the fault schedule
+ * @param faults the fault schedule
  */
 public record Plan(
     long seed,
@@ -24,7 +24,7 @@ public record Plan(
     Links links,
     Disks disks,
     Load load,
-    Trouble trouble) {
+    FaultSchedule faults) {
   private static final int KIB = 1 << 10;
 
   /**
@@ -93,19 +93,19 @@ public record Plan(
    * cluster must converge.
    *
    * @param pauseMillisMax the maximum interval between faults, up to one minute; 0 disables faults
-   * @param troubledMillis the duration of the fault phase, in which clients send requests; up to
+   * @param faultPhaseMillis the duration of the fault phase, in which clients send requests; up to
    *     one day
    * @param settlingMillis the time limit for convergence; up to one day
    */
-  public record Trouble(int pauseMillisMax, int troubledMillis, int settlingMillis) {
+  public record FaultSchedule(int pauseMillisMax, int faultPhaseMillis, int settlingMillis) {
     /**
      * Validates the arguments.
      *
      * @throws IllegalArgumentException if a value is out of range
      */
-    public Trouble {
+    public FaultSchedule {
       Check.range("pauseMillisMax", pauseMillisMax, 0, 60_000);
-      Check.range("troubledMillis", troubledMillis, 0, 86_400_000);
+      Check.range("faultPhaseMillis", faultPhaseMillis, 0, 86_400_000);
       Check.range("settlingMillis", settlingMillis, 0, 86_400_000);
     }
   }
@@ -124,7 +124,7 @@ public record Plan(
    * reached.
    */
   public static Plan of(long seed) {
-    Chance chance = new Chance(seed);
+    SplitMix64 chance = new SplitMix64(seed);
     int members = chance.between(3, 5);
     int electionMillis = chance.between(100, 300);
     int appendBytes = chance.between(KIB, 4 * KIB);
@@ -147,8 +147,8 @@ public record Plan(
     Disks disks = new Disks(chance.between(50, 500), chance.between(2_000, 50_000));
     Load load =
         new Load(chance.between(5_000, 60_000), chance.between(1, 6), chance.between(24, 900));
-    Trouble trouble =
-        new Trouble(
+    FaultSchedule trouble =
+        new FaultSchedule(
             electionMillis * chance.between(2, 6), 40 * electionMillis, 100 * electionMillis);
     return new Plan(seed, members, settings, links, disks, load, trouble);
   }

@@ -36,18 +36,18 @@ public final class World {
 
   private final Plan plan;
   private final boolean lockstep;
-  private final Chance chance;
+  private final SplitMix64 chance;
   private final Schedule schedule = new Schedule();
   private final Digest digest = new Digest();
   private final Map<String, Integer> marks = new TreeMap<>();
-  private final Safety safety;
+  private final SafetyChecker safety;
   private final Network network;
   private final List<Machine> machines = new ArrayList<>();
-  private final long troubledNanos;
+  private final long faultPhaseNanos;
   private final long endNanos;
   private List<WorldEvent> seen = new ArrayList<>();
   private long nowNanos;
-  private long happenings;
+  private long eventCount;
   private long requests;
   private boolean hintsWithheld;
 
@@ -59,11 +59,11 @@ public final class World {
   World(Plan plan, boolean lockstep, Consumer<Violation> listener) {
     this.plan = plan;
     this.lockstep = lockstep;
-    this.chance = new Chance(plan.seed());
-    this.troubledNanos = plan.trouble().troubledMillis() * NANOS_PER_MILLI;
-    this.endNanos = troubledNanos + plan.trouble().settlingMillis() * NANOS_PER_MILLI;
+    this.chance = new SplitMix64(plan.seed());
+    this.faultPhaseNanos = plan.faults().faultPhaseMillis() * NANOS_PER_MILLI;
+    this.endNanos = faultPhaseNanos + plan.faults().settlingMillis() * NANOS_PER_MILLI;
     this.safety =
-        new Safety(plan.configuration(), member -> machine(member).disk().log(), listener);
+        new SafetyChecker(plan.configuration(), member -> machine(member).disk().log(), listener);
     this.network = new Network(this, plan, chance.fork(1));
     for (long id : plan.configuration().voters()) {
       add(id, plan.configuration());
@@ -71,8 +71,8 @@ public final class World {
     for (Machine machine : machines) {
       machine.start();
     }
-    new Clients(this, plan, troubledNanos, chance.fork(2)).begin();
-    new Nemesis(this, plan, troubledNanos, chance.fork(3)).begin();
+    new Clients(this, plan, faultPhaseNanos, chance.fork(2)).begin();
+    new Nemesis(this, plan, faultPhaseNanos, chance.fork(3)).begin();
   }
 
   private Machine add(long id, Configuration configuration) {
@@ -86,7 +86,7 @@ public final class World {
    * phase. The world can still be stepped afterward.
    */
   public boolean isOver() {
-    return schedule.nextNanos() > endNanos || (nowNanos > troubledNanos && isSettled());
+    return schedule.nextNanos() > endNanos || (nowNanos > faultPhaseNanos && isSettled());
   }
 
   /**
@@ -160,8 +160,8 @@ public final class World {
   }
 
   /** Returns the number of events so far. */
-  public long happenings() {
-    return happenings;
+  public long eventCount() {
+    return eventCount;
   }
 
   /** Returns a 64-bit digest of all events and disk contents, in hexadecimal. */
@@ -214,7 +214,7 @@ public final class World {
    */
   public long propose(long member, List<Bytes> commands) {
     requests++;
-    machine(member).hear(new Event.Propose(requests, commands));
+    machine(member).enqueue(new Event.Propose(requests, commands));
     return requests;
   }
 
@@ -226,7 +226,7 @@ public final class World {
   public long read(long member) {
     requests++;
     safety.reading(requests);
-    machine(member).hear(new Event.Read(requests));
+    machine(member).enqueue(new Event.Read(requests));
     return requests;
   }
 
@@ -259,13 +259,13 @@ public final class World {
     }
     requests++;
     MembershipTarget change = new MembershipTarget(voters, List.of(), List.of());
-    machine(member).hear(new Event.ChangeMembership(requests, change));
+    machine(member).enqueue(new Event.ChangeMembership(requests, change));
   }
 
   /** Requests a leadership transfer (dissertation §3.10). */
   public void transfer(long member, long to) {
     requests++;
-    machine(member).hear(new Event.TransferLeadership(requests, machine(to).id()));
+    machine(member).enqueue(new Event.TransferLeadership(requests, machine(to).id()));
   }
 
   /** Makes a member take a snapshot and compact its log (§7). */
@@ -279,8 +279,8 @@ public final class World {
   }
 
   /** Simulates a power failure, which preserves at most a prefix of the unsynced writes. */
-  public void cutPower(long member) {
-    machine(member).cutPower();
+  public void powerOff(long member) {
+    machine(member).powerOff();
   }
 
   /** Starts a stopped member. */
@@ -291,31 +291,31 @@ public final class World {
   /** Pauses a member's process until the given time. */
   public void pause(long member, long untilNanos) {
     machine(member).pauseUntil(untilNanos);
-    saw(new WorldEvent.Paused(member, untilNanos));
+    emit(new WorldEvent.Paused(member, untilNanos));
   }
 
   /** Stalls a member's disk until the given time. */
   public void hangDisk(long member, long untilNanos) {
     machine(member).disk().hangUntil(untilNanos);
-    saw(new WorldEvent.DiskHung(member, untilNanos));
+    emit(new WorldEvent.DiskHung(member, untilNanos));
   }
 
   /** Cuts a link in one direction. Messages in flight are also lost. */
   public void cut(long from, long to) {
     network.cut(machine(from).id(), machine(to).id());
-    saw(new WorldEvent.LinkCut(from, to));
+    emit(new WorldEvent.LinkCut(from, to));
   }
 
   /** Restores a link in one direction. */
-  public void mend(long from, long to) {
-    network.mend(machine(from).id(), machine(to).id());
-    saw(new WorldEvent.LinkMended(from, to));
+  public void restore(long from, long to) {
+    network.restore(machine(from).id(), machine(to).id());
+    emit(new WorldEvent.LinkRestored(from, to));
   }
 
   /** Restores all links. */
   public void heal() {
     network.heal();
-    saw(new WorldEvent.LinksHealed());
+    emit(new WorldEvent.LinksHealed());
   }
 
   /**
@@ -339,7 +339,7 @@ public final class World {
     return network;
   }
 
-  Safety safety() {
+  SafetyChecker safety() {
     return safety;
   }
 
@@ -358,8 +358,8 @@ public final class World {
     schedule.add(Math.max(nanos, nowNanos), action);
   }
 
-  void saw(WorldEvent worldEvent) {
-    happenings++;
+  void emit(WorldEvent worldEvent) {
+    eventCount++;
     seen.add(worldEvent);
     digest.add(nowNanos, worldEvent);
     if (worldEvent instanceof WorldEvent.Stopped stopped && stopped.writesLost() > 0) {

@@ -31,7 +31,7 @@ public sealed interface WorldEvent {
   record Dropped(long flight) implements WorldEvent {}
 
   /** A message was lost. */
-  record Lost(Message message, Loss why) implements WorldEvent {}
+  record Lost(Message message, Loss reason) implements WorldEvent {}
 
   /**
    * A snapshot was sent.
@@ -71,7 +71,7 @@ public sealed interface WorldEvent {
   record LinkCut(long from, long to) implements WorldEvent {}
 
   /** A link was restored in one direction. */
-  record LinkMended(long from, long to) implements WorldEvent {}
+  record LinkRestored(long from, long to) implements WorldEvent {}
 
   /** All links were restored. */
   record LinksHealed() implements WorldEvent {}
@@ -93,7 +93,7 @@ public sealed interface WorldEvent {
       case Sent sent -> "sent " + Trace.line(sent.message()) + " arrives=" + sent.arrivesNanos();
       case Delayed delayed -> "delayed " + delayed.flight() + " arrives=" + delayed.arrivesNanos();
       case Dropped dropped -> "dropped " + dropped.flight();
-      case Lost lost -> "lost " + Trace.line(lost.message()) + word(lost.why());
+      case Lost lost -> "lost " + Trace.line(lost.message()) + word(lost.reason());
       case SnapshotSent sent ->
           "sent snapshot "
               + sent.index()
@@ -117,7 +117,7 @@ public sealed interface WorldEvent {
       case Resumed resumed -> resumed.member() + " resumed";
       case DiskHung hung -> hung.member() + " disk hangs until=" + hung.untilNanos();
       case LinkCut cut -> "cut " + cut.from() + "->" + cut.to();
-      case LinkMended mended -> "mended " + mended.from() + "->" + mended.to();
+      case LinkRestored mended -> "mended " + mended.from() + "->" + mended.to();
       case LinksHealed healed -> "healed";
     };
   }
@@ -134,8 +134,8 @@ public sealed interface WorldEvent {
     return text.toString();
   }
 
-  private static String word(Loss why) {
-    return switch (why) {
+  private static String word(Loss reason) {
+    return switch (reason) {
       case CHANCE -> " by chance";
       case CUT -> ", the link is cut";
       case NOBODY_THERE -> ", nobody is there";

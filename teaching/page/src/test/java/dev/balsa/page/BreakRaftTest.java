@@ -44,11 +44,11 @@ final class BreakRaftTest {
 
   @BeforeEach
   void enterStudentNumber() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
     chromium.value("localStorage.clear()");
-    chromium.open(FinishedPage.address() + "#break-raft");
+    chromium.open(BuiltPage.address() + "#break-raft");
     chromium.value("document.getElementById('student').focus()");
-    chromium.ask("Input.insertText", "\"text\":\"" + STUDENT + "\"");
+    chromium.call("Input.insertText", "\"text\":\"" + STUDENT + "\"");
   }
 
   @ParameterizedTest
@@ -72,7 +72,7 @@ final class BreakRaftTest {
       look(device, challenge, "3-restored");
     }
 
-    chromium.open(FinishedPage.address() + "#break-raft");
+    chromium.open(BuiltPage.address() + "#break-raft");
     String address = chromium.value("document.getElementById('save').href");
     String file = URLDecoder.decode(address.split(",", 2)[1], StandardCharsets.UTF_8);
     assertThat(grade(file))
@@ -80,7 +80,7 @@ final class BreakRaftTest {
             Stream.of(Challenge.values()).map(each -> List.of(each.id(), "")).toList());
 
     chromium.value("localStorage.clear()");
-    chromium.open(FinishedPage.address() + "#break-raft");
+    chromium.open(BuiltPage.address() + "#break-raft");
     assertThat(text("#save")).isEmpty();
     chromium.value(
         """
@@ -101,7 +101,7 @@ final class BreakRaftTest {
         "#break-raft/pre-vote?student=%s&start=%d&core=00000000&moves=heal"
             .formatted(STUDENT, Challenge.PRE_VOTE.startId(STUDENT));
     chromium.value("localStorage.setItem('balsa.challenges', '%s')".formatted(link));
-    chromium.open(FinishedPage.address() + "#break-raft");
+    chromium.open(BuiltPage.address() + "#break-raft");
     assertThat(chromium.value("decodeURIComponent(document.getElementById('save').href)"))
         .contains(link);
   }
@@ -188,13 +188,13 @@ final class BreakRaftTest {
     if (Boolean.getBoolean("balsa.screenshots")) {
       Path directory = Files.createDirectories(Path.of("target/screenshots"));
       String name = "challenge-%s-%s-%s.png".formatted(device, challenge.id(), moment);
-      ImageIO.write(chromium.picture(), "png", directory.resolve(name).toFile());
+      ImageIO.write(chromium.screenshot(), "png", directory.resolve(name).toFile());
     }
   }
 
   @SuppressWarnings("unchecked") // LinkReplay declares these type arguments.
   private static List<List<String>> grade(String file) throws Exception {
-    URL jar = URI.create(FinishedPage.address()).resolve("challenges.jar").toURL();
+    URL jar = URI.create(BuiltPage.address()).resolve("challenges.jar").toURL();
     try (URLClassLoader loader = new URLClassLoader(new URL[] {jar}, null)) {
       var replay =
           (BiFunction<String, String, List<String>>)

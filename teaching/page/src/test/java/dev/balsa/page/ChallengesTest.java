@@ -76,7 +76,7 @@ final class ChallengesTest {
   @ParameterizedTest
   @EnumSource(value = Challenge.class, mode = EnumSource.Mode.EXCLUDE, names = "PRE_VOTE")
   void randomMovesNeverBreakTheShippedCore(Challenge challenge) {
-    Random random = new Random(Sources.number());
+    Random random = new Random(Sources.checksum());
     List<Move.Kind> kinds = new ArrayList<>(List.of(Move.Kind.values()));
     kinds.addAll(List.of(Move.Kind.STEP, Move.Kind.STEP, Move.Kind.TIMEOUT, Move.Kind.TIMEOUT));
     for (int run = Effort.choose(5, 5, 500); run > 0; run--) {

@@ -38,8 +38,8 @@ final class Chromium implements AutoCloseable {
   private final Process process;
   private final HttpClient http;
   private final WebSocket socket;
-  private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-  private int asked;
+  private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
+  private int lastRequestId;
 
   /** Returns the browser on the path, or skips or fails the test. */
   static Path program() {
@@ -49,9 +49,9 @@ final class Chromium implements AutoCloseable {
   /**
    * Starts a browser.
    *
-   * @param folder an empty directory for its profile
+   * @param directory an empty directory for its profile
    */
-  Chromium(Path program, Path folder) throws IOException, InterruptedException {
+  Chromium(Path program, Path directory) throws IOException, InterruptedException {
     List<String> command =
         List.of(
             program.toString(),
@@ -62,7 +62,7 @@ final class Chromium implements AutoCloseable {
             "--no-first-run",
             "--disable-background-networking",
             "--remote-debugging-port=0",
-            "--user-data-dir=" + folder,
+            "--user-data-dir=" + directory,
             "about:blank");
     process = new ProcessBuilder(command).redirectErrorStream(true).start();
     URI address = null;
@@ -83,18 +83,21 @@ final class Chromium implements AutoCloseable {
     Await.until(
         "the browser has a page",
         () -> page.reset(http.send(pages, HttpResponse.BodyHandlers.ofString()).body()).find());
-    socket = http.newWebSocketBuilder().buildAsync(URI.create(page.group(1)), new Answers()).join();
-    ask("Page.enable", "");
+    socket =
+        http.newWebSocketBuilder()
+            .buildAsync(URI.create(page.group(1)), new ResponseListener())
+            .join();
+    call("Page.enable", "");
   }
 
-  private final class Answers implements WebSocket.Listener {
+  private final class ResponseListener implements WebSocket.Listener {
     private final StringBuilder text = new StringBuilder();
 
     @Override
     public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
       text.append(part);
       if (last) {
-        answers.add(text.toString());
+        responses.add(text.toString());
         text.setLength(0);
       }
       return WebSocket.Listener.super.onText(from, part, last);
@@ -102,22 +105,23 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Calls a protocol method and returns the response. */
-  String ask(String method, String parameters) throws InterruptedException {
-    asked++;
+  String call(String method, String parameters) throws InterruptedException {
+    lastRequestId++;
     socket
         .sendText(
-            "{\"id\":%d,\"method\":\"%s\",\"params\":{%s}}".formatted(asked, method, parameters),
+            "{\"id\":%d,\"method\":\"%s\",\"params\":{%s}}"
+                .formatted(lastRequestId, method, parameters),
             true)
         .join();
-    return await("{\"id\":" + asked + ",");
+    return await("{\"id\":" + lastRequestId + ",");
   }
 
   private String await(String start) throws InterruptedException {
     while (true) {
-      String answer = answers.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      assertThat(answer).as("a response that starts with %s", start).isNotNull();
-      if (answer.startsWith(start)) {
-        return answer;
+      String response = responses.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(response).as("a response that starts with %s", start).isNotNull();
+      if (response.startsWith(start)) {
+        return response;
       }
     }
   }
@@ -125,9 +129,9 @@ final class Chromium implements AutoCloseable {
   /** Opens a document and waits until it is loaded. */
   void open(String address) throws InterruptedException {
     // Changing only the URL fragment would not reload the page.
-    ask("Page.navigate", "\"url\":\"about:blank\"");
+    call("Page.navigate", "\"url\":\"about:blank\"");
     await("{\"method\":\"Page.loadEventFired\"");
-    ask("Page.navigate", "\"url\":\"" + address + "\"");
+    call("Page.navigate", "\"url\":\"" + address + "\"");
     await("{\"method\":\"Page.loadEventFired\"");
   }
 
@@ -140,13 +144,13 @@ final class Chromium implements AutoCloseable {
             .replace("\\", "\\\\")
             .replace("\"", "\\\"")
             .replace("\n", "\\n");
-    String answer =
-        ask(
+    String response =
+        call(
             "Runtime.evaluate",
             "\"awaitPromise\":true,\"returnByValue\":true,\"expression\":\"" + asking + "\"");
-    Matcher value = VALUE.matcher(answer);
-    assertThat(answer).as(expression).doesNotContain("exceptionDetails");
-    assertThat(value.find()).as("%s: %s", expression, answer).isTrue();
+    Matcher value = VALUE.matcher(response);
+    assertThat(response).as(expression).doesNotContain("exceptionDetails");
+    assertThat(value.find()).as("%s: %s", expression, response).isTrue();
     return URLDecoder.decode(value.group(1).replace("+", "%2B"), UTF_8);
   }
 
@@ -161,12 +165,12 @@ final class Chromium implements AutoCloseable {
         };
     String event = "\"key\":\"%s\",\"windowsVirtualKeyCode\":%d".formatted(key, code);
     String typed = text.isEmpty() ? "" : ",\"text\":\"" + text + "\"";
-    ask("Input.dispatchKeyEvent", "\"type\":\"keyDown\"," + event + typed);
-    ask("Input.dispatchKeyEvent", "\"type\":\"keyUp\"," + event);
+    call("Input.dispatchKeyEvent", "\"type\":\"keyDown\"," + event + typed);
+    call("Input.dispatchKeyEvent", "\"type\":\"keyUp\"," + event);
   }
 
   void resize(int width, int height) throws InterruptedException {
-    ask(
+    call(
         "Emulation.setDeviceMetricsOverride",
         "\"width\":%d,\"height\":%d,\"deviceScaleFactor\":1,\"mobile\":false"
             .formatted(width, height));
@@ -177,18 +181,18 @@ final class Chromium implements AutoCloseable {
    *
    * @param settings such as {@code prefers-color-scheme: dark}
    */
-  void prefer(String... settings) throws InterruptedException {
+  void emulateMedia(String... settings) throws InterruptedException {
     String features =
         Stream.of(settings)
             .map(setting -> setting.split(": ", 2))
             .map(setting -> "{\"name\":\"%s\",\"value\":\"%s\"}".formatted(setting[0], setting[1]))
             .collect(Collectors.joining(","));
-    ask("Emulation.setEmulatedMedia", "\"features\":[" + features + "]");
+    call("Emulation.setEmulatedMedia", "\"features\":[" + features + "]");
   }
 
   /** Takes a screenshot. */
-  BufferedImage picture() throws IOException, InterruptedException {
-    Matcher data = DATA.matcher(ask("Page.captureScreenshot", "\"optimizeForSpeed\":true"));
+  BufferedImage screenshot() throws IOException, InterruptedException {
+    Matcher data = DATA.matcher(call("Page.captureScreenshot", "\"optimizeForSpeed\":true"));
     assertThat(data.find()).as("a screenshot").isTrue();
     return ImageIO.read(new ByteArrayInputStream(Base64.getDecoder().decode(data.group(1))));
   }

@@ -33,11 +33,11 @@ final class ContrastTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
   }
 
   private void prefer(String scheme, String forced, String theme) throws InterruptedException {
-    chromium.prefer(
+    chromium.emulateMedia(
         "prefers-reduced-motion: reduce",
         "prefers-color-scheme: " + scheme,
         "forced-colors: " + forced);

@@ -50,13 +50,13 @@ final class FrameTimeTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    chromium.ask("Performance.enable", "\"timeDomain\":\"threadTicks\"");
+    chromium = OpenPage.reload();
+    chromium.call("Performance.enable", "\"timeDomain\":\"threadTicks\"");
   }
 
   @AfterEach
   void stopCounting() throws InterruptedException {
-    chromium.ask("Performance.disable", "");
+    chromium.call("Performance.disable", "");
   }
 
   @Test
@@ -86,14 +86,14 @@ final class FrameTimeTest {
   @Test
   void firstPaintIsWithinBudget() throws IOException, InterruptedException {
     double before = millis(TASK);
-    chromium.open(FinishedPage.address());
+    chromium.open(BuiltPage.address());
     chromium.value(
         "new Promise(done => new PerformanceObserver(done).observe({ type: 'paint', buffered: true }))");
     assertThat(millis(TASK) - before).isLessThan(FIRST_PAINT_MILLIS_MAX);
   }
 
   private double millis(Pattern metric) throws InterruptedException {
-    Matcher value = metric.matcher(chromium.ask("Performance.getMetrics", ""));
+    Matcher value = metric.matcher(chromium.call("Performance.getMetrics", ""));
     assertThat(value.find()).isTrue();
     return Double.parseDouble(value.group(1)) * 1000;
   }

@@ -15,7 +15,7 @@ final class FreePlayTest {
   /** Opens five running nodes that have all committed a value. */
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
     chromium.value("balsa.story.open('free-play')");
     chromium.value("balsa.playback.slower = 0.2");
   }
@@ -33,7 +33,7 @@ final class FreePlayTest {
     chromium.press(" ");
     chromium.value("document.getElementById('share').click()");
     String link = chromium.value("location.hash");
-    chromium.open(FinishedPage.address() + link);
+    chromium.open(BuiltPage.address() + link);
     assertThat(chromium.value("document.querySelector('.proof').textContent"))
         .contains("the same run");
     assertThat(chromium.value("balsa.playback.state.members.length - 1")).isEqualTo("6");

@@ -15,9 +15,9 @@ final class InspectorTest {
 
   @BeforeEach
   void write() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    chromium.prefer("prefers-reduced-motion: reduce");
-    chromium.open(FinishedPage.address() + "#free-play");
+    chromium = OpenPage.reload();
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
+    chromium.open(BuiltPage.address() + "#free-play");
     leader =
         chromium.value("balsa.playback.state.members.find(each => each?.role === 'leader').id");
     chromium.value(
@@ -93,7 +93,7 @@ final class InspectorTest {
             "(r => `\"x\":${r.x + r.width / 2},\"y\":${r.y + r.height / 2}`)(%s.getBoundingClientRect())"
                 .formatted(element));
     for (String type : new String[] {"mousePressed", "mouseReleased"}) {
-      chromium.ask(
+      chromium.call(
           "Input.dispatchMouseEvent",
           "\"type\":\"%s\",\"button\":\"left\",\"clickCount\":1,%s".formatted(type, place));
     }

@@ -38,20 +38,20 @@ final class LiveTest {
 
   private static final Pattern USED_SIZE = Pattern.compile("\"usedSize\":(\\d+)");
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static Chromium chromium;
 
   /** The lines to send to the page. An empty string closes the stream. */
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
-  private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private HttpServer server;
-  private volatile String refusal = "";
+  private volatile String rejection = "";
 
   @BeforeAll
   static void startBrowser() throws IOException, InterruptedException {
-    chromium = new Chromium(Chromium.program(), folder);
+    chromium = new Chromium(Chromium.program(), directory);
   }
 
   @AfterAll
@@ -65,7 +65,7 @@ final class LiveTest {
   void serve() throws IOException, InterruptedException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.start();
     lines.add(HEAD + state(1, "leader", 1) + state(2, "follower", 1) + state(3, "follower", 1));
     chromium.open("http://127.0.0.1:" + server.getAddress().getPort() + "/#key=" + KEY);
@@ -86,24 +86,24 @@ final class LiveTest {
         .formatted(node, role, leader);
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       OutputStream out = exchange.getResponseBody();
       if (exchange.getRequestURI().getPath().equals("/")) {
         exchange.getResponseHeaders().set("Content-Type", "text/html");
         exchange.sendResponseHeaders(200, 0);
-        out.write(Files.readAllBytes(Path.of(URI.create(FinishedPage.address()))));
+        out.write(Files.readAllBytes(Path.of(URI.create(BuiltPage.address()))));
         return;
       }
-      asked.add(
+      requests.add(
           exchange.getRequestHeaders().getFirst("X-Balsa-Key")
               + " "
               + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
       exchange.getResponseHeaders().set("X-Balsa-Source", "live");
-      boolean isRefused = !refusal.isEmpty() && exchange.getRequestMethod().equals("POST");
-      exchange.sendResponseHeaders(isRefused ? 409 : 200, 0);
-      if (isRefused) {
-        out.write(refusal.getBytes(UTF_8));
+      boolean isRejected = !rejection.isEmpty() && exchange.getRequestMethod().equals("POST");
+      exchange.sendResponseHeaders(isRejected ? 409 : 200, 0);
+      if (isRejected) {
+        out.write(rejection.getBytes(UTF_8));
       }
       if (exchange.getRequestURI().getPath().equals("/events")) {
         for (String next = lines.take(); !next.isEmpty(); next = lines.take()) {
@@ -194,8 +194,8 @@ final class LiveTest {
         ? done() : requestAnimationFrame(look); look(); })\
         """
             .formatted(minute));
-    chromium.ask("HeapProfiler.collectGarbage", "");
-    Matcher size = USED_SIZE.matcher(chromium.ask("Runtime.getHeapUsage", ""));
+    chromium.call("HeapProfiler.collectGarbage", "");
+    Matcher size = USED_SIZE.matcher(chromium.call("Runtime.getHeapUsage", ""));
     assertThat(size.find()).isTrue();
     return Long.parseLong(size.group(1));
   }
@@ -226,19 +226,19 @@ final class LiveTest {
   @Test
   void buttonsSendRequestsWithKey() throws InterruptedException {
     untilShown("Crash node 1");
-    assertThat(asked.take()).isEqualTo(KEY + " ");
+    assertThat(requests.take()).isEqualTo(KEY + " ");
     chromium.value("document.getElementById('crash').click()");
-    assertThat(asked.take()).isEqualTo(KEY + " [{\"what\":\"kill\",\"one\":1}]");
+    assertThat(requests.take()).isEqualTo(KEY + " [{\"what\":\"kill\",\"one\":1}]");
     chromium.value("document.getElementById('freeze').click()");
-    assertThat(asked.take()).isEqualTo(KEY + " [{\"what\":\"pause\",\"one\":1}]");
+    assertThat(requests.take()).isEqualTo(KEY + " [{\"what\":\"pause\",\"one\":1}]");
   }
 
   @Test
   void showsRejectedAction() throws InterruptedException {
     untilShown("Crash node 1");
-    refusal = "This was not done: node 1 does not answer";
+    rejection = "This was not done: node 1 does not answer";
     chromium.value("document.getElementById('ask').click()");
-    untilShown(refusal);
+    untilShown(rejection);
   }
 
   @Test

@@ -15,13 +15,13 @@ final class OpenPage {
   private OpenPage() {}
 
   /** Reloads the page offline, with a standard screen size and default preferences. */
-  static synchronized Chromium anew() throws IOException, InterruptedException {
+  static synchronized Chromium reload() throws IOException, InterruptedException {
     if (chromium == null) {
       chromium = start();
     }
     chromium.resize(1280, 800);
-    chromium.prefer();
-    chromium.open(FinishedPage.address());
+    chromium.emulateMedia();
+    chromium.open(BuiltPage.address());
     return chromium;
   }
 
@@ -35,15 +35,15 @@ final class OpenPage {
               started.close();
               delete(profile);
             }));
-    started.ask("Network.enable", "");
-    started.ask(
+    started.call("Network.enable", "");
+    started.call(
         "Network.emulateNetworkConditions",
         "\"offline\":true,\"latency\":0,\"downloadThroughput\":0,\"uploadThroughput\":0");
     return started;
   }
 
-  private static void delete(Path folder) {
-    try (Stream<Path> all = Files.walk(folder)) {
+  private static void delete(Path directory) {
+    try (Stream<Path> all = Files.walk(directory)) {
       for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(each);
       }

@@ -29,7 +29,7 @@ final class PageFileTest {
   private static final Predicate<String> THREE_WORDS =
       Pattern.compile("[A-Za-z’]+ [A-Za-z’]+ [A-Za-z’]+").asPredicate();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void includesEachModuleOnceAfterItsImports() throws IOException {
@@ -37,7 +37,7 @@ final class PageFileTest {
     write("a.js", "import * as core from './core.js';\nimport { b } from './b.js';\nb(core);\n");
     write("b.js", "/* Why\n * so. */\nimport { c } from './c.js';\n\nexport const b = c;\n");
     write("c.js", "import { b } from './b.js';\nexport function c() { b(); }\n");
-    String page = PageFile.join(folder, CORE, "0");
+    String page = PageFile.join(directory, CORE, "0");
     assertThat(page)
         .containsSubsequence("begin: a, run: b$", "function c()", "const b = c;", "b(core);")
         .doesNotContain("import", "export", "src=", "Why", "so.");
@@ -47,13 +47,13 @@ final class PageFileTest {
   void stripsCommentsAndIndentation() throws IOException {
     write("index.html", "<title>x</title>\n<script type=\"module\" src=\"a.js\"></script>");
     write("a.js", "/* What\n * it is. */\nf({\n  /** One. */\n  b: '/* text */',\n}); /* end */\n");
-    assertThat(PageFile.join(folder, CORE, "0"))
+    assertThat(PageFile.join(directory, CORE, "0"))
         .contains("\nf({\nb: '/* text */',\n}); /* end */\n");
   }
 
   @Test
   void rejectsCoreWithoutExports() {
-    assertThatThrownBy(() -> PageFile.join(folder, "const a = 1;", "0"))
+    assertThatThrownBy(() -> PageFile.join(directory, "const a = 1;", "0"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("has no exports");
   }
@@ -113,6 +113,6 @@ final class PageFileTest {
   }
 
   private void write(String name, String text) throws IOException {
-    Files.writeString(folder.resolve(name), text);
+    Files.writeString(directory.resolve(name), text);
   }
 }

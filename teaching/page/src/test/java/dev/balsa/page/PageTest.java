@@ -21,8 +21,8 @@ final class PageTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    address = FinishedPage.address();
+    chromium = OpenPage.reload();
+    address = BuiltPage.address();
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @BrowserTest
 final class PictureTest {
   private static final int BYTES_MAX = 150_000;
-  private static final int COLOURS = 256;
+  private static final int COLORS = 256;
 
   /** A network partition with two leaders in different terms. */
   private static final String MOMENT =
@@ -33,21 +33,21 @@ final class PictureTest {
   @ParameterizedTest
   @ValueSource(strings = {"light", "dark"})
   void readmeScreenshotIsWithinSizeLimit(String scheme) throws IOException, InterruptedException {
-    Chromium chromium = OpenPage.anew();
-    chromium.ask(
+    Chromium chromium = OpenPage.reload();
+    chromium.call(
         "Emulation.setDeviceMetricsOverride",
         "\"width\":1280,\"height\":800,\"deviceScaleFactor\":1.5,\"mobile\":false");
     // Otherwise the picture may be taken while the ring moves aside for the logs.
-    chromium.prefer("prefers-color-scheme: " + scheme, "prefers-reduced-motion: reduce");
+    chromium.emulateMedia("prefers-color-scheme: " + scheme, "prefers-reduced-motion: reduce");
     chromium.value(MOMENT);
     File file = new File("target", scheme.equals("dark") ? "page-dark.png" : "page.png");
     file.getParentFile().mkdirs();
-    assertThat(ImageIO.write(withFewColours(chromium.picture()), "png", file)).isTrue();
+    assertThat(ImageIO.write(withFewColors(chromium.screenshot()), "png", file)).isTrue();
     assertThat(file.length()).isLessThan(BYTES_MAX);
   }
 
   /** Reduces an image to its most frequent colors, which makes it a third of the size. */
-  private static BufferedImage withFewColours(BufferedImage picture) {
+  private static BufferedImage withFewColors(BufferedImage picture) {
     Map<Integer, Integer> counts = new HashMap<>();
     for (int rgb :
         picture.getRGB(
@@ -57,14 +57,14 @@ final class PictureTest {
     List<Integer> most =
         counts.entrySet().stream()
             .sorted(Map.Entry.<Integer, Integer>comparingByValue().reversed())
-            .limit(COLOURS)
+            .limit(COLORS)
             .map(Map.Entry::getKey)
             .toList();
     int[] palette = most.stream().mapToInt(Integer::intValue).toArray();
-    IndexColorModel colours = new IndexColorModel(8, palette.length, palette, 0, false, -1, 0);
+    IndexColorModel colors = new IndexColorModel(8, palette.length, palette, 0, false, -1, 0);
     BufferedImage indexed =
         new BufferedImage(
-            picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_BYTE_INDEXED, colours);
+            picture.getWidth(), picture.getHeight(), BufferedImage.TYPE_BYTE_INDEXED, colors);
     Map<Integer, Integer> places = new HashMap<>();
     for (int x = 0; x < picture.getWidth(); x++) {
       for (int y = 0; y < picture.getHeight(); y++) {

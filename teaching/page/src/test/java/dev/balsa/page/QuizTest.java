@@ -43,7 +43,7 @@ final class QuizTest {
     try (Reader reader = Files.newBufferedReader(KEY)) {
       key.load(reader);
     }
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
     chromium.value("localStorage.clear()");
   }
 
@@ -85,8 +85,8 @@ final class QuizTest {
                     .formatted(rank)));
     double chance = 1.0 / OPTIONS;
     double expected = key.size() * chance;
-    double standardDeviation = Math.sqrt(expected * (1 - chance));
-    assertThat(correct).isBetween(expected - standardDeviation, expected + standardDeviation);
+    double defaultDeviation = Math.sqrt(expected * (1 - chance));
+    assertThat(correct).isBetween(expected - defaultDeviation, expected + defaultDeviation);
   }
 
   @Test
@@ -117,8 +117,8 @@ final class QuizTest {
       throws IOException, InterruptedException {
     chromium.resize(width, height);
     // Nothing can be clicked during a view transition.
-    chromium.prefer("prefers-reduced-motion: reduce");
-    chromium.ask(
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
+    chromium.call(
         "Browser.setDownloadBehavior",
         "\"behavior\":\"allow\",\"downloadPath\":\"%s\"".formatted(downloads));
     click("[...document.querySelectorAll('.parts button')].find(b => b.textContent === 'Quiz')");
@@ -144,23 +144,23 @@ final class QuizTest {
   }
 
   /** Answers the first questions correctly and the rest incorrectly; returns the JSON items. */
-  private List<String> takeQuiz(int correctAnswers) throws InterruptedException {
+  private List<String> takeQuiz(int correctResponses) throws InterruptedException {
     List<String> items = new ArrayList<>();
     for (int number = 0; number < ASKED; number++) {
-      boolean correct = number < correctAnswers;
+      boolean correct = number < correctResponses;
       String id = chromium.value(SHOWN + ".id");
       assertThat(visibleCenter(first("h2.question"))).as("question %s is in view", id).isNotEmpty();
-      String answer =
+      String response =
           chromium.value(
               "Object.keys(%s.options).find(option => (option === '%s') === %s)"
                   .formatted(SHOWN, key.getProperty(id), correct));
       click(
           "[...document.querySelectorAll('.answers button')].find(b => b.textContent === %s.options['%s'])"
-              .formatted(SHOWN, answer));
+              .formatted(SHOWN, response));
       assertThat(text("#why")).startsWith(correct ? "Correct. " : "Not quite. ").contains("§");
       assertThat(visibleCenter(first("#why b"))).as("feedback on %s is in view", id).isNotEmpty();
       assertThat(text("#story")).doesNotContain("undefined", "NaN", "null");
-      items.add("{\"id\": \"%s\", \"answer\": \"%s\"}".formatted(id, answer));
+      items.add("{\"id\": \"%s\", \"answer\": \"%s\"}".formatted(id, response));
       click(first(".go"));
     }
     return items;
@@ -196,7 +196,7 @@ final class QuizTest {
     String point = visibleCenter(element);
     assertThat(point).as("an uncovered point of %s", element).isNotEmpty();
     for (String type : List.of("mousePressed", "mouseReleased")) {
-      chromium.ask(
+      chromium.call(
           "Input.dispatchMouseEvent",
           "\"type\":\"%s\",\"button\":\"left\",\"clickCount\":1,%s".formatted(type, point));
     }

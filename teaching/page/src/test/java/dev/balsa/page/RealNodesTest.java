@@ -50,7 +50,7 @@ final class RealNodesTest {
       }).join('')
       """;
 
-  private final Map<Long, Process> startedByHand = new HashMap<>();
+  private final Map<Long, Process> manualNodes = new HashMap<>();
 
   /** The content of all files after each step. */
   private final List<String> steps = new ArrayList<>();
@@ -67,12 +67,12 @@ final class RealNodesTest {
       List<String> options = List.of(words);
       arguments.node = Long.parseLong(options.get(options.indexOf("--node") + 1));
       arguments.basePort = Integer.valueOf(options.get(options.indexOf("--base-port") + 1));
-      arguments.folder = Path.of(options.get(options.indexOf("--dir") + 1));
+      arguments.directory = Path.of(options.get(options.indexOf("--dir") + 1));
       arguments.supervised = options.contains("--supervised");
       arguments.pauseSeconds = 0;
       arguments.first = "first";
       arguments.second = "second";
-      System.exit(LabNode.run(arguments, MemberSettings.STANDARD, ServerSettings.STANDARD));
+      System.exit(LabNode.run(arguments, MemberSettings.DEFAULT, ServerSettings.DEFAULT));
     }
   }
 
@@ -81,7 +81,7 @@ final class RealNodesTest {
   }
 
   @BeforeEach
-  void startBrowser(@TempDir Path folder, @TempDir Path profile) throws Exception {
+  void startBrowser(@TempDir Path directory, @TempDir Path profile) throws Exception {
     chromium = new Chromium(Chromium.program(), profile);
     // Painting a large window in software would take processor time from the nodes.
     chromium.resize(360, 200);
@@ -93,20 +93,19 @@ final class RealNodesTest {
       blocks.add(block);
       basePort = block - Layout.CLIENT_PORT_OFFSET;
     } while (!blocks.contains(basePort));
-    layout = new Layout(folder, 3, basePort);
+    layout = new Layout(directory, 3, basePort);
   }
 
   @AfterEach
   void stop() {
-    startedByHand.values().forEach(process -> process.destroyForcibly().onExit().join());
+    manualNodes.values().forEach(process -> process.destroyForcibly().onExit().join());
     if (chromium != null) {
       chromium.close();
     }
   }
 
   private static PageServer serve(PageServer.Source source) throws IOException {
-    return new PageServer(
-        Files.readAllBytes(Path.of(URI.create(FinishedPage.address()))), 0, source);
+    return new PageServer(Files.readAllBytes(Path.of(URI.create(BuiltPage.address()))), 0, source);
   }
 
   /** The guided lab and {@code lab --page} both start and observe their nodes in this way. */
@@ -127,25 +126,25 @@ final class RealNodesTest {
   /** In tmux or in separate terminals, no process but the nodes can write the recording. */
   @Test
   void withManuallyStartedNodes() throws Exception {
-    Path recording = layout.folder().resolve(Recording.FILE);
-    startByHand(1);
+    Path recording = layout.directory().resolve(Recording.FILE);
+    startManually(1);
     Await.until("node 1 is recording", () -> Files.exists(recording));
-    startByHand(2);
-    startByHand(3);
+    startManually(2);
+    startManually(3);
     try (Observation observation = Observation.readOnly(layout);
         PageServer server = serve(new PageServer.Source.Live(observation.events(), null))) {
       open(server);
       performSteps(
-          node -> startedByHand.remove(node).destroyForcibly().waitFor(), this::startByHand);
+          node -> manualNodes.remove(node).destroyForcibly().waitFor(), this::startManually);
     }
     // Whichever node is recording at the moment, another one must take over from it.
     for (long node : List.of(1L, 2L)) {
       long stops = stops(recording, node);
-      startedByHand.remove(node).destroyForcibly().waitFor();
+      manualNodes.remove(node).destroyForcibly().waitFor();
       Await.until("the crash is recorded", () -> stops(recording, node) > stops);
     }
-    startedByHand.get(3L).destroy();
-    startedByHand.remove(3L).waitFor();
+    manualNodes.get(3L).destroy();
+    manualNodes.remove(3L).waitFor();
     assertThatTheRecordingShowsEveryStep();
     chromium.value("balsa.playback.goTo(Infinity)");
     assertThat(chromium.value(SHOWN_FILES)).isEqualTo(cat());
@@ -158,7 +157,7 @@ final class RealNodesTest {
         .count();
   }
 
-  private void startByHand(long node) throws IOException {
+  private void startManually(long node) throws IOException {
     List<String> command =
         Launch.java(NodeMain.class)
             .with(
@@ -167,12 +166,12 @@ final class RealNodesTest {
                 "--base-port",
                 "" + layout.basePort(),
                 "--dir",
-                "" + layout.folder());
-    startedByHand.put(
+                "" + layout.directory());
+    manualNodes.put(
         node,
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(layout.folder().resolve("output" + node).toFile())
+            .redirectOutput(layout.directory().resolve("output" + node).toFile())
             .start());
   }
 
@@ -236,7 +235,7 @@ final class RealNodesTest {
 
   private boolean isRecorded(String expected) throws IOException {
     Map<String, String> files = new HashMap<>();
-    String text = Files.readString(layout.folder().resolve(Recording.FILE));
+    String text = Files.readString(layout.directory().resolve(Recording.FILE));
     text.substring(0, text.lastIndexOf('\n'))
         .lines()
         .filter(line -> line.startsWith("{\"kind\":\"file\""))
@@ -274,7 +273,7 @@ final class RealNodesTest {
   }
 
   private void assertThatTheRecordingShowsEveryStep() throws Exception {
-    String recording = Recording.read(layout.folder().resolve(Recording.FILE));
+    String recording = Recording.read(layout.directory().resolve(Recording.FILE));
     try (PageServer server = serve(new PageServer.Source.Recorded(recording))) {
       open(server);
     }

@@ -49,7 +49,7 @@ final class RecordedTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
   }
 
   private static void show(String recording) throws InterruptedException {
@@ -291,10 +291,10 @@ final class RecordedTest {
           HEAD {"kind":"commit","node":1,"index":"<b>"}                         | “index” is “<b>”
           HEAD {"kind":"persist","node":1,"sequence":1,"entries":[[1]]}         | “entries” is
           """)
-  void rejectsMalformedRecordingWithReason(String recording, String why)
+  void rejectsMalformedRecordingWithReason(String recording, String reason)
       throws InterruptedException {
     show(recording.replace("HEAD ", HEAD));
-    assertThat(text("notice")).contains(why);
+    assertThat(text("notice")).contains(reason);
   }
 
   @Test

@@ -30,22 +30,22 @@ final class SourceTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    chromium.prefer("prefers-reduced-motion: reduce");
+    chromium = OpenPage.reload();
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {360, 1280})
   void sourceAndSpeedAreAlwaysVisible(int width) throws InterruptedException {
     chromium.resize(width, 640);
-    assertThat(inSight()).contains("Simulated", "25 times slower", "Play");
+    assertThat(visibleTexts()).contains("Simulated", "25 times slower", "Play");
     chromium.value("balsa.story.open('free-play'), balsa.playback.play()");
-    assertThat(inSight()).contains("Simulated", "25 times slower", "Pause");
+    assertThat(visibleTexts()).contains("Simulated", "25 times slower", "Pause");
 
     chromium.value("balsa.sources.openText(`" + RUN + "`)");
-    assertThat(inSight()).contains("Recorded", "4 times slower", "Play");
+    assertThat(visibleTexts()).contains("Recorded", "4 times slower", "Play");
     chromium.value("balsa.playback.goTo(950000)");
-    assertThat(inSight()).contains("1,234 events of member 2 could not be recorded here.");
+    assertThat(visibleTexts()).contains("1,234 events of member 2 could not be recorded here.");
 
     // There is no server here, so stub fetch with a single response.
     chromium.value(
@@ -62,11 +62,11 @@ final class SourceTest {
         })()
         """
             .formatted(RUN));
-    assertThat(inSight())
+    assertThat(visibleTexts())
         .contains("Live", "Pause")
         .anyMatch(text -> text.matches("live, \\d+\\.\\d s behind"));
     chromium.value("balsa.playback.goTo(500000)");
-    assertThat(inSight()).contains("Live", "4 times slower", "Play", "Go live");
+    assertThat(visibleTexts()).contains("Live", "4 times slower", "Play", "Go live");
   }
 
   @Test
@@ -95,7 +95,7 @@ final class SourceTest {
    * Returns the selected source, the sentence and the playback labels that are visible without
    * scrolling.
    */
-  private List<String> inSight() throws InterruptedException {
+  private List<String> visibleTexts() throws InterruptedException {
     String seen =
         chromium.value(
             """

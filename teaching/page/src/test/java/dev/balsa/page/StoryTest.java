@@ -33,13 +33,13 @@ final class StoryTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    chromium.prefer("prefers-reduced-motion: reduce");
+    chromium = OpenPage.reload();
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
   }
 
   @AfterEach
   void useAMouse() throws InterruptedException {
-    chromium.ask("Emulation.setTouchEmulationEnabled", "\"enabled\":false");
+    chromium.call("Emulation.setTouchEmulationEnabled", "\"enabled\":false");
   }
 
   @ParameterizedTest
@@ -47,8 +47,8 @@ final class StoryTest {
   void everyStepIsSoundAndLooksTheSameInSequenceAsByItsLink(
       String device, int width, int height, boolean isPhone)
       throws IOException, InterruptedException {
-    chromium.ask("Emulation.setTouchEmulationEnabled", "\"enabled\":" + isPhone);
-    chromium.ask(
+    chromium.call("Emulation.setTouchEmulationEnabled", "\"enabled\":" + isPhone);
+    chromium.call(
         "Emulation.setDeviceMetricsOverride",
         "\"width\":%d,\"height\":%d,\"deviceScaleFactor\":1,\"mobile\":%s"
             .formatted(width, height, isPhone));
@@ -132,12 +132,12 @@ final class StoryTest {
 
   @ParameterizedTest
   @CsvSource({"Three, Correct. Three of five", "All five, Not quite. Three of five"})
-  void answerIsCheckedAndExplained(String answer, String feedback)
+  void answerIsCheckedAndExplained(String response, String feedback)
       throws IOException, InterruptedException {
     load("#election/7");
     chromium.value(
         "[...document.querySelectorAll('.answers button')].find(b => b.textContent === '%s').click()"
-            .formatted(answer));
+            .formatted(response));
     assertThat(chromium.value("document.getElementById('step').textContent")).startsWith(feedback);
   }
 
@@ -172,7 +172,7 @@ final class StoryTest {
   }
 
   private void load(String address) throws IOException, InterruptedException {
-    chromium.open(FinishedPage.address() + address);
+    chromium.open(BuiltPage.address() + address);
     try (InputStream script = requireNonNull(getClass().getResourceAsStream("reader.js"))) {
       chromium.value(new String(script.readAllBytes(), UTF_8));
     }
@@ -182,7 +182,7 @@ final class StoryTest {
   private void click(String position) throws InterruptedException {
     String[] xy = position.split(",", -1);
     for (String type : List.of("mousePressed", "mouseReleased")) {
-      chromium.ask(
+      chromium.call(
           "Input.dispatchMouseEvent",
           "\"type\":\"%s\",\"x\":%s,\"y\":%s,\"button\":\"left\",\"clickCount\":1"
               .formatted(type, xy[0], xy[1]));
@@ -192,6 +192,6 @@ final class StoryTest {
   private void saveScreenshot(String name) throws IOException, InterruptedException {
     Path directory = Files.createDirectories(Path.of("target", "screenshots"));
     Path file = directory.resolve(name.replace('/', '-') + ".png");
-    ImageIO.write(chromium.picture(), "png", file.toFile());
+    ImageIO.write(chromium.screenshot(), "png", file.toFile());
   }
 }

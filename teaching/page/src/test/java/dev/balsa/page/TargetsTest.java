@@ -25,8 +25,8 @@ final class TargetsTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
-    chromium.prefer("prefers-reduced-motion: reduce");
+    chromium = OpenPage.reload();
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
   }
 
   @AfterEach
@@ -35,7 +35,7 @@ final class TargetsTest {
   }
 
   private void touch(boolean isOn) throws InterruptedException {
-    chromium.ask("Emulation.setTouchEmulationEnabled", "\"enabled\":" + isOn);
+    chromium.call("Emulation.setTouchEmulationEnabled", "\"enabled\":" + isOn);
   }
 
   @ParameterizedTest
@@ -87,7 +87,7 @@ final class TargetsTest {
       throws IOException, InterruptedException {
     chromium.resize(width, height);
     chromium.value("balsa.story.open('leader-crash/2')");
-    BufferedImage before = chromium.picture();
+    BufferedImage before = chromium.screenshot();
     for (int stop = 1; stop < STOPS_MAX; stop++) {
       chromium.press("Tab");
       String focused =
@@ -111,7 +111,7 @@ final class TargetsTest {
       assertThat(parts[1]).as("%s is not hidden", parts[0]).isEqualTo("true");
       int[] box =
           Stream.of(parts).skip(2).mapToInt(part -> (int) Double.parseDouble(part)).toArray();
-      BufferedImage now = chromium.picture();
+      BufferedImage now = chromium.screenshot();
       assertThat(changed(before, now, box))
           .as("the outline of %s", parts[0])
           .isGreaterThan(OUTLINE_POINTS_MIN);

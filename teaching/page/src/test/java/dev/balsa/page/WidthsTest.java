@@ -25,9 +25,9 @@ final class WidthsTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
-    chromium = OpenPage.anew();
+    chromium = OpenPage.reload();
     // During a layout transition, the browser also draws the picture over the scroll bar.
-    chromium.prefer("prefers-reduced-motion: reduce");
+    chromium.emulateMedia("prefers-reduced-motion: reduce");
   }
 
   /** A width of 640 corresponds to a 1280-pixel screen at 200% zoom. */

@@ -13,28 +13,28 @@ final class DelayedDiskTest {
   private static final long FAR_NANOS = Long.MAX_VALUE / 2;
 
   /** Returns a world whose leader has a stalled disk, one write in progress and one queued. */
-  private static Quiet twoWritesUnderWay(long seed) {
-    Quiet quiet = new Quiet(seed);
+  private static QuietWorld twoWritesUnderWay(long seed) {
+    QuietWorld quiet = new QuietWorld(seed);
     long leader = quiet.leader();
     quiet.world.hangDisk(leader, FAR_NANOS);
     quiet.propose(leader, "one");
     quiet.untilWritten(leader, "one");
     quiet.propose(leader, "two");
     quiet.untilWritten(leader, "two");
-    assertThat(Quiet.commands(quiet.world.durableLog(leader))).isEmpty();
+    assertThat(QuietWorld.commands(quiet.world.durableLog(leader))).isEmpty();
     return quiet;
   }
 
-  private static long leading(Quiet quiet) {
+  private static long leading(QuietWorld quiet) {
     return quiet.seen(WorldEvent.DiskHung.class).getFirst().member();
   }
 
   @Test
   void killCompletesWriteInProgress() {
-    Quiet quiet = twoWritesUnderWay(1);
+    QuietWorld quiet = twoWritesUnderWay(1);
     long leader = leading(quiet);
     quiet.world.kill(leader);
-    assertThat(Quiet.commands(quiet.world.durableLog(leader))).containsExactly("one");
+    assertThat(QuietWorld.commands(quiet.world.durableLog(leader))).containsExactly("one");
     quiet.until(() -> !quiet.seen(WorldEvent.Stopped.class).isEmpty());
     assertThat(quiet.seen(WorldEvent.Stopped.class))
         .containsExactly(new WorldEvent.Stopped(leader, 1));
@@ -45,26 +45,26 @@ final class DelayedDiskTest {
   void powerFailureKeepsPrefixOfWriteInProgress() {
     Set<String> outcomes = new TreeSet<>();
     for (long seed = 1; seed <= 30; seed++) {
-      Quiet quiet = twoWritesUnderWay(seed);
+      QuietWorld quiet = twoWritesUnderWay(seed);
       long leader = leading(quiet);
-      quiet.world.cutPower(leader);
-      outcomes.add(String.join(" ", Quiet.commands(quiet.world.durableLog(leader))));
+      quiet.world.powerOff(leader);
+      outcomes.add(String.join(" ", QuietWorld.commands(quiet.world.durableLog(leader))));
     }
     assertThat(outcomes).containsExactly("", "one");
   }
 
   @Test
   void lostEntriesAreRecoveredFromPeers() {
-    Quiet quiet = twoWritesUnderWay(2);
+    QuietWorld quiet = twoWritesUnderWay(2);
     long leader = leading(quiet);
     long other = leader % 3 + 1;
-    quiet.until(() -> Quiet.commands(quiet.world.durableLog(other)).contains("two"));
-    quiet.world.cutPower(leader);
-    assertThat(Quiet.commands(quiet.world.durableLog(leader))).doesNotContain("two");
+    quiet.until(() -> QuietWorld.commands(quiet.world.durableLog(other)).contains("two"));
+    quiet.world.powerOff(leader);
+    assertThat(QuietWorld.commands(quiet.world.durableLog(leader))).doesNotContain("two");
     quiet.world.start(leader);
     quiet.until(quiet.world::isSettled);
     for (MemberState member : quiet.world.members()) {
-      assertThat(Quiet.commands(quiet.world.durableLog(member.id())))
+      assertThat(QuietWorld.commands(quiet.world.durableLog(member.id())))
           .isEqualTo(List.of("one", "two"));
     }
   }

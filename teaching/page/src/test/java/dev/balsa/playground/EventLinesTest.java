@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the event lines and the parts of {@link World} that support them. */
 final class EventLinesTest {
-  private final Quiet quiet = new Quiet(1);
+  private final QuietWorld quiet = new QuietWorld(1);
   private final EventLines lines = new EventLines(quiet.world);
 
   @Test
@@ -66,11 +66,11 @@ final class EventLinesTest {
     long other = leader % 3 + 1;
     quiet.world.cut(leader, other);
     quiet.world.cut(other, leader);
-    quiet.world.mend(leader, other);
-    quiet.world.mend(other, leader);
+    quiet.world.restore(leader, other);
+    quiet.world.restore(other, leader);
     quiet.propose(leader, "hello");
     quiet.seen.clear();
-    quiet.until(() -> Quiet.commands(quiet.world.committed()).contains("hello"));
+    quiet.until(() -> QuietWorld.commands(quiet.world.committed()).contains("hello"));
     quiet.until(quiet.world::isSettled);
     assertThat(quiet.seen(WorldEvent.Lost.class)).isEmpty();
   }

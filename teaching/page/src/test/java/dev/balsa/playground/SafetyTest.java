@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 final class SafetyTest {
   private final Map<Long, List<Entry>> disks =
       new TreeMap<>(Map.of(1L, new ArrayList<>(), 2L, new ArrayList<>(), 3L, new ArrayList<>()));
-  private final Safety safety =
-      new Safety(
+  private final SafetyChecker safety =
+      new SafetyChecker(
           new Configuration(List.of(1L, 2L, 3L)), member -> disks.get(member), Violation::fail);
 
   @Test
@@ -33,46 +33,47 @@ final class SafetyTest {
     turn(1, lead(5));
     turn(2, lead(6));
     turn(1, lead(5));
-    breaks(Property.ELECTION_SAFETY, () -> turn(2, lead(5)));
+    assertViolates(Property.ELECTION_SAFETY, () -> turn(2, lead(5)));
   }
 
   @Test
   void detectsLeaderWithoutCommittedEntry() {
     commitOnOneAndTwo(entry(1, 1, "a"));
-    breaks(Property.LEADER_COMPLETENESS, () -> turn(3, lead(2)));
+    assertViolates(Property.LEADER_COMPLETENESS, () -> turn(3, lead(2)));
   }
 
   @Test
   void detectsLeaderTruncatingItsLog() {
     turn(1, write(null, entry(1, 1, "a"), entry(2, 1, "b")));
     turn(1, lead(2));
-    breaks(Property.LEADER_APPEND_ONLY, () -> turn(1, write(null, entry(2, 2, "c"))));
+    assertViolates(Property.LEADER_APPEND_ONLY, () -> turn(1, write(null, entry(2, 2, "c"))));
   }
 
   @Test
   void detectsDifferentEntriesWithSameIndexAndTerm() {
     turn(1, write(null, entry(1, 1, "a")));
     turn(2, write(null, entry(1, 1, "a")));
-    breaks(Property.LOG_MATCHING, () -> turn(3, write(null, entry(1, 1, "b"))));
+    assertViolates(Property.LOG_MATCHING, () -> turn(3, write(null, entry(1, 1, "b"))));
   }
 
   @Test
   void detectsSameEntryWithDifferentPredecessors() {
     turn(1, write(null, entry(1, 1, "a"), entry(2, 3, "b")));
-    breaks(Property.LOG_MATCHING, () -> turn(2, write(null, entry(1, 2, "c"), entry(2, 3, "b"))));
+    assertViolates(
+        Property.LOG_MATCHING, () -> turn(2, write(null, entry(1, 2, "c"), entry(2, 3, "b"))));
   }
 
   @Test
   void detectsDecreasingTerm() {
     turn(1, write(new HardState(2, 0)));
-    breaks(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(1, 0))));
+    assertViolates(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(1, 0))));
   }
 
   @Test
   void detectsChangedVote() {
     turn(1, write(new HardState(2, 0)));
     turn(1, write(new HardState(2, 3)));
-    breaks(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(2, 2))));
+    assertViolates(Property.MONOTONIC_TERM_AND_VOTE, () -> turn(1, write(new HardState(2, 2))));
   }
 
   @Test
@@ -82,10 +83,11 @@ final class SafetyTest {
     safety.started(1, new HardState(3, 0), List.of());
     safety.sent(new Message.RequestVoteResponse(1, 2, 4, true));
     safety.sent(new Message.RequestVoteResponse(1, 3, 4, false));
-    breaks(
+    assertViolates(
         Property.ONE_VOTE_PER_TERM,
         () -> safety.sent(new Message.RequestVoteResponse(1, 3, 4, true)));
-    breaks(Property.ONE_VOTE_PER_TERM, () -> safety.sent(new Message.RequestVote(1, 3, 4, 0, 0)));
+    assertViolates(
+        Property.ONE_VOTE_PER_TERM, () -> safety.sent(new Message.RequestVote(1, 3, 4, 0, 0)));
   }
 
   @Test
@@ -94,7 +96,7 @@ final class SafetyTest {
     turn(1, write(null, entry));
     disks.get(2L).add(entry);
     disks.get(3L).add(entry);
-    breaks(Property.DURABLE_COMMIT, () -> turn(1, new Effect.Commit(1)));
+    assertViolates(Property.DURABLE_COMMIT, () -> turn(1, new Effect.Commit(1)));
   }
 
   @Test
@@ -102,14 +104,14 @@ final class SafetyTest {
     Entry entry = entry(1, 1, "a");
     turn(1, write(null, entry));
     disks.get(1L).add(entry);
-    breaks(Property.MAJORITY_COMMIT, () -> turn(1, new Effect.Commit(1)));
+    assertViolates(Property.MAJORITY_COMMIT, () -> turn(1, new Effect.Commit(1)));
   }
 
   @Test
   void detectsCommitLostInPowerFailure() {
     commitOnOneAndTwo(entry(1, 1, "a"));
     disks.get(2L).clear();
-    breaks(Property.MAJORITY_COMMIT, () -> safety.stopped(2));
+    assertViolates(Property.MAJORITY_COMMIT, () -> safety.stopped(2));
   }
 
   @Test
@@ -118,7 +120,7 @@ final class SafetyTest {
     Entry other = entry(1, 2, "b");
     turn(3, write(null, other));
     disks.get(3L).add(other);
-    breaks(Property.STATE_MACHINE_SAFETY, () -> turn(3, new Effect.Commit(1)));
+    assertViolates(Property.STATE_MACHINE_SAFETY, () -> turn(3, new Effect.Commit(1)));
   }
 
   @Test
@@ -127,7 +129,7 @@ final class SafetyTest {
     commitOnOneAndTwo(entry(1, 1, "a"));
     safety.reading(2);
     assertThatCode(() -> turn(1, new Effect.ReadReady(1, 0))).doesNotThrowAnyException();
-    breaks(Property.LINEARIZABILITY, () -> turn(1, new Effect.ReadReady(2, 0)));
+    assertViolates(Property.LINEARIZABILITY, () -> turn(1, new Effect.ReadReady(2, 0)));
   }
 
   private void commitOnOneAndTwo(Entry entry) {
@@ -154,7 +156,7 @@ final class SafetyTest {
     return new Entry(index, term, EntryKind.COMMAND, Bytes.utf8(command));
   }
 
-  private static void breaks(Property property, ThrowingCallable action) {
+  private static void assertViolates(Property property, ThrowingCallable action) {
     assertThatIllegalStateException()
         .isThrownBy(action)
         .withMessageStartingWith("violated: " + property.title());

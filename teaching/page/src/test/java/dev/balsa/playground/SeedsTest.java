@@ -100,7 +100,7 @@ final class SeedsTest {
     missed.removeAll(texts(OF_MEMBERSHIP));
     assertThat(all).containsAll(OF_FULL_DISKS);
     missed.removeAll(OF_FULL_DISKS);
-    Played.ALL.forEach(run -> missed.removeAll(run.world().marks().keySet()));
+    SeedResult.ALL.forEach(run -> missed.removeAll(run.world().marks().keySet()));
     assertThat(missed).as("marks not reached").hasSizeLessThanOrEqualTo(6);
   }
 
@@ -111,28 +111,28 @@ final class SeedsTest {
   @Test
   void everySeedSettlesWithSomethingCommitted() {
     long committed = 0;
-    for (Played run : Played.ALL) {
+    for (SeedResult run : SeedResult.ALL) {
       assertThat(run.world().isSettled()).as(run.line()).isTrue();
       assertThat(run.world().committed()).as(run.line()).isNotEmpty();
       committed += run.world().committed().size();
     }
-    assertThat(committed).isGreaterThan(100 * Played.COUNT);
+    assertThat(committed).isGreaterThan(100 * SeedResult.COUNT);
   }
 
   @Test
   void sameSeedGivesSameDigest() {
-    for (long seed = Played.FIRST; seed < Played.FIRST + 10; seed++) {
-      assertThat(Played.lines()).contains(Digests.line(seed, Digests.play(seed)));
+    for (long seed = SeedResult.FIRST; seed < SeedResult.FIRST + 10; seed++) {
+      assertThat(SeedResult.lines()).contains(Digests.line(seed, Digests.play(seed)));
     }
   }
 
   @Test
   void anotherSeedGivesAnotherDigest() {
-    assertThat(Played.ALL.stream().map(run -> run.world().digest()).distinct())
-        .hasSize(Played.COUNT);
+    assertThat(SeedResult.ALL.stream().map(run -> run.world().digest()).distinct())
+        .hasSize(SeedResult.COUNT);
   }
 
-  private static long seedsWith(Predicate<Played> what) {
-    return Played.ALL.stream().filter(what).count();
+  private static long seedsWith(Predicate<SeedResult> what) {
+    return SeedResult.ALL.stream().filter(what).count();
   }
 }

@@ -26,10 +26,10 @@ final class Translation {
   private Translation() {}
 
   /** Returns a script file that runs {@link Digests} with a JavaScript array of arguments. */
-  static Path toJavaScript(Path folder, String arguments) throws IOException {
-    translate(TeaVMTargetType.JAVASCRIPT, folder, "world.mjs");
+  static Path toJavaScript(Path directory, String arguments) throws IOException {
+    translate(TeaVMTargetType.JAVASCRIPT, directory, "world.mjs");
     return Files.writeString(
-        folder.resolve("javascript.mjs"),
+        directory.resolve("javascript.mjs"),
         """
         import { main } from "./world.mjs";
         main(%s);
@@ -38,8 +38,8 @@ final class Translation {
   }
 
   /** Returns the text of a self-contained script that runs {@link Digests} in WebAssembly. */
-  static String toWebAssembly(Path folder, String arguments) throws IOException {
-    translate(TeaVMTargetType.WEBASSEMBLY_GC, folder, "world.wasm");
+  static String toWebAssembly(Path directory, String arguments) throws IOException {
+    translate(TeaVMTargetType.WEBASSEMBLY_GC, directory, "world.wasm");
     try (InputStream runtime = Translation.class.getClassLoader().getResourceAsStream(RUNTIME)) {
       assertThat(runtime).as(RUNTIME).isNotNull();
       return """
@@ -49,16 +49,17 @@ final class Translation {
       """
           .formatted(
               Base64.getEncoder().encodeToString(runtime.readAllBytes()),
-              Base64.getEncoder().encodeToString(Files.readAllBytes(folder.resolve("world.wasm"))),
+              Base64.getEncoder()
+                  .encodeToString(Files.readAllBytes(directory.resolve("world.wasm"))),
               arguments);
     }
   }
 
-  private static void translate(TeaVMTargetType target, Path folder, String file) {
+  private static void translate(TeaVMTargetType target, Path directory, String file) {
     TeaVMTool tool = new TeaVMTool();
     tool.setTargetType(target);
     tool.setMainClass(Digests.class.getName());
-    tool.setTargetDirectory(folder.toFile());
+    tool.setTargetDirectory(directory.toFile());
     tool.setTargetFileName(file);
     tool.setJsModuleType(JSModuleType.ES2015);
     tool.setObfuscated(true);
@@ -73,7 +74,7 @@ final class Translation {
     List<String> problems =
         tool.getProblemProvider().getProblems().stream().map(Translation::text).toList();
     assertThat(problems).as("TeaVM problems").isEmpty();
-    assertThat(folder.resolve(file)).isNotEmptyFile();
+    assertThat(directory.resolve(file)).isNotEmptyFile();
   }
 
   /** Surefire may hide the real class path in a jar's manifest, and then reports it here. */

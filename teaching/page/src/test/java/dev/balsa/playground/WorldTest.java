@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 final class WorldTest {
   @Test
   void electsLeaderAndCommitsWithoutFaults() {
-    Quiet quiet = new Quiet(1);
+    QuietWorld quiet = new QuietWorld(1);
     long leader = quiet.leader();
     quiet.propose(leader, "hello");
-    quiet.until(() -> Quiet.commands(quiet.world.committed()).contains("hello"));
+    quiet.until(() -> QuietWorld.commands(quiet.world.committed()).contains("hello"));
     assertThat(quiet.seen(WorldEvent.Started.class)).hasSize(3);
     assertThat(quiet.seen(WorldEvent.Synced.class)).isNotEmpty();
     assertThat(quiet.seen(WorldEvent.Sent.class)).isNotEmpty();
@@ -27,7 +27,7 @@ final class WorldTest {
 
   @Test
   void turnsContainResponses() {
-    Quiet quiet = new Quiet(2);
+    QuietWorld quiet = new QuietWorld(2);
     long request = quiet.world.read(quiet.leader());
     quiet.until(() ->
         quiet.seen(WorldEvent.Turned.class).stream()
@@ -37,13 +37,13 @@ final class WorldTest {
 
   @Test
   void stoppedMemberLosesMessagesAndRestartsFromDisk() {
-    Quiet quiet = new Quiet(3);
+    QuietWorld quiet = new QuietWorld(3);
     long leader = quiet.leader();
     quiet.world.kill(leader);
     assertThat(quiet.world.members().get((int) leader - 1).running()).isFalse();
-    assertThat(quiet.leaderBeside(leader)).isNotEqualTo(leader);
+    assertThat(quiet.leaderOtherThan(leader)).isNotEqualTo(leader);
     assertThat(quiet.seen(WorldEvent.Lost.class))
-        .extracting(WorldEvent.Lost::why)
+        .extracting(WorldEvent.Lost::reason)
         .contains(WorldEvent.Loss.NOBODY_THERE);
     quiet.world.start(leader);
     quiet.until(quiet.world::isSettled);
@@ -52,15 +52,15 @@ final class WorldTest {
 
   @Test
   void cutLinkLosesMessagesUntilHealed() {
-    Quiet quiet = new Quiet(4);
+    QuietWorld quiet = new QuietWorld(4);
     long leader = quiet.leader();
     for (long other = 1; other <= 3; other++) {
       quiet.world.cut(leader, other);
       quiet.world.cut(other, leader);
     }
-    assertThat(quiet.leaderBeside(leader)).isNotEqualTo(leader);
+    assertThat(quiet.leaderOtherThan(leader)).isNotEqualTo(leader);
     assertThat(quiet.seen(WorldEvent.Lost.class))
-        .extracting(WorldEvent.Lost::why)
+        .extracting(WorldEvent.Lost::reason)
         .containsOnly(WorldEvent.Loss.CUT);
     quiet.world.heal();
     quiet.until(quiet.world::isSettled);
@@ -68,12 +68,12 @@ final class WorldTest {
 
   @Test
   void pausedMemberTakesNoTurn() {
-    Quiet quiet = new Quiet(5);
+    QuietWorld quiet = new QuietWorld(5);
     long leader = quiet.leader();
-    long untilNanos = quiet.world.nowNanos() + 3_000 * Quiet.MILLI_NANOS;
+    long untilNanos = quiet.world.nowNanos() + 3_000 * QuietWorld.MILLI_NANOS;
     quiet.world.pause(leader, untilNanos);
     quiet.seen.clear();
-    quiet.untilNanos(untilNanos - 500 * Quiet.MILLI_NANOS);
+    quiet.untilNanos(untilNanos - 500 * QuietWorld.MILLI_NANOS);
     assertThat(quiet.seen(WorldEvent.Turned.class))
         .extracting(WorldEvent.Turned::member)
         .isNotEmpty()
@@ -83,15 +83,15 @@ final class WorldTest {
 
   @Test
   void withoutHintsLeaderBacksUpOneEntryPerRejection() {
-    assertThat(refusalsUntilEqual(false)).isLessThanOrEqualTo(2);
-    assertThat(refusalsUntilEqual(true)).isGreaterThanOrEqualTo(6);
+    assertThat(rejectionsUntilEqual(false)).isLessThanOrEqualTo(2);
+    assertThat(rejectionsUntilEqual(true)).isGreaterThanOrEqualTo(6);
   }
 
   /**
    * Returns the number of rejections needed to repair a former leader's six uncommitted entries.
    */
-  private static long refusalsUntilEqual(boolean withheld) {
-    Quiet quiet = new Quiet(10);
+  private static long rejectionsUntilEqual(boolean withheld) {
+    QuietWorld quiet = new QuietWorld(10);
     long old = quiet.leader();
     for (long other = 1; other <= 3; other++) {
       quiet.world.cut(old, other);
@@ -100,7 +100,7 @@ final class WorldTest {
     for (int i = 0; i < 6; i++) {
       quiet.propose(old, "lost " + i);
     }
-    long second = quiet.leaderBeside(old);
+    long second = quiet.leaderOtherThan(old);
     for (int i = 0; i < 6; i++) {
       quiet.propose(second, "kept " + i);
     }
@@ -116,48 +116,48 @@ final class WorldTest {
     quiet.until(quiet.world::isSettled);
     return quiet.seen(WorldEvent.Sent.class).stream()
         .filter(sent ->
-            sent.message() instanceof Message.AppendEntriesResponse answer && !answer.success())
+            sent.message() instanceof Message.AppendEntriesResponse response && !response.success())
         .count();
   }
 
   @Test
   void joiningMachineCatchesUpAndBecomesVoter() {
-    Quiet quiet = new Quiet(11);
+    QuietWorld quiet = new QuietWorld(11);
     long leader = quiet.leader();
     quiet.propose(leader, "one");
     long fourth = quiet.world.join();
     quiet.world.change(leader, List.of(1L, 2L, 3L, fourth));
     quiet.until(() -> quiet.world.members().getLast().commitIndex() > 1);
     quiet.until(quiet.world::isSettled);
-    assertThat(Quiet.commands(quiet.world.durableLog(fourth))).contains("one");
+    assertThat(QuietWorld.commands(quiet.world.durableLog(fourth))).contains("one");
 
     quiet.world.change(leader, Stream.of(1L, 2L, 3L, fourth).filter(id -> id != leader).toList());
-    long second = quiet.leaderBeside(leader);
+    long second = quiet.leaderOtherThan(leader);
     quiet.until(quiet.world::isSettled);
     quiet.world.kill(leader);
     quiet.propose(second, "two");
-    quiet.until(() -> Quiet.commands(quiet.world.committed()).contains("two"));
+    quiet.until(() -> QuietWorld.commands(quiet.world.committed()).contains("two"));
   }
 
   @Test
   void transfersLeadership() {
-    Quiet quiet = new Quiet(12);
+    QuietWorld quiet = new QuietWorld(12);
     long old = quiet.leader();
     long next = old % 3 + 1;
     quiet.world.transfer(old, next);
-    assertThat(quiet.leaderBeside(old)).isEqualTo(next);
+    assertThat(quiet.leaderOtherThan(old)).isEqualTo(next);
   }
 
   @Test
   void laggingMemberReceivesSnapshot() {
     for (long seed = 0; seed < 20; seed++) {
-      Quiet quiet = new Quiet(seed);
+      QuietWorld quiet = new QuietWorld(seed);
       long leader = quiet.leader();
       long late = leader % 3 + 1;
       quiet.world.kill(late);
       quiet.propose(leader, "one");
       quiet.propose(leader, "two");
-      quiet.until(() -> Quiet.commands(quiet.world.committed()).contains("two"));
+      quiet.until(() -> QuietWorld.commands(quiet.world.committed()).contains("two"));
       for (MemberState member : quiet.world.members()) {
         quiet.world.snapshot(member.id());
       }
@@ -166,22 +166,22 @@ final class WorldTest {
       quiet.until(quiet.world::isSettled);
       assertThat(quiet.seen(WorldEvent.SnapshotSent.class)).isNotEmpty();
       quiet.until(() -> quiet.world.logStart(late).equals(quiet.world.logStart(leader)));
-      assertThat(Quiet.commands(quiet.world.durableLog(late))).containsExactly("one", "two");
+      assertThat(QuietWorld.commands(quiet.world.durableLog(late))).containsExactly("one", "two");
 
       // The snapshot survives a power failure, and the log continues from it.
-      quiet.world.cutPower(late);
-      quiet.world.cutPower(leader);
+      quiet.world.powerOff(late);
+      quiet.world.powerOff(leader);
       quiet.world.start(late);
       quiet.world.start(leader);
       quiet.propose(quiet.leader(), "three");
-      quiet.until(() -> Quiet.commands(quiet.world.committed()).contains("three"));
+      quiet.until(() -> QuietWorld.commands(quiet.world.committed()).contains("three"));
       quiet.until(quiet.world::isSettled);
     }
   }
 
   @Test
   void messagesAreLostAndDuplicatedAccordingToPlan() {
-    Plan calm = Quiet.plan(6);
+    Plan calm = QuietWorld.plan(6);
     Plan rough =
         new Plan(
             calm.seed(),
@@ -190,12 +190,12 @@ final class WorldTest {
             new Plan.Links(100, 5_000, 200, 200),
             calm.disks(),
             calm.load(),
-            calm.trouble());
+            calm.faults());
     World world = new World(rough);
     int lost = 0;
     int sent = 0;
     int arrived = 0;
-    while (world.nowNanos() < 20_000 * Quiet.MILLI_NANOS) {
+    while (world.nowNanos() < 20_000 * QuietWorld.MILLI_NANOS) {
       for (WorldEvent worldEvent : world.step()) {
         lost += worldEvent instanceof WorldEvent.Lost ? 1 : 0;
         sent += worldEvent instanceof WorldEvent.Sent ? 1 : 0;
@@ -208,14 +208,14 @@ final class WorldTest {
 
   @Test
   void describesEveryKindOfEvent() {
-    Quiet quiet = new Quiet(7);
+    QuietWorld quiet = new QuietWorld(7);
     long leader = quiet.leader();
     quiet.world.hangDisk(leader, 0);
     quiet.world.pause(leader, 0);
     quiet.world.cut(1, 2);
     quiet.world.heal();
     quiet.world.kill(leader);
-    quiet.untilNanos(quiet.world.nowNanos() + 100 * Quiet.MILLI_NANOS);
+    quiet.untilNanos(quiet.world.nowNanos() + 100 * QuietWorld.MILLI_NANOS);
     List<String> texts = quiet.seen.stream().map(WorldEvent::text).toList();
     assertThat(texts)
         .contains(
@@ -234,7 +234,7 @@ final class WorldTest {
 
   @Test
   void rejectsUnknownMember() {
-    World world = new World(Quiet.plan(8));
+    World world = new World(QuietWorld.plan(8));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> world.kill(4))
         .withMessage("member is 4; it must be from 1 to 3");
@@ -243,11 +243,11 @@ final class WorldTest {
 
   @Test
   void rejectsInvalidPlan() {
-    Plan plan = Quiet.plan(9);
+    Plan plan = QuietWorld.plan(9);
     assertThatIllegalArgumentException()
         .isThrownBy(() ->
             new Plan(
-                1, 10, Settings.STANDARD, plan.links(), plan.disks(), plan.load(), plan.trouble()))
+                1, 10, Settings.DEFAULT, plan.links(), plan.disks(), plan.load(), plan.faults()))
         .withMessage("members is 10; it must be from 1 to 9");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Plan.Links(10, 5, 0, 0))
@@ -262,7 +262,7 @@ final class WorldTest {
         .isThrownBy(() -> new Plan.Load(1, 101, 24))
         .withMessageStartingWith("commandsMax is 101");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Plan.Trouble(60_001, 0, 0))
+        .isThrownBy(() -> new Plan.FaultSchedule(60_001, 0, 0))
         .withMessageStartingWith("pauseMillisMax is 60001");
   }
 

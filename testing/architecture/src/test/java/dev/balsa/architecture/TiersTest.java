@@ -21,7 +21,7 @@ final class TiersTest {
           "Clusters",
           "Engines",
           "EtcdFixture",
-          "FinishedPage",
+          "BuiltPage",
           "InProcessCluster",
           "InProcessMember",
           "LocalCluster",

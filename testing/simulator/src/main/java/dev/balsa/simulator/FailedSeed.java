@@ -1,6 +1,6 @@
 package dev.balsa.simulator;
 
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 
 /**
  * A seed whose run violated an invariant.
@@ -10,7 +10,7 @@ import dev.balsa.simulator.invariants.BrokenProperty;
  * @param detail a description of the violation
  */
 public record FailedSeed(long seed, String property, String detail) {
-  static FailedSeed of(long seed, BrokenProperty broken) {
+  static FailedSeed of(long seed, InvariantViolation broken) {
     String message = String.valueOf(broken.getMessage());
     String start = broken.property() + ": ";
     return new FailedSeed(

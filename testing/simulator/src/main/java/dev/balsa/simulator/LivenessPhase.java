@@ -9,7 +9,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.MemberChanges;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
@@ -62,22 +62,22 @@ final class LivenessPhase {
     waitUntilApplied();
     waitWhileCatchingUp();
     world.corruption().uncover(healed, this::write);
-    goOn();
-    waitUntilBack();
+    awaitWrite();
+    awaitRejoins();
     waitWhileChanging();
-    waitUntilTold();
+    awaitRemovalNotices();
     settle();
     read();
     failOver();
   }
 
-  private void goOn() {
+  private void awaitWrite() {
     phase++;
-    long disksNanos = WRITE_SYNCS_MAX * world.diskBehaviour().syncNanos();
+    long disksNanos = WRITE_SYNCS_MAX * world.diskBehavior().syncNanos();
     long deadline = world.nowNanos() + WRITE_TIMEOUTS_MAX * electionNanos + disksNanos;
     while (writtenIn < phase) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a healthy majority makes progress",
             "no write succeeded within " + WRITE_TIMEOUTS_MAX + " election timeouts" + state());
       }
@@ -90,13 +90,13 @@ final class LivenessPhase {
   private void failOver() {
     for (Machine machine : members()) {
       if (machine.leads() && canDecideWithout(machine)) {
-        LastSleep sleep = new LastSleep(world, members());
+        QuiescenceCheck sleep = new QuiescenceCheck(world, members());
         world.trace(0, "kills the leader, " + machine.id());
         machine.hold(true);
         machine.kill();
         healed.remove(machine);
         sleep.end(members());
-        goOn();
+        awaitWrite();
       }
     }
   }
@@ -154,7 +154,7 @@ final class LivenessPhase {
     long deadline = world.nowNanos() + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (!healed.stream().allMatch(machine -> machine.isUp() || machine.hasLeft())) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty("a healthy machine starts", "timed out" + state());
+        throw new InvariantViolation("a healthy machine starts", "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos / 4);
     }
@@ -172,7 +172,7 @@ final class LivenessPhase {
     for (int i = 0; i < healed.size(); i++) {
       while (!healed.get(i).hasLeft() && applied(healed.get(i)) < goals.get(i)) {
         if (world.nowNanos() >= deadline) {
-          throw new BrokenProperty("a healthy machine catches up", "timed out" + state());
+          throw new InvariantViolation("a healthy machine catches up", "timed out" + state());
         }
         world.runUntil(world.nowNanos() + electionNanos / 4);
       }
@@ -225,29 +225,29 @@ final class LivenessPhase {
     }
     attempts++;
     Bytes value = Bytes.utf8("attempt " + attempts);
-    Bytes command = Commands.encode(PutRequest.of(KEY, value), StoreLimits.STANDARD);
+    Bytes command = Commands.encode(PutRequest.of(KEY, value), StoreLimits.DEFAULT);
     var unused =
         process
             .node()
             .propose(command)
-            .whenComplete((answer, failure) -> {
-              if (answer != null) {
+            .whenComplete((response, failure) -> {
+              if (response != null) {
                 written.run();
               }
             });
-    process.asked();
+    process.requestSubmitted();
   }
 
   /**
    * Waits until every member that lost its data and was not removed has been replaced. Replacements
    * that request to join while others are catching up are added together with them.
    */
-  private void waitUntilBack() {
+  private void awaitRejoins() {
     long changeNanos = world.plan().limits().timeouts().changeTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + changeNanos + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (healed.stream().anyMatch(this::isAway)) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a member that lost its data rejoins",
             "a member of " + configuration() + " did not rejoin" + state());
       }
@@ -270,7 +270,7 @@ final class LivenessPhase {
         || changes.open() > 0
         || members().stream().anyMatch(this::isChanging)) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "the configuration becomes stable",
             configuration() + " did not become stable" + state());
       }
@@ -290,17 +290,17 @@ final class LivenessPhase {
    * Waits until every removed member that could still campaign is notified of its removal, provided
    * that it can reach a current member.
    */
-  private void waitUntilTold() {
+  private void awaitRemovalNotices() {
     long deadline = world.nowNanos() + SETTLE_TIMEOUTS_MAX * electionNanos;
-    while (healed.stream().anyMatch(this::isUntold)) {
+    while (healed.stream().anyMatch(this::isUnawareOfRemoval)) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty("a removed member is notified", "timed out" + state());
+        throw new InvariantViolation("a removed member is notified", "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }
   }
 
-  private boolean isUntold(Machine machine) {
+  private boolean isUnawareOfRemoval(Machine machine) {
     Incarnation process = machine.process();
     ObservedCluster cluster = world.checker().cluster();
     return process != null
@@ -314,14 +314,14 @@ final class LivenessPhase {
 
   private void settle() {
     storeClients.waitUntilLeasesEnd();
-    storeClients.fallSilent();
-    clients.fallSilent();
+    storeClients.stop();
+    clients.stop();
     long requestNanos = world.plan().limits().timeouts().requestTimeoutMillis() * 2_000_000L;
     long deadline = world.nowNanos() + requestNanos + SETTLE_TIMEOUTS_MAX * electionNanos;
     while (!settled()) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
-            openHere() > 0 ? "every request completes" : "a healthy majority converges",
+        throw new InvariantViolation(
+            pendingRequests() > 0 ? "every request completes" : "a healthy majority converges",
             "timed out" + state());
       }
       world.runUntil(world.nowNanos() + electionNanos);
@@ -336,7 +336,7 @@ final class LivenessPhase {
     List<Machine> unwritten = new ArrayList<>(unread);
     while (!unread.isEmpty() || !unwritten.isEmpty()) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             unread.isEmpty()
                 ? "every healthy member accepts writes"
                 : "every healthy member serves reads",
@@ -349,7 +349,7 @@ final class LivenessPhase {
         Incarnation process = machine.process();
         if (process != null) {
           var unused = process.node().read(() -> unread.remove(machine));
-          process.asked();
+          process.requestSubmitted();
         }
       }
       for (Machine machine : List.copyOf(unwritten)) {
@@ -360,7 +360,7 @@ final class LivenessPhase {
   }
 
   private boolean settled() {
-    if (openHere() > 0) {
+    if (pendingRequests() > 0) {
       return false;
     }
     List<Machine> members = members();
@@ -380,20 +380,21 @@ final class LivenessPhase {
           || process.node().status().appliedIndex() != process.raft().lastIndex()) {
         return false;
       }
-      if (!process.witnesses() && process.store().stateHash() != first.store().stateHash()) {
-        throw new BrokenProperty(
+      if (!process.isWitness() && process.store().stateHash() != first.store().stateHash()) {
+        throw new InvariantViolation(
             "equal logs produce equal states", "state hashes differ" + state());
       }
     }
     return true;
   }
 
-  private int openHere() {
+  private int pendingRequests() {
     return clients.openAt(healed);
   }
 
   private String state() {
-    StringBuilder text = new StringBuilder("; ").append(openHere()).append(" requests are pending");
+    StringBuilder text =
+        new StringBuilder("; ").append(pendingRequests()).append(" requests are pending");
     for (Machine machine : healed) {
       Incarnation process = machine.process();
       text.append("; member ").append(MemberId.text(machine.member())).append(' ');

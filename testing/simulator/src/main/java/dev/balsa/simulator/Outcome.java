@@ -1,6 +1,6 @@
 package dev.balsa.simulator;
 
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.MarkCounts;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Outcome(
     long seed,
-    @Nullable BrokenProperty broken,
+    @Nullable InvariantViolation broken,
     long digest,
     long events,
     long simulatedNanos,

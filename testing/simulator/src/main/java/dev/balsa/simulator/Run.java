@@ -11,7 +11,7 @@ import dev.balsa.simulator.faults.Transfers;
 import dev.balsa.simulator.history.Linearizability;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Verdict;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
@@ -63,7 +63,7 @@ public final class Run {
 
   /** Runs to completion or to the first invariant violation. */
   public Outcome run() {
-    BrokenProperty broken;
+    InvariantViolation broken;
     try {
       world.machines().forEach(Machine::start);
       clients.begin();
@@ -80,12 +80,12 @@ public final class Run {
       transfers.check();
       changes.check();
       world.machines().forEach(Machine::examine);
-      judge();
+      checkHistory();
       broken = world.violation();
-    } catch (BrokenProperty found) {
+    } catch (InvariantViolation found) {
       broken = Objects.requireNonNullElse(world.violation(), found);
     } catch (RuntimeException unexpected) {
-      broken = new BrokenProperty("no unexpected exception", unexpected.toString());
+      broken = new InvariantViolation("no unexpected exception", unexpected.toString());
       broken.initCause(unexpected);
     }
     return new Outcome(
@@ -104,24 +104,24 @@ public final class Run {
     new LivenessPhase(world, clients, storeClients, changes).run();
   }
 
-  private void judge() {
+  private void checkHistory() {
     clients.end();
     Linearizability checker = new Linearizability(STEPS_MAX);
-    if (checker.check(Register.EMPTY, clients.toldHistory()) instanceof Verdict.Linearizable) {
+    if (checker.check(Register.EMPTY, clients.refinedHistory()) instanceof Verdict.Linearizable) {
       return;
     }
     Verdict verdict = checker.check(Register.EMPTY, clients.history());
     switch (verdict) {
       case Verdict.Linearizable none -> {}
       case Verdict.NotLinearizable no ->
-          throw new BrokenProperty(
+          throw new InvariantViolation(
               "client operations are linearizable",
               no.key()
                   + " has no valid order; the search is stuck at "
                   + String.valueOf(clients.history().get(no.stuck()))
                       .replace(Register.ABSENT, "nothing"));
       case Verdict.OutOfSteps out ->
-          throw new BrokenProperty(
+          throw new InvariantViolation(
               "the linearizability check completes",
               out.key() + " reached the limit of " + out.steps() + " steps");
     }
@@ -152,7 +152,7 @@ public final class Run {
 
     @Override
     public void truncating(Machine machine) {
-      nemesis.tailCut(machine);
+      nemesis.logTruncated(machine);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.balsa.simulator;
 
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.plan.Fault;
 import dev.balsa.simulator.plan.MembershipPlan;
 import dev.balsa.simulator.plan.Plan;
@@ -21,32 +21,32 @@ final class Shrinker {
   /** The factor by which each attempt reduces the frequency of a fault. */
   private static final int RARER = 4;
 
-  private final Consumer<String> told;
+  private final Consumer<String> progress;
   private final String property;
   private Plan best;
   private Outcome outcome;
 
-  private Shrinker(Plan plan, Outcome outcome, String property, Consumer<String> told) {
+  private Shrinker(Plan plan, Outcome outcome, String property, Consumer<String> progress) {
     this.best = plan;
     this.outcome = outcome;
     this.property = property;
-    this.told = told;
+    this.progress = progress;
   }
 
   /**
    * Shrinks a plan.
    *
-   * @param told receives a line for each successful reduction
+   * @param progress receives a line for each successful reduction
    * @return the smallest plan found, or empty if the given plan does not fail
    */
-  static Optional<Plan> shrink(Plan plan, Consumer<String> told) {
+  static Optional<Plan> shrink(Plan plan, Consumer<String> progress) {
     Outcome outcome = new Run(plan, null).run();
-    BrokenProperty broken = outcome.broken();
+    InvariantViolation broken = outcome.broken();
     if (broken == null) {
       return Optional.empty();
     }
-    told.accept("violates \"" + broken.property() + "\" after " + outcome.events() + " events");
-    Shrinker shrinker = new Shrinker(plan, outcome, broken.property(), told);
+    progress.accept("violates \"" + broken.property() + "\" after " + outcome.events() + " events");
+    Shrinker shrinker = new Shrinker(plan, outcome, broken.property(), progress);
     shrinker.shrink();
     return Optional.of(shrinker.best);
   }
@@ -57,7 +57,7 @@ final class Shrinker {
     attempt(best.smooth(false, true), "no slow disks");
     attempt(best.steady(), "no clock skew or scheduling delay");
     attempt(best.idlePorts(), "idle client ports");
-    attempt(best.withMoves(MembershipPlan.NONE), "no membership changes");
+    attempt(best.withMembership(MembershipPlan.NONE), "no membership changes");
     for (Fault fault : new ArrayList<>(best.faults().keySet())) {
       attempt(best.reduced(List.of(fault), best.safetyNanos()), "no " + fault);
     }
@@ -97,7 +97,7 @@ final class Shrinker {
     if (same) {
       best = plan;
       outcome = tried;
-      told.accept("still fails with " + how + ", after " + tried.events() + " events");
+      progress.accept("still fails with " + how + ", after " + tried.events() + " events");
     }
     return same;
   }

@@ -188,7 +188,7 @@ public final class Simulation {
    * same seeds repeatedly on the calling thread.
    *
    * @param seeds the number of seeds per round, at least 1; the first five-member seeds are used
-   * @param shippedTimeouts whether to use the timeouts of {@link Settings#STANDARD} instead of the
+   * @param shippedTimeouts whether to use the timeouts of {@link Settings#DEFAULT} instead of the
    *     randomly chosen ones, which are usually shorter
    * @param warmUpSeconds the CPU time to spend on warm-up rounds
    * @param seconds the CPU time to measure for; the last round always completes
@@ -199,7 +199,7 @@ public final class Simulation {
     for (long seed = 1; plans.size() < seeds; seed++) {
       Plan plan = Plan.of(seed);
       if (plan.machines() == SPEED_MEMBERS && !plan.membership().any()) {
-        plans.add(shippedTimeouts ? plan.withShippedTimeouts() : plan);
+        plans.add(shippedTimeouts ? plan.withDefaultTimeouts() : plan);
       }
     }
     for (double spent = 0; spent < warmUpSeconds; ) {

@@ -5,7 +5,7 @@ import dev.balsa.node.ReadResult;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.faults.Nemesis;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -47,10 +47,10 @@ public final class StaleReads {
 
   private void later() {
     world.at(
-        world.nowNanos() + random.pause(meanNanos),
+        world.nowNanos() + random.exponential(meanNanos),
         () -> {
           if (!world.isLull()) {
-            ask();
+            read();
           }
           if (world.nowNanos() < world.plan().safetyNanos()) {
             later();
@@ -78,10 +78,10 @@ public final class StaleReads {
     return 0;
   }
 
-  private void ask() {
+  private void read() {
     Incarnation process = world.machine(1 + random.below(world.size())).process();
     boolean local = random.below(3) == 0;
-    long boundMillis = random.spread(1, 5_000);
+    long boundMillis = random.logUniform(1, 5_000);
     if (process == null) {
       return;
     }
@@ -92,47 +92,48 @@ public final class StaleReads {
         process
             .node()
             .read(consistency, () -> process.node().status().appliedIndex())
-            .thenAccept(answer -> world.guard(() -> judge(process, answer, least)));
-    process.asked();
+            .thenAccept(response -> world.guard(() -> check(process, response, least)));
+    process.requestSubmitted();
   }
 
-  private void judge(Incarnation process, ReadResult<Long> answer, long least) {
+  private void check(Incarnation process, ReadResult<Long> response, long least) {
     long member = process.machine().member();
-    if (answer.value() < least) {
-      broken(member, "at entry " + answer.value() + ", but its bound requires entry " + least);
+    if (response.value() < least) {
+      broken(member, "at entry " + response.value() + ", but its bound requires entry " + least);
     }
-    if (answer.staleMillis() == ReadResult.UNKNOWN) {
+    if (response.staleMillis() == ReadResult.UNKNOWN) {
       world.mark(SimMarks.STALENESS_UNKNOWN);
     } else {
-      long known = committedAt(world.nowNanos() - longestNanos(answer.staleMillis()));
-      world.mark(SimMarks.STALENESS_TOLD);
-      if (answer.value() < known) {
+      long known = committedAt(world.nowNanos() - longestNanos(response.staleMillis()));
+      world.mark(SimMarks.STALENESS_KNOWN);
+      if (response.value() < known) {
         broken(
             member,
             "at entry "
-                + answer.value()
+                + response.value()
                 + " with a reported staleness of "
-                + answer.staleMillis()
+                + response.staleMillis()
                 + " ms, but entry "
                 + known
                 + " was committed earlier");
       }
     }
     long before = lastSeen.getOrDefault(process, 0L);
-    if (answer.value() < before) {
-      broken(member, "at entry " + answer.value() + " after a read at entry " + before);
+    if (response.value() < before) {
+      broken(member, "at entry " + response.value() + " after a read at entry " + before);
     }
-    lastSeen.put(process, answer.value());
+    lastSeen.put(process, response.value());
   }
 
   private static void broken(long member, String how) {
-    throw new BrokenProperty(
+    throw new InvariantViolation(
         "a stale read is no staler than reported", "member " + member + " served a read " + how);
   }
 
   /** Returns the longest true duration that a member's clock can measure as the given time. */
   private long longestNanos(long millis) {
-    long slowest = SimClock.RIGHT - world.plan().leadership().clockSkew(Nemesis.CLOCK_SKEW_MAX);
-    return millis * MILLI * SimClock.RIGHT / slowest;
+    long slowest =
+        SimClock.NOMINAL_RATE - world.plan().leadership().clockSkew(Nemesis.CLOCK_SKEW_MAX);
+    return millis * MILLI * SimClock.NOMINAL_RATE / slowest;
   }
 }

@@ -16,7 +16,7 @@ public final class Swarm {
   private final LongFunction<Plan> plans;
   private final Report report = new Report();
   private final AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-  private volatile boolean over;
+  private volatile boolean stopped;
 
   /**
    * Creates a swarm.
@@ -39,7 +39,7 @@ public final class Swarm {
 
   /** Stops starting new runs. Thread-safe. */
   void stop() {
-    over = true;
+    stopped = true;
   }
 
   /**
@@ -74,7 +74,7 @@ public final class Swarm {
       for (Long seed = next(left); seed != null; seed = next(left)) {
         Outcome outcome = new Run(plans.apply(seed), null).run();
         synchronized (left) {
-          if (over) {
+          if (stopped) {
             return;
           }
           report.add(outcome);
@@ -89,7 +89,7 @@ public final class Swarm {
 
   private @Nullable Long next(PrimitiveIterator.OfLong left) {
     synchronized (left) {
-      return !over && left.hasNext() ? left.next() : null;
+      return !stopped && left.hasNext() ? left.next() : null;
     }
   }
 }

@@ -60,11 +60,11 @@ class CrashPointsTest {
     for (long member = 1; member <= MEMBERS; member++) {
       recordings.add(CrashRecording.of(scenario.world(), member));
     }
-    tell(scenario, new SeededRandom(seed).fork("crash points"));
+    runScenario(scenario, new SeededRandom(seed).fork("crash points"));
     for (CrashRecording recording : recordings) {
       CrashImages disk = new CrashImages(new SeededRandom(seed).fork("images"));
       for (CrashRecording.Moment moment : recording.moments()) {
-        disk.visitAll(moment.step(), (how, files) -> judge(recording, moment, how, files));
+        disk.visitAll(moment.step(), (how, files) -> checkImage(recording, moment, how, files));
         if (moment.step() != null) {
           disk.carryOut(moment.step());
         }
@@ -73,7 +73,7 @@ class CrashPointsTest {
   }
 
   /** Runs a scenario that covers every kind of disk operation. */
-  private static void tell(Scenario s, SeededRandom random) {
+  private static void runScenario(Scenario s, SeededRandom random) {
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < 4; i++) {
         s.write(s.leader(), "x", "v".repeat(1 + random.below(1500)));
@@ -99,7 +99,7 @@ class CrashPointsTest {
     s.settle(s.others());
   }
 
-  private void judge(
+  private void checkImage(
       CrashRecording recording,
       CrashRecording.Moment moment,
       String how,

@@ -5,8 +5,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.log.LogSettings;
 import dev.balsa.simulator.disk.DiskStep;
-import dev.balsa.simulator.invariants.LogFacts;
 import dev.balsa.simulator.invariants.Member;
+import dev.balsa.simulator.invariants.ObservedLog;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class CrashRecording {
 
     private Allowed(Member member) {
       certainState = member.durableState();
-      LogFacts log = member.durable();
+      ObservedLog log = member.durable();
       for (long index = 1; index <= log.lastIndex(); index++) {
         certain.add(log.at(index));
       }

@@ -1,6 +1,6 @@
 package dev.balsa.simulator;
 
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import java.util.Arrays;
 import java.util.List;
 
@@ -9,6 +9,6 @@ public final class Damages {
   private Damages() {}
 
   public static List<String> names() {
-    return Arrays.stream(Damage.values()).map(Enum::name).toList();
+    return Arrays.stream(CorruptionKind.values()).map(Enum::name).toList();
   }
 }

@@ -11,7 +11,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
@@ -40,7 +40,7 @@ public final class Scenario {
   public static final int COMMAND_BYTES_MAX = CalmPlan.COMMAND_BYTES_MAX;
 
   private static final long SEEDS = 5;
-  private static final double PATIENCE = 40;
+  private static final double AWAIT_TIMEOUTS = 40;
 
   static final int SHORT_SEGMENT_BYTES = 8192;
   static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(2_000, 0, 1024, 2, 150, 900);
@@ -49,7 +49,7 @@ public final class Scenario {
   private final World world;
 
   private Scenario(long seed, int members, Plan.Network network) {
-    this(seed, members, network, 16_384, SnapshotLimits.STANDARD, LeadershipPlan.PLAIN);
+    this(seed, members, network, 16_384, SnapshotLimits.DEFAULT, LeadershipPlan.PLAIN);
   }
 
   private Scenario(
@@ -69,31 +69,31 @@ public final class Scenario {
   }
 
   /** Runs a scenario with the default settings, with several seeds. */
-  public static void playAsShipped(int members, Consumer<Scenario> story) {
-    tell(seed -> new Scenario(CalmPlan.asShipped(seed, members)), story);
+  public static void playWithDefaults(int members, Consumer<Scenario> story) {
+    runSeeds(seed -> new Scenario(CalmPlan.withDefaults(seed, members)), story);
   }
 
   /** Runs a scenario with a reliable network and disks, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
-    tell(seed -> new Scenario(seed, members, CalmPlan.CALM), story);
+    runSeeds(seed -> new Scenario(seed, members, CalmPlan.CALM), story);
   }
 
   /** Runs a scenario with a network that duplicates, delays, reorders and drops messages. */
   public static void playNoisy(int members, Consumer<Scenario> story) {
-    tell(seed -> new Scenario(seed, members, CalmPlan.NOISY), story);
+    runSeeds(seed -> new Scenario(seed, members, CalmPlan.NOISY), story);
   }
 
   /** Runs a scenario with a snapshot every 2,000 bytes and no log retained before it. */
   public static void playWithSnapshots(int members, boolean noisy, Consumer<Scenario> story) {
     Plan.Network network = noisy ? CalmPlan.NOISY : CalmPlan.CALM;
-    tell(
+    runSeeds(
         seed ->
             new Scenario(
                 seed, members, network, SHORT_SEGMENT_BYTES, SNAPSHOTS, LeadershipPlan.PLAIN),
         story);
   }
 
-  private static void tell(LongFunction<Scenario> made, Consumer<Scenario> story) {
+  private static void runSeeds(LongFunction<Scenario> made, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Scenario scenario = made.apply(seed);
       story.accept(scenario);
@@ -102,7 +102,7 @@ public final class Scenario {
   }
 
   /** Runs a scenario without the final liveness check, because no majority may remain. */
-  public static void playToItsDeath(int members, Consumer<Scenario> story) {
+  public static void playWithoutLivenessCheck(int members, Consumer<Scenario> story) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       story.accept(new Scenario(seed, members, CalmPlan.CALM));
     }
@@ -110,15 +110,15 @@ public final class Scenario {
 
   /** Creates a scenario with the minimum segment size. */
   static Scenario withShortSegments(long seed, int members) {
-    int segmentBytes = LogSettings.segmentBytesLeast(COMMAND_BYTES_MAX);
+    int segmentBytes = LogSettings.segmentBytesMin(COMMAND_BYTES_MAX);
     return new Scenario(
-        seed, members, CalmPlan.CALM, segmentBytes, SnapshotLimits.STANDARD, LeadershipPlan.PLAIN);
+        seed, members, CalmPlan.CALM, segmentBytes, SnapshotLimits.DEFAULT, LeadershipPlan.PLAIN);
   }
 
   /** Creates a scenario with leases enabled. */
   static Scenario withLeases(long seed, int members) {
     LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 100, 0, 0, 0, 0);
-    return new Scenario(seed, members, CalmPlan.CALM, 16_384, SnapshotLimits.STANDARD, leadership);
+    return new Scenario(seed, members, CalmPlan.CALM, 16_384, SnapshotLimits.DEFAULT, leadership);
   }
 
   static Scenario of(Plan plan) {
@@ -145,7 +145,7 @@ public final class Scenario {
 
   /** Advances simulated time until a condition holds, and fails on a timeout. */
   public void await(String what, BooleanSupplier holds) {
-    long deadline = world.nowNanos() + nanos(PATIENCE);
+    long deadline = world.nowNanos() + nanos(AWAIT_TIMEOUTS);
     while (!holds.getAsBoolean()) {
       assertThat(world.nowNanos()).as("waiting for %s", what).isLessThan(deadline);
       run(0.02);
@@ -154,7 +154,7 @@ public final class Scenario {
 
   /** Like {@link #await}, but returns immediately after the event that makes the condition true. */
   public void awaitExactly(String what, BooleanSupplier holds) {
-    long deadline = world.nowNanos() + nanos(PATIENCE);
+    long deadline = world.nowNanos() + nanos(AWAIT_TIMEOUTS);
     while (!holds.getAsBoolean()) {
       assertThat(world.nextNanos()).as("waiting for %s", what).isLessThan(deadline);
       world.step();
@@ -270,7 +270,7 @@ public final class Scenario {
 
   /** Slows a member's clock to a tenth of its rate, far beyond the tolerated drift. */
   public void slowClock(long member) {
-    world.machine(member).setClock(SimClock.RIGHT / 10);
+    world.machine(member).setClock(SimClock.NOMINAL_RATE / 10);
   }
 
   /** Delays the messages from one member to another. */
@@ -317,10 +317,10 @@ public final class Scenario {
   /**
    * Corrupts a member's durable data. In a single-member cluster this may destroy the only copy.
    *
-   * @param damage the name of a {@link Damage} constant
+   * @param damage the name of a {@link CorruptionKind} constant
    */
   public void corrupt(long member, String damage) {
-    Damage kind = Damage.valueOf(damage);
+    CorruptionKind kind = CorruptionKind.valueOf(damage);
     Machine machine = world.machine(member);
     await(
         damage,
@@ -350,10 +350,10 @@ public final class Scenario {
   public CompletableFuture<String> put(long member, String key, String value) {
     Incarnation process = process(member);
     PutRequest put = PutRequest.of(Bytes.utf8(key), Bytes.utf8(value));
-    CompletableFuture<String> answer =
-        process.node().propose(Commands.encode(put, StoreLimits.STANDARD)).thenApply(any -> value);
-    process.asked();
-    return answer;
+    CompletableFuture<String> response =
+        process.node().propose(Commands.encode(put, StoreLimits.DEFAULT)).thenApply(any -> value);
+    process.requestSubmitted();
+    return response;
   }
 
   /** Starts the given number of writes without waiting for them. */
@@ -366,13 +366,13 @@ public final class Scenario {
   /** Starts a read on a member; the result is empty if the key is absent. */
   public CompletableFuture<String> get(long member, String key) {
     Incarnation process = process(member);
-    CompletableFuture<String> answer =
+    CompletableFuture<String> response =
         process
             .node()
             .read(() -> process.store().range(RangeRequest.of(Bytes.utf8(key))))
             .thenApply(Scenario::value);
-    process.asked();
-    return answer;
+    process.requestSubmitted();
+    return response;
   }
 
   static String value(RangeResponse range) {
@@ -381,26 +381,26 @@ public final class Scenario {
 
   /** Performs a write, which must succeed. */
   public void write(long member, String key, String value) {
-    CompletableFuture<String> answer = put(member, key, value);
-    ends(answer);
-    answer.join();
+    CompletableFuture<String> response = put(member, key, value);
+    awaitCompletion(response);
+    response.join();
   }
 
   /** Performs a read, which must succeed. */
   public String read(long member, String key) {
-    CompletableFuture<String> answer = get(member, key);
-    ends(answer);
-    return answer.join();
+    CompletableFuture<String> response = get(member, key);
+    awaitCompletion(response);
+    return response.join();
   }
 
   /** Waits until a request completes, successfully or not. */
-  public void ends(CompletableFuture<String> request) {
+  public void awaitCompletion(CompletableFuture<String> request) {
     await("a response", request::isDone);
   }
 
   /** Waits for a request that must fail and returns its exception. */
   public RequestException failure(CompletableFuture<String> request) {
-    ends(request);
+    awaitCompletion(request);
     try {
       throw new AssertionError("expected a failure, but got " + request.join());
     } catch (CompletionException e) {

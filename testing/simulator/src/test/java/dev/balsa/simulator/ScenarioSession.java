@@ -42,7 +42,7 @@ public final class ScenarioSession {
         new ClientSession(
             this::ask,
             limits,
-            NodeLimits.STANDARD.withTimeouts(60_000, 1000),
+            NodeLimits.DEFAULT.withTimeouts(60_000, 1000),
             world::nowNanos,
             SessionTicker.NONE);
     tick();
@@ -65,10 +65,10 @@ public final class ScenarioSession {
       return CompletableFuture.failedFuture(
           new NotDone(NotDone.Reason.NO_LEADER, "the member is not running"));
     }
-    CompletableFuture<Bytes> answer = process.node().propose(command).copy();
-    open.add(answer);
-    process.asked();
-    return answer;
+    CompletableFuture<Bytes> response = process.node().propose(command).copy();
+    open.add(response);
+    process.requestSubmitted();
+    return response;
   }
 
   /** Switches to another member and breaks the connection to the previous one. */
@@ -76,7 +76,7 @@ public final class ScenarioSession {
     member = newMember;
     List<CompletableFuture<Bytes>> broken = List.copyOf(open);
     open.clear();
-    broken.forEach(answer -> answer.completeExceptionally(new Unknown("no connection")));
+    broken.forEach(response -> response.completeExceptionally(new Unknown("no connection")));
   }
 
   /** Suspends or resumes the session's keep-alives. */
@@ -87,7 +87,7 @@ public final class ScenarioSession {
   /** Appends a value to the scenario's shared list. */
   public CompletableFuture<String> append(String value) {
     Bytes command =
-        Commands.encode(new PutSequentialRequest(LIST, Bytes.utf8(value)), StoreLimits.STANDARD);
+        Commands.encode(new PutSequentialRequest(LIST, Bytes.utf8(value)), StoreLimits.DEFAULT);
     return session.propose(command).thenApply(done -> value);
   }
 

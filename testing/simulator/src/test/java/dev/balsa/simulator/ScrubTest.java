@@ -34,20 +34,20 @@ class ScrubTest {
       s.write(s.leader(), "k" + i, value);
     }
     s.settle(s.others());
-    long rotten = s.others(s.leader()).getFirst();
-    Machine machine = s.world().machine(rotten);
+    long corrupted = s.others(s.leader()).getFirst();
+    Machine machine = s.world().machine(corrupted);
     String open = newest(machine);
-    s.corrupt(rotten, "FLIPPED_BITS");
+    s.corrupt(corrupted, "FLIPPED_BITS");
     s.run(TIMEOUTS);
     assertThat(s.isUp(s.leader())).isTrue();
-    if (!s.isUp(rotten)) {
+    if (!s.isUp(corrupted)) {
       assertThat(s.times(SimMarks.DAMAGE_FOUND_RUNNING)).isEqualTo(1);
       return true;
     }
     // The corruption must then be in unused space or in the active segment.
     machine.kill();
     try {
-      OpenedLog.of(machine.disk(), machine.logSettings(), rotten);
+      OpenedLog.of(machine.disk(), machine.logSettings(), corrupted);
     } catch (DamagedLogException damage) {
       assertThat(damage.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
     }

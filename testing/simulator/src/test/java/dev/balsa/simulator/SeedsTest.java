@@ -57,7 +57,7 @@ class SeedsTest {
   @FaultsTest
   List<DynamicTest> newSeedsPassAndCoverEveryRareEvent() {
     long first =
-        Long.getLong("balsa.seeds.from", Effort.choose(1L, Sources.number(), Sources.number()));
+        Long.getLong("balsa.seeds.from", Effort.choose(1L, Sources.checksum(), Sources.checksum()));
     long start = System.nanoTime();
     Report total = new Report();
     List<DynamicTest> tests = new ArrayList<>();

@@ -30,7 +30,7 @@ public final class SlowDisks {
               members,
               CalmPlan.CALM,
               SEGMENT_BYTES,
-              SnapshotLimits.STANDARD,
+              SnapshotLimits.DEFAULT,
               LeadershipPlan.PLAIN);
       long syncNanos = (long) (syncTimeouts * usual.electionNanos());
       Scenario scenario = Scenario.of(usual.withDisk(new Plan.Disk(syncNanos, 0, 0, false)));

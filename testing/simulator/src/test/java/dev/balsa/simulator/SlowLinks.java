@@ -27,7 +27,7 @@ public final class SlowLinks {
                   3,
                   CalmPlan.CALM.withRate(BYTES_PER_SECOND),
                   16_384,
-                  snapshots ? SNAPSHOTS : SnapshotLimits.STANDARD,
+                  snapshots ? SNAPSHOTS : SnapshotLimits.DEFAULT,
                   LeadershipPlan.PLAIN));
       story.accept(scenario);
       scenario.finish();

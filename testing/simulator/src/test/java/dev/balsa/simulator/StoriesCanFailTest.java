@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 @FaultsTest
 class StoriesCanFailTest {
-  private record Told(String mutant, String storyClass, String story) {
+  private record Detection(String mutant, String storyClass, String story) {
     String className() {
       return storyClass.startsWith("dev.")
           ? storyClass
@@ -33,54 +33,54 @@ class StoriesCanFailTest {
 
   private static final String CRASHES = CrashPointsTest.class.getName();
 
-  private static final List<Told> TOLD =
+  private static final List<Detection> DETECTIONS =
       List.of(
-          new Told("M03", "Election", "b01CandidateWithHungDiskRequestsNoVotes"),
-          new Told("M48", "Election", "b02VoterWithFailedDiskGrantsNoVote"),
-          new Told("M01", "Election", "b03DuplicateAndLateRequestsGetOneVote"),
-          new Told("M04", "Election", "b04VoteSurvivesStepDownAndCrash"),
-          new Told("M05", "Election", "b05LaterTermBeatsLongerLog"),
-          new Told("M12", "Election", "b08IsolatedMemberDoesNotDisruptCluster"),
-          new Told("M17", "Replication", "b15DuplicateAndOverlappingAppendsDoNotTruncate"),
-          new Told("M23", "Replication", "b13CrashDuringTruncationLosesNoCommittedEntry"),
-          new Told("ABA", "Replication", "b25AcknowledgmentOfTruncatedEntriesDoesNotCount"),
-          new Told("E1", "Durability", "b23SoleVoterWriteSurvivesImmediatePowerFailure"),
-          new Told("Y1", "Durability", "leaderStaysAndWritesSucceedWhenAllDisksAreSlow"),
-          new Told("Y2", "Durability", "electsLeaderWithinFewTermsWhenAllDisksAreSlow"),
-          new Told("Y3", "Rejoin", "detectsLostEntriesFromLeadersMatchIndex"),
-          new Told("Y3", "Rejoin", "voteAfterRollbackLosesNoCommittedEntry"),
-          new Told("G1", "SlowLink", "heartbeatsThatOvertakeEntriesCauseNoResend"),
-          new Told("G2", "SlowLink", "pausedFollowerReceivesNoDuplicates"),
-          new Told("G3", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
-          new Told("Y4", "Leadership", "newSoleVoterKeepsLeasePromise"),
-          new Told("Y5", "SlowLink", "lossResendsAtMostOneWindow"),
-          new Told("Y6", "SlowLink", "slowSnapshotChunksAreNotResent"),
-          new Told("E2", "Durability", "b47LogOpensAfterPowerFailureDuringWrites"),
-          new Told("M24", "Snapshot", "b14AppendFromBeforeSnapshotIsNoConflict"),
-          new Told("S9", "Snapshot", "b17ReplicationContinuesAfterCompaction"),
-          new Told("S3", "Snapshot", "b38ConsecutiveSnapshotsNeverLowerAppliedIndex"),
-          new Told("M33", "Snapshot", "b39CrashDuringSnapshotWriteLeavesOldOrNew"),
-          new Told("S4", "Snapshot", "b41InstalledSnapshotIsNotResent"),
-          new Told("S11", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
-          new Told("S12", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
-          new Told("M42", "Read", "b27DeposedLeaderServesNoStaleRead"),
-          new Told("M43", "Read", "b27LateResponsesConfirmNoNewRead"),
-          new Told("M41", "Read", "b28FirstReadAfterRestartSeesAllWrites"),
-          new Told("M30a", "Membership", "b32SnapshotDuringChangeHasPreviousConfiguration"),
-          new Told("M35", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
-          new Told("M40", "Membership", "b22LearnersConfirmNoRead"),
-          new Told("C1", "Membership", "b07LearnersAndSparesDoNotCountTowardQuorum"),
-          new Told("C2", "Membership", "b34RemovalInAnyRoleLeavesStableLeader"),
-          new Told("C3", "Membership", "b33PromotionAndDemotionSurviveRestart"),
-          new Told("C4", "Membership", "b07RestartedRemovedMemberStopsWithoutDisruption"),
-          new Told("C7", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
-          new Told("E1", CRASHES, "everyCrashPointRecovers"),
-          new Told("E2", CRASHES, "everyCrashPointRecovers"),
-          new Told("M49", CRASHES, "everyCrashPointRecovers"),
-          new Told("V1", "Witness", "witnessRejectsReadsAndWrites"),
-          new Told("X1", "Session", "retryAcrossLeaderChangeAppliesOnce"),
-          new Told("Q1", "Sleep", "quiescedGroupElectsNewLeaderAfterCrash"),
-          new Told("R12", "Client", "b54WriteCompletesOnlyAfterApply"));
+          new Detection("M03", "Election", "b01CandidateWithHungDiskRequestsNoVotes"),
+          new Detection("M48", "Election", "b02VoterWithFailedDiskGrantsNoVote"),
+          new Detection("M01", "Election", "b03DuplicateAndLateRequestsGetOneVote"),
+          new Detection("M04", "Election", "b04VoteSurvivesStepDownAndCrash"),
+          new Detection("M05", "Election", "b05LaterTermBeatsLongerLog"),
+          new Detection("M12", "Election", "b08IsolatedMemberDoesNotDisruptCluster"),
+          new Detection("M17", "Replication", "b15DuplicateAndOverlappingAppendsDoNotTruncate"),
+          new Detection("M23", "Replication", "b13CrashDuringTruncationLosesNoCommittedEntry"),
+          new Detection("ABA", "Replication", "b25AcknowledgmentOfTruncatedEntriesDoesNotCount"),
+          new Detection("E1", "Durability", "b23SoleVoterWriteSurvivesImmediatePowerFailure"),
+          new Detection("Y1", "Durability", "leaderStaysAndWritesSucceedWhenAllDisksAreSlow"),
+          new Detection("Y2", "Durability", "electsLeaderWithinFewTermsWhenAllDisksAreSlow"),
+          new Detection("Y3", "Rejoin", "detectsLostEntriesFromLeadersMatchIndex"),
+          new Detection("Y3", "Rejoin", "voteAfterRollbackLosesNoCommittedEntry"),
+          new Detection("G1", "SlowLink", "heartbeatsThatOvertakeEntriesCauseNoResend"),
+          new Detection("G2", "SlowLink", "pausedFollowerReceivesNoDuplicates"),
+          new Detection("G3", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
+          new Detection("Y4", "Leadership", "newSoleVoterKeepsLeasePromise"),
+          new Detection("Y5", "SlowLink", "lossResendsAtMostOneWindow"),
+          new Detection("Y6", "SlowLink", "slowSnapshotChunksAreNotResent"),
+          new Detection("E2", "Durability", "b47LogOpensAfterPowerFailureDuringWrites"),
+          new Detection("M24", "Snapshot", "b14AppendFromBeforeSnapshotIsNoConflict"),
+          new Detection("S9", "Snapshot", "b17ReplicationContinuesAfterCompaction"),
+          new Detection("S3", "Snapshot", "b38ConsecutiveSnapshotsNeverLowerAppliedIndex"),
+          new Detection("M33", "Snapshot", "b39CrashDuringSnapshotWriteLeavesOldOrNew"),
+          new Detection("S4", "Snapshot", "b41InstalledSnapshotIsNotResent"),
+          new Detection("S11", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
+          new Detection("S12", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
+          new Detection("M42", "Read", "b27DeposedLeaderServesNoStaleRead"),
+          new Detection("M43", "Read", "b27LateResponsesConfirmNoNewRead"),
+          new Detection("M41", "Read", "b28FirstReadAfterRestartSeesAllWrites"),
+          new Detection("M30a", "Membership", "b32SnapshotDuringChangeHasPreviousConfiguration"),
+          new Detection("M35", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
+          new Detection("M40", "Membership", "b22LearnersConfirmNoRead"),
+          new Detection("C1", "Membership", "b07LearnersAndSparesDoNotCountTowardQuorum"),
+          new Detection("C2", "Membership", "b34RemovalInAnyRoleLeavesStableLeader"),
+          new Detection("C3", "Membership", "b33PromotionAndDemotionSurviveRestart"),
+          new Detection("C4", "Membership", "b07RestartedRemovedMemberStopsWithoutDisruption"),
+          new Detection("C7", "Membership", "b21SoleMemberOfJointHalfIsNoQuorum"),
+          new Detection("E1", CRASHES, "everyCrashPointRecovers"),
+          new Detection("E2", CRASHES, "everyCrashPointRecovers"),
+          new Detection("M49", CRASHES, "everyCrashPointRecovers"),
+          new Detection("V1", "Witness", "witnessRejectsReadsAndWrites"),
+          new Detection("X1", "Session", "retryAcrossLeaderChangeAppliesOnce"),
+          new Detection("Q1", "Sleep", "quiescedGroupElectsNewLeaderAfterCrash"),
+          new Detection("R12", "Client", "b54WriteCompletesOnlyAfterApply"));
 
   @TestFactory
   Stream<DynamicTest> scenariosDetectTheirBugs() {
@@ -90,16 +90,16 @@ class StoriesCanFailTest {
         told -> assertThat(fails(told)).as("%s detects %s", told.story(), told.mutant()).isTrue());
   }
 
-  private static List<Told> chosen() {
+  private static List<Detection> chosen() {
     String wanted = System.getProperty("balsa.mutants", "");
     if (!wanted.isEmpty()) {
       List<String> ids = List.of(wanted.split(",", -1));
-      return TOLD.stream().filter(told -> ids.contains(told.mutant())).toList();
+      return DETECTIONS.stream().filter(told -> ids.contains(told.mutant())).toList();
     }
-    return TOLD;
+    return DETECTIONS;
   }
 
-  private static boolean fails(Told told) throws ReflectiveOperationException, IOException {
+  private static boolean fails(Detection told) throws ReflectiveOperationException, IOException {
     Mutant mutant =
         Stream.concat(Mutants.all().stream(), MutantsOfStories.ALL.stream())
             .filter(m -> m.id().equals(told.mutant()))

@@ -37,7 +37,7 @@ public final class Sources {
    * Returns a checksum of the code that the simulator runs, from 0 to 2^32 - 1. Tests use it as a
    * seed, so that each change gets new inputs and each commit always gets the same ones.
    */
-  public static long number() {
+  public static long checksum() {
     CRC32C sum = new CRC32C();
     for (String module : SIMULATED_MODULES) {
       Path directory = root().resolve(module).resolve("src/main/java");

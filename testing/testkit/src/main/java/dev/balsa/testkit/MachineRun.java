@@ -114,7 +114,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     long to = seeds.only() == 0 ? seeds.seeds() : seeds.only();
     for (long seed = from; seed <= to; seed++) {
       try {
-        play(seed, null);
+        runSeed(seed, null);
       } catch (AssertionError | RuntimeException broken) {
         throw new AssertionError(
             "seed %d: %s; replay with -Dbalsa.seed=%d%nLast trace lines:%n%s"
@@ -143,7 +143,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   private String trace(long seed) {
     ArrayDeque<String> lines = new ArrayDeque<>();
     try {
-      play(
+      runSeed(
           seed,
           line -> {
             if (lines.size() == TRACE_LINES) {
@@ -157,7 +157,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     return String.join(System.lineSeparator(), lines);
   }
 
-  private void play(long seed, @Nullable Consumer<String> trace) {
+  private void runSeed(long seed, @Nullable Consumer<String> trace) {
     Random random = new Random(seed);
     List<AssertionError> broken = new ArrayList<>();
     try (TestCluster cluster =

@@ -49,21 +49,21 @@ final class SecondJvm {
   /** Returns the results of the commands, followed by the saved state. */
   private static <C, R, S> List<String> apply(MachineType<C, R, S> type, List<String> commands) {
     Machine<C, R, S> machine = type.maker().get();
-    List<String> answers = new ArrayList<>();
+    List<String> results = new ArrayList<>();
     for (String command : commands) {
-      R answer = machine.apply(type.commands().decode(Bytes.utf8(command)));
-      answers.add(type.answers().encode(answer).utf8());
+      R response = machine.apply(type.commands().decode(Bytes.utf8(command)));
+      results.add(type.responses().encode(response).utf8());
     }
-    answers.add(type.saved().encode(machine.save()).utf8());
-    return answers;
+    results.add(type.saved().encode(machine.save()).utf8());
+    return results;
   }
 
   private static List<String> applyThere(Class<?> machine, List<String> commands) {
     try {
-      Path folder = Files.createTempDirectory("balsa-commands");
-      Path given = Files.write(folder.resolve("commands"), commands);
-      Path answers = folder.resolve("answers");
-      Path printed = folder.resolve("printed");
+      Path directory = Files.createTempDirectory("balsa-commands");
+      Path given = Files.write(directory.resolve("commands"), commands);
+      Path results = directory.resolve("answers");
+      Path printed = directory.resolve("printed");
       Process process =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -76,18 +76,18 @@ final class SecondJvm {
                   SecondJvm.class.getName(),
                   machine.getName(),
                   given.toString(),
-                  answers.toString())
+                  results.toString())
               .redirectErrorStream(true)
               .redirectOutput(printed.toFile())
               .start();
       if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
-      if (!Files.exists(answers)) {
+      if (!Files.exists(results)) {
         throw new AssertionError("the second JVM failed: " + Files.readString(printed));
       }
-      List<String> all = Files.readAllLines(answers);
-      for (Path file : List.of(given, answers, printed, folder)) {
+      List<String> all = Files.readAllLines(results);
+      for (Path file : List.of(given, results, printed, directory)) {
         Files.delete(file);
       }
       return all;

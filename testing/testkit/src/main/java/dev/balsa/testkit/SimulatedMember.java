@@ -3,7 +3,7 @@ package dev.balsa.testkit;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.machine.CombinedMachine;
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.RunningMember;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
@@ -24,7 +24,7 @@ final class SimulatedMember implements RunningMember {
   private final CombinedMachine machines;
   private final World world;
   private final SimulatedThreads threads;
-  private final CompletableFuture<@Nullable Void> retired = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> fenced = new CompletableFuture<>();
 
   SimulatedMember(
       ThreadScheduler scheduler, Incarnation process, CombinedMachine machines, World world) {
@@ -129,7 +129,7 @@ final class SimulatedMember implements RunningMember {
   }
 
   @Override
-  public ProgramThreads threads() {
+  public ApplicationThreads threads() {
     return threads;
   }
 
@@ -139,13 +139,13 @@ final class SimulatedMember implements RunningMember {
   }
 
   @Override
-  public CompletableFuture<@Nullable Void> retired() {
-    return retired;
+  public CompletableFuture<@Nullable Void> fenced() {
+    return fenced;
   }
 
   @Override
   public void entriesLost(EntriesLostException lost) {
-    retired.completeExceptionally(lost);
+    fenced.completeExceptionally(lost);
   }
 
   @Override

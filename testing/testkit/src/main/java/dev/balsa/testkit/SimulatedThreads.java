@@ -1,6 +1,6 @@
 package dev.balsa.testkit;
 
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.node.sessions.SessionTicker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The application threads of one simulated member, which run in simulated time. */
-final class SimulatedThreads implements ProgramThreads {
+final class SimulatedThreads implements ApplicationThreads {
   private final ThreadScheduler scheduler;
   private final SimulatedMember member;
 
@@ -56,7 +56,7 @@ final class SimulatedThreads implements ProgramThreads {
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> future() {
-    return new Answer<>();
+    return new SimulatedFuture<>();
   }
 
   @Override
@@ -92,10 +92,10 @@ final class SimulatedThreads implements ProgramThreads {
   }
 
   /** A future whose blocking methods advance simulated time. */
-  private final class Answer<T extends @Nullable Object> extends CompletableFuture<T> {
+  private final class SimulatedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-      return new Answer<>();
+      return new SimulatedFuture<>();
     }
 
     @Override

@@ -42,8 +42,8 @@ public final class TestCluster implements AutoCloseable {
   public static final int MEMBERS_MAX = 9;
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
   private static final int PORT = 8000;
 
   /** A process and the library instance that runs on it. */
@@ -64,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
    * @param seed all chance comes from it: the same seed is the same run
    */
   public TestCluster(int members, long seed) {
-    this(members, program -> program, CalmPlan.asShipped(seed, checked(members)), null);
+    this(members, program -> program, CalmPlan.withDefaults(seed, checked(members)), null);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class TestCluster implements AutoCloseable {
    * @param program names them, as in {@code cluster -> cluster.machine(Bank::new)}
    */
   public TestCluster(int members, long seed, UnaryOperator<Cluster> program) {
-    this(members, program, CalmPlan.asShipped(seed, checked(members)), null);
+    this(members, program, CalmPlan.withDefaults(seed, checked(members)), null);
   }
 
   /**
@@ -283,7 +283,7 @@ public final class TestCluster implements AutoCloseable {
     if (!(rate >= 0.5 && rate <= 2)) {
       throw new IllegalArgumentException("clock rate must be 0.5 to 2, not " + rate);
     }
-    machine(member).setClock(Math.round(SimClock.RIGHT * rate));
+    machine(member).setClock(Math.round(SimClock.NOMINAL_RATE * rate));
   }
 
   /** Lets simulated time pass. */
@@ -297,13 +297,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier holds) {
-    long deadlineNanos = world.nowNanos() + PATIENCE.toNanos();
+    long deadlineNanos = world.nowNanos() + AWAIT_TIMEOUT.toNanos();
     while (!holds.getAsBoolean()) {
       if (world.nowNanos() > deadlineNanos) {
         throw new AssertionError(
             "timed out after one minute of simulated time waiting for " + what);
       }
-      wait(new CompletableFuture<>(), LOOK_NANOS);
+      wait(new CompletableFuture<>(), POLL_NANOS);
     }
   }
 

@@ -30,10 +30,10 @@ final class ThreadScheduler {
   /** The wait limit; a longer wait indicates a hung test. */
   static final long WAIT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
-  private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   /** The number of consecutive observations after which a thread is considered blocked. */
-  private static final int LOOKS = 10;
+  private static final int POLLS = 10;
 
   /** Unwinds a thread whose member was killed or whose test has finished. */
   static final class Ended extends Error {
@@ -50,8 +50,8 @@ final class ThreadScheduler {
   private final World world;
   private final SplittableRandom ids = new SplittableRandom(1);
 
-  private final ArrayDeque<ProgramThread> ready = new ArrayDeque<>();
-  private final Set<ProgramThread> waiting = new LinkedHashSet<>();
+  private final ArrayDeque<ApplicationThread> ready = new ArrayDeque<>();
+  private final Set<ApplicationThread> waiting = new LinkedHashSet<>();
   private @Nullable Thread current = Thread.currentThread();
   private volatile boolean isInside;
   private volatile boolean isOver;
@@ -77,7 +77,7 @@ final class ThreadScheduler {
     if (member != null) {
       member.checkAlive(isOwn);
     }
-    ProgramThread me = ProgramThread.current(member);
+    ApplicationThread me = ApplicationThread.current(member);
     boolean isLimited = nanos < WAIT_NANOS_MAX;
     long untilNanos = world.nowNanos() + Math.clamp(nanos, 0, WAIT_NANOS_MAX);
     synchronized (this) {
@@ -89,7 +89,7 @@ final class ThreadScheduler {
       if (isLimited || !isOwn) {
         world.at(untilNanos, () -> wake(me));
       }
-      play(me);
+      stepUntilScheduled(me);
     } finally {
       isInside = false;
       synchronized (this) {
@@ -128,7 +128,7 @@ final class ThreadScheduler {
         world.nowNanos() + nanos,
         () -> {
           task.run();
-          tellNodes();
+          wakeNodes();
         });
   }
 
@@ -145,12 +145,12 @@ final class ThreadScheduler {
           return;
         }
         looks = isInside || !isWaiting(current) ? 0 : looks + 1;
-        if (looks >= LOOKS) {
+        if (looks >= POLLS) {
           current = me;
           return;
         }
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -163,7 +163,7 @@ final class ThreadScheduler {
 
   /** Starts a thread, which is scheduled after the threads that are already runnable. */
   Thread start(SimulatedMember member, String name, Runnable task) {
-    ProgramThread made = new ProgramThread(member);
+    ApplicationThread made = new ApplicationThread(member);
     Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(made, task));
     made.of(thread);
     synchronized (this) {
@@ -176,7 +176,7 @@ final class ThreadScheduler {
     return thread;
   }
 
-  private void run(ProgramThread me, Runnable task) {
+  private void run(ApplicationThread me, Runnable task) {
     awaitTurn(me);
     OWNER.set(me.member);
     try {
@@ -193,10 +193,10 @@ final class ThreadScheduler {
   /** Schedules another thread when the current one exits. */
   private void leave() {
     isInside = true;
-    tellNodes();
+    wakeNodes();
     while (!isOver) {
       synchronized (this) {
-        ProgramThread next = ready.poll();
+        ApplicationThread next = ready.poll();
         if (next != null || waiting.isEmpty()) {
           giveTurn(next);
           return;
@@ -207,11 +207,11 @@ final class ThreadScheduler {
   }
 
   /** Steps the simulation until the given thread is scheduled; other threads may run first. */
-  private void play(ProgramThread me) throws InterruptedException {
-    tellNodes();
+  private void stepUntilScheduled(ApplicationThread me) throws InterruptedException {
+    wakeNodes();
     while (true) {
       synchronized (this) {
-        ProgramThread next = ready.poll();
+        ApplicationThread next = ready.poll();
         if (next == me) {
           return;
         }
@@ -232,13 +232,13 @@ final class ThreadScheduler {
   }
 
   /** Cancels a thread's wait, so that the awaited event cannot schedule it later. */
-  private synchronized void leaveQueue(ProgramThread thread) {
+  private synchronized void leaveQueue(ApplicationThread thread) {
     if (!thread.wake()) {
       ready.remove(thread);
     }
   }
 
-  private void giveTurn(@Nullable ProgramThread next) {
+  private void giveTurn(@Nullable ApplicationThread next) {
     isInside = false;
     current = next == null ? null : next.thread();
     if (next != null) {
@@ -247,7 +247,7 @@ final class ThreadScheduler {
   }
 
   /** Blocks until the thread is scheduled, and returns whether it was interrupted. */
-  private boolean awaitTurn(ProgramThread me) {
+  private boolean awaitTurn(ApplicationThread me) {
     boolean isInterrupted = false;
     while (!me.hasTurn()) {
       LockSupport.park(this);
@@ -268,17 +268,17 @@ final class ThreadScheduler {
   }
 
   /** Wakes the nodes, because application threads may have submitted requests. */
-  private void tellNodes() {
+  private void wakeNodes() {
     for (Machine machine : world.machines()) {
       Incarnation process = machine.process();
       if (process != null) {
-        process.asked();
+        process.requestSubmitted();
       }
     }
   }
 
   /** Makes a thread runnable, as soon as its member is not paused. */
-  private void wake(ProgramThread thread) {
+  private void wake(ApplicationThread thread) {
     long goesOnNanos = thread.member == null ? 0 : thread.member.pausedUntilNanos();
     if (goesOnNanos > world.nowNanos() && !isOver) {
       world.at(goesOnNanos, () -> wake(thread));
@@ -293,7 +293,7 @@ final class ThreadScheduler {
 
   /** Wakes the threads blocked on a killed member, so that their calls fail. */
   void ended(SimulatedMember member) {
-    List<ProgramThread> ended;
+    List<ApplicationThread> ended;
     synchronized (this) {
       ended = waiting.stream().filter(each -> each.member == member).toList();
     }
@@ -302,12 +302,12 @@ final class ThreadScheduler {
 
   /** Terminates all waiting threads. */
   void end() {
-    Set<ProgramThread> left;
+    Set<ApplicationThread> left;
     synchronized (this) {
       isOver = true;
       left = new HashSet<>(waiting);
       left.addAll(ready);
     }
-    left.forEach(ProgramThread::giveTurn);
+    left.forEach(ApplicationThread::giveTurn);
   }
 }

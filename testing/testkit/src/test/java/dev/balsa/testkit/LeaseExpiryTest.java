@@ -19,7 +19,7 @@ class LeaseExpiryTest {
         cluster
             .member(first)
             .raftNode()
-            .propose(Commands.encode(new LeaseGrantRequest(7, 60), StoreLimits.STANDARD));
+            .propose(Commands.encode(new LeaseGrantRequest(7, 60), StoreLimits.DEFAULT));
     cluster.advance(Duration.ofSeconds(30));
     assertThat(granted).isCompleted();
     cluster.kill(first);

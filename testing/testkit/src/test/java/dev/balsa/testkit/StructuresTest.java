@@ -49,13 +49,13 @@ class StructuresTest {
 
   @Test
   void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
-    ReplicatedSet<String> colours = cluster.member(1).set("colours", String.class);
-    assertThat(colours.add("red")).isTrue();
-    assertThat(colours.add("red")).isFalse();
-    assertThat(colours.add("blue")).isTrue();
+    ReplicatedSet<String> colors = cluster.member(1).set("colours", String.class);
+    assertThat(colors.add("red")).isTrue();
+    assertThat(colors.add("red")).isFalse();
+    assertThat(colors.add("blue")).isTrue();
     assertThat(cluster.member(2).set("colours", String.class).all()).containsExactly("blue", "red");
-    assertThat(colours.remove("red")).isTrue();
-    assertThat(colours.contains("red")).isFalse();
+    assertThat(colors.remove("red")).isTrue();
+    assertThat(colors.contains("red")).isFalse();
     ReplicatedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
     assertThat(tags.put("a/b", 7)).isTrue();
     assertThat(tags.put("a/b", 7)).isFalse();

@@ -32,7 +32,7 @@ class StructuresUnderFaultsTest {
   private static final int MEMBERS = 3;
 
   /** The outcomes that the applications observed, across all members. */
-  private static final class Told {
+  private static final class Outcomes {
     long done;
     long unknown;
     final Set<Long> ids = new HashSet<>();
@@ -44,13 +44,13 @@ class StructuresUnderFaultsTest {
   }
 
   /** Runs an application repeatedly on each member and returns the observed outcomes. */
-  private static Told run(TestCluster cluster, long seed, BiConsumer<Balsa, Told> program) {
-    Told told = new Told();
+  private static Outcomes run(TestCluster cluster, long seed, BiConsumer<Balsa, Outcomes> program) {
+    Outcomes outcomes = new Outcomes();
     Random random = new Random(seed);
     for (int round = 0; round < 15; round++) {
       for (int member = 1; member <= MEMBERS; member++) {
         Balsa balsa = cluster.member(member);
-        var unused = balsa.async(() -> repeat(balsa, told, program));
+        var unused = balsa.async(() -> repeat(balsa, outcomes, program));
       }
       int victim = 1 + random.nextInt(MEMBERS);
       cluster.advance(Duration.ofMillis(random.nextInt(1500)));
@@ -74,39 +74,40 @@ class StructuresUnderFaultsTest {
       }
     }
     cluster.advance(Duration.ofMinutes(1));
-    assertThat(told.failures).as("seed %d", seed).isEmpty();
-    return told;
+    assertThat(outcomes.failures).as("seed %d", seed).isEmpty();
+    return outcomes;
   }
 
-  private static Told repeat(Balsa balsa, Told told, BiConsumer<Balsa, Told> program) {
+  private static Outcomes repeat(
+      Balsa balsa, Outcomes outcomes, BiConsumer<Balsa, Outcomes> program) {
     for (int i = 0; i < 20; i++) {
       try {
-        program.accept(balsa, told);
-        told.done++;
+        program.accept(balsa, outcomes);
+        outcomes.done++;
       } catch (NotDone nothingHappened) {
         // The request had no effect.
       } catch (Unknown unknown) {
-        told.unknown++;
+        outcomes.unknown++;
       } catch (RuntimeException | AssertionError wrong) {
-        told.failures.add(wrong);
+        outcomes.failures.add(wrong);
       }
     }
-    return told;
+    return outcomes;
   }
 
   /** The last call of a killed application may take effect without being reported. */
-  private static final int UNTOLD_MAX = 15;
+  private static final int UNREPORTED_MAX = 15;
 
   @ParameterizedTest
   @MethodSource("seeds")
   void everyAcknowledgedAdditionCountsOnce(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
-      Told told = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
+      Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
       ReplicatedCounter hits = cluster.member(1).counter("hits");
-      assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
+      assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       assertThat(hits.get())
           .as("seed %d", seed)
-          .isBetween(told.done, told.done + told.unknown + UNTOLD_MAX);
+          .isBetween(outcomes.done, outcomes.done + outcomes.unknown + UNREPORTED_MAX);
     }
   }
 
@@ -115,7 +116,7 @@ class StructuresUnderFaultsTest {
   void generatedIdsAreUnique(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Map<Balsa, IdGenerator> generators = new HashMap<>();
-      Told told =
+      Outcomes outcomes =
           run(
               cluster,
               seed,
@@ -129,7 +130,7 @@ class StructuresUnderFaultsTest {
                   before = id;
                 }
               });
-      assertThat(told.ids).as("seed %d", seed).hasSizeGreaterThan(10_000);
+      assertThat(outcomes.ids).as("seed %d", seed).hasSizeGreaterThan(10_000);
     }
   }
 
@@ -142,7 +143,7 @@ class StructuresUnderFaultsTest {
       for (int account = 0; account < 4; account++) {
         accounts.put("" + account, 100);
       }
-      Told told =
+      Outcomes outcomes =
           run(
               cluster,
               seed,
@@ -155,7 +156,7 @@ class StructuresUnderFaultsTest {
                   return own.compute(to, cents -> cents + 1);
                 });
               });
-      assertThat(told.done).as("seed %d", seed).isGreaterThan(100);
+      assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       int sum =
           cluster.member(1).map("a", Integer.class).entries().values().stream()
               .mapToInt(Integer::intValue)

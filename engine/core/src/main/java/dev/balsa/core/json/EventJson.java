@@ -61,7 +61,7 @@ public final class EventJson {
       case Effect.Commit commit -> "commit";
       case Effect.ReadReady ready -> "read-ready";
       case Effect.Proposed proposed -> "proposed";
-      case Effect.Refused refused -> "refused";
+      case Effect.Refused rejected -> "refused";
       case Effect.Transferred transferred -> "transferred";
       case Effect.RoleChanged changed -> "role";
       case Effect.LeaderChanged changed -> "leader";
@@ -92,7 +92,7 @@ public final class EventJson {
       case Event.SnapshotSent sent ->
           line.number("to", sent.to())
               .number("index", sent.index())
-              .truth("arrived", sent.arrived());
+              .bool("arrived", sent.arrived());
     };
   }
 
@@ -117,10 +117,10 @@ public final class EventJson {
               .number("index", proposed.firstIndex())
               .number("commands", proposed.count())
               .number("term", proposed.term());
-      case Effect.Refused refused ->
-          line.number("id", refused.id())
-              .text("reason", Trace.word(refused.reason()))
-              .number("leader", refused.leader());
+      case Effect.Refused rejected ->
+          line.number("id", rejected.id())
+              .text("reason", Trace.word(rejected.reason()))
+              .number("leader", rejected.leader());
       case Effect.Transferred transferred ->
           line.text("outcome", Trace.word(transferred.outcome()))
               .number("leader", transferred.leader());
@@ -130,7 +130,7 @@ public final class EventJson {
           line.number("leader", changed.leader()).number("term", changed.term());
       case Effect.ConfigurationChanged changed ->
           add(
-              line.number("index", changed.index()).truth("committed", changed.committed()),
+              line.number("index", changed.index()).bool("committed", changed.committed()),
               changed.configuration());
       case Effect.Removed removed -> line.number("index", removed.index());
       case Effect.EntriesLost lost ->
@@ -162,7 +162,7 @@ public final class EventJson {
                   .number("round", append.round()),
               append.entries());
       case Message.AppendEntriesResponse response ->
-          line.truth("success", response.success())
+          line.bool("success", response.success())
               .number("prev", response.prevLogIndex())
               .number("match", response.matchIndex())
               .number("round", response.round());
@@ -172,8 +172,8 @@ public final class EventJson {
       case Message.PreVote request ->
           line.number("lastIndex", request.lastLogIndex())
               .number("lastTerm", request.lastLogTerm());
-      case Message.RequestVoteResponse response -> line.truth("granted", response.granted());
-      case Message.PreVoteResponse response -> line.truth("granted", response.granted());
+      case Message.RequestVoteResponse response -> line.bool("granted", response.granted());
+      case Message.PreVoteResponse response -> line.bool("granted", response.granted());
       default -> line;
     };
   }
@@ -192,7 +192,7 @@ public final class EventJson {
 
   /** Adds the state of a member. The deadline is on the member's clock. */
   public static JsonWriter add(JsonWriter line, MemberState member) {
-    return line.truth("running", member.running())
+    return line.bool("running", member.running())
         .text("role", Trace.word(member.role()))
         .number("term", member.term())
         .number("vote", member.votedFor())

@@ -25,7 +25,7 @@ public final class JsonWriter {
   }
 
   /** Adds a boolean. */
-  public JsonWriter truth(String name, boolean value) {
+  public JsonWriter bool(String name, boolean value) {
     name(name);
     out.append(value);
     return this;

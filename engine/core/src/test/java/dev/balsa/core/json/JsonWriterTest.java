@@ -12,7 +12,7 @@ class JsonWriterTest {
         new JsonWriter()
             .text("text\"", "\"\\\n\u0001é")
             .number("number", Long.MIN_VALUE)
-            .truth("boolean", true)
+            .bool("boolean", true)
             .json("json", "{\"a\":[]}")
             .array("array", List.of("1", "\"2\""))
             .end();

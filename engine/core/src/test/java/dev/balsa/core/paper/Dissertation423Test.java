@@ -1,7 +1,7 @@
 package dev.balsa.core.paper;
 
 import static dev.balsa.core.OneServer.append;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static dev.balsa.core.OneServer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +33,7 @@ class Dissertation423Test {
   @Test
   void dissertation423_higherTermInResponseDeposesLeader() {
     OneServer server = OneServer.of(3).settled();
-    server.receive(refused(3, 4, 1, 1, 0, 0));
+    server.receive(rejected(3, 4, 1, 1, 0, 0));
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
     assertThat(server.raft().term()).isEqualTo(4);
   }

@@ -2,7 +2,7 @@ package dev.balsa.core.paper;
 
 import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Event;
@@ -47,7 +47,7 @@ class Dissertation64Test {
   void dissertation64_rejectedAppendConfirmsLeadership() {
     OneServer server = OneServer.of(3).settled();
     server.on(new Event.Read(1));
-    assertThat(server.receive(refused(2, 1, 2, 1, 0, 0))).contains("read-ready #1 at=1");
+    assertThat(server.receive(rejected(2, 1, 2, 1, 0, 0))).contains("read-ready #1 at=1");
   }
 
   /**
@@ -61,7 +61,7 @@ class Dissertation64Test {
         .contains("send AppendEntriesResponse 1->2 term=5 refused hint=0/0 prev=0 round=0");
     OneServer leader = OneServer.of(3).settled();
     leader.on(new Event.Read(1));
-    assertThat(leader.receive(refused(2, 1, 0, 0, 0, 0)))
+    assertThat(leader.receive(rejected(2, 1, 0, 0, 0, 0)))
         .containsExactly("noted late refusal ignored");
   }
 

@@ -3,7 +3,7 @@ package dev.balsa.core.paper;
 import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static dev.balsa.core.OneServer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -109,14 +109,14 @@ class Section53Test {
   @Test
   void section53_leaderBacksUpByTermAfterRejection() {
     OneServer server = OneServer.of(3, 1, 1, 4, 4, 4).leader();
-    assertThat(server.receive(refused(2, 5, 1, 5, 5, 3)))
+    assertThat(server.receive(rejected(2, 5, 1, 5, 5, 3)))
         .contains("send AppendEntries 1->2 term=5 prev=2/1 commit=0 round=1");
   }
 
   @Test
   void section53_leaderSendsRemainingEntriesOnceLogsMatch() {
     OneServer server = OneServer.of(3, 1, 1, 4).leader();
-    server.receive(refused(2, 5, 1, 3, 2, 1));
+    server.receive(rejected(2, 5, 1, 3, 2, 1));
     assertThat(server.receive(ok(2, 5, 1, 2, 2)))
         .contains("send AppendEntries 1->2 term=5 prev=2/1 [3/4 e3.4, 4/5 no-op] commit=0 round=1");
   }

@@ -1,7 +1,7 @@
 package dev.balsa.core.paper;
 
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.OneServer;
@@ -28,7 +28,7 @@ class Section542Test {
   @Test
   void section542_entriesKeepTheirOriginalTerm() {
     OneServer server = OneServer.of(3, 1, 2).leader();
-    server.receive(refused(2, 3, 1, 2, 0, 0));
+    server.receive(rejected(2, 3, 1, 2, 0, 0));
     assertThat(server.receive(ok(2, 3, 1, 0, 0)))
         .contains(
             "send AppendEntries 1->2 term=3 prev=0/0 [1/1 e1.1, 2/2 e2.2, 3/3 no-op] commit=0"

@@ -3,7 +3,7 @@ package dev.balsa.core.paper;
 import static dev.balsa.core.OneServer.append;
 import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
-import static dev.balsa.core.OneServer.refused;
+import static dev.balsa.core.OneServer.rejected;
 import static dev.balsa.core.OneServer.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,7 +46,7 @@ class Section7Test {
     server.receive(ok(3, 2, 1, 4, 4));
     server.wait(60).receive(ok(2, 2, 1, 4, 5));
     server.elapse(60);
-    assertThat(server.receive(OneServer.refused(3, 2, 3, 5, 4, 1)))
+    assertThat(server.receive(OneServer.rejected(3, 2, 3, 5, 4, 1)))
         .contains("send AppendEntries 1->3 term=2 prev=4/1 commit=5 round=3");
   }
 
@@ -62,7 +62,7 @@ class Section7Test {
   @Test
   void section7_leaderSendsSnapshotWhenNextEntryIsDiscarded() {
     OneServer server = compacted();
-    assertThat(server.receive(refused(3, 2, 1, 4, 2, 1)))
+    assertThat(server.receive(rejected(3, 2, 1, 4, 2, 1)))
         .containsExactly(
             "noted follower needs discarded entries, snapshot sent",
             "send-snapshot to=3 5/2 voters=[1, 2, 3]");
@@ -71,7 +71,7 @@ class Section7Test {
   @Test
   void section7_sendsOnlyHeartbeatsWhileSnapshotIsInFlight() {
     OneServer server = compacted();
-    server.receive(refused(3, 2, 1, 4, 2, 1));
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
     assertThat(server.elapse(20))
         .containsExactly(
             "send AppendEntries 1->2 term=2 prev=5/2 commit=5 round=2",
@@ -87,7 +87,7 @@ class Section7Test {
   @Test
   void section7_resumesEntriesAfterSnapshot() {
     OneServer server = compacted();
-    server.receive(refused(3, 2, 1, 4, 2, 1));
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
     server.propose(1, "x");
     assertThat(server.receive(ok(3, 2, 1, 0, 5)))
         .contains("send AppendEntries 1->3 term=2 prev=5/2 [6/2 x] commit=5 round=1");
@@ -96,7 +96,7 @@ class Section7Test {
   @Test
   void section7_resumesWhenOnlyTransportConfirmsSnapshot() {
     OneServer server = compacted();
-    server.receive(refused(3, 2, 1, 4, 2, 1));
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
     assertThat(server.on(new Event.SnapshotSent(3, 5, true)))
         .containsExactly("send AppendEntries 1->3 term=2 prev=5/2 commit=5 round=1");
   }
@@ -104,7 +104,7 @@ class Section7Test {
   @Test
   void b41_retriesLostSnapshotOncePerRound() {
     OneServer server = compacted();
-    server.receive(refused(3, 2, 1, 4, 2, 1));
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
     assertThat(server.on(new Event.SnapshotSent(3, 5, false)))
         .containsExactly(
             "noted snapshot did not arrive, follower asked again",
@@ -116,7 +116,7 @@ class Section7Test {
   @Test
   void section7_retainsEntriesAfterInFlightSnapshot() {
     OneServer server = compacted();
-    server.receive(refused(3, 2, 1, 4, 2, 1));
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
     server.propose(1, "x");
     server.persisted();
     server.receive(ok(2, 2, 1, 5, 6));

@@ -59,7 +59,7 @@ final class Scenario {
   private static final int TURNS_MAX = 1000;
 
   private final Map<Long, SimServer> servers = new TreeMap<>();
-  private final List<Message> onTheWay = new ArrayList<>();
+  private final List<Message> inFlight = new ArrayList<>();
   private final List<Message> aside = new ArrayList<>();
   private final Set<Long> isolated = new TreeSet<>();
   private final Set<Long> slow = new TreeSet<>();
@@ -204,11 +204,11 @@ final class Scenario {
   private Event[] take(String[] words, boolean remove) {
     List<Event> events = new ArrayList<>();
     int most = words.length > 3 ? Integer.parseInt(words[3]) : Integer.MAX_VALUE;
-    for (Message message : List.copyOf(onTheWay)) {
+    for (Message message : List.copyOf(inFlight)) {
       if (isOn(message, words) && events.size() < most) {
         events.add(new Event.Received(message));
         if (remove) {
-          onTheWay.remove(message);
+          inFlight.remove(message);
         }
       }
     }
@@ -234,7 +234,7 @@ final class Scenario {
     for (Message message : List.copyOf(aside)) {
       if (isOn(message, words)) {
         aside.remove(message);
-        onTheWay.add(message);
+        inFlight.add(message);
       }
     }
   }
@@ -254,7 +254,7 @@ final class Scenario {
 
   private void crash(SimServer server, String[] words) {
     server.crash(words.length > 2 ? Integer.parseInt(words[2]) : 0);
-    onTheWay.removeIf(message -> message.to() == server.id());
+    inFlight.removeIf(message -> message.to() == server.id());
   }
 
   private void snapshot(SimServer server, String[] words) {
@@ -293,7 +293,7 @@ final class Scenario {
   private void stabilize(boolean quietly) {
     quiet = quietly;
     for (int turns = 0; turns < TURNS_MAX; turns++) {
-      if (!workOnce() && !tellCommits()) {
+      if (!workOnce() && !flushCommits()) {
         quiet = false;
         return;
       }
@@ -312,9 +312,9 @@ final class Scenario {
         worked = true;
       }
       List<Event> events = new ArrayList<>();
-      for (Message message : List.copyOf(onTheWay)) {
+      for (Message message : List.copyOf(inFlight)) {
         if (message.to() == server.id()) {
-          onTheWay.remove(message);
+          inFlight.remove(message);
           events.add(new Event.Received(message));
         }
       }
@@ -326,7 +326,7 @@ final class Scenario {
     return worked;
   }
 
-  private boolean tellCommits() {
+  private boolean flushCommits() {
     boolean told = false;
     for (SimServer server : servers.values()) {
       if (server.isUp()
@@ -357,7 +357,7 @@ final class Scenario {
   private void send(Message message) {
     SimServer to = servers.get(message.to());
     if (to.isUp() && !isolated.contains(message.from()) && !isolated.contains(message.to())) {
-      onTheWay.add(message);
+      inFlight.add(message);
     }
   }
 

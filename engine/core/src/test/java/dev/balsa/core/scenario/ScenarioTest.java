@@ -34,7 +34,7 @@ class ScenarioTest {
 
   private static void check(Path file) throws IOException {
     String expected = Files.readString(file);
-    String actual = play(expected);
+    String actual = run(expected);
     if (REWRITE) {
       Files.writeString(file, actual);
     } else {
@@ -43,7 +43,7 @@ class ScenarioTest {
   }
 
   /** Keeps comments and commands, and replaces the text below the dashes with the actual output. */
-  private static String play(String script) {
+  private static String run(String script) {
     Scenario scenario = new Scenario();
     StringBuilder played = new StringBuilder();
     boolean inOutput = false;

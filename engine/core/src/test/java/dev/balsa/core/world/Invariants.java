@@ -60,7 +60,7 @@ public final class Invariants {
     require(
         raft.lastIndex() == server.memory().size(), "not all entries were submitted to the disk");
     if (raft.configurationIndex() > 0) {
-      inForce(server);
+      checkConfiguration(server);
     }
     for (Effect effect : effects) {
       switch (effect) {
@@ -74,9 +74,9 @@ public final class Invariants {
         case Effect.Commit commit -> commit(server, commit.index());
         case Effect.Send send -> released(server, send.message());
         case Effect.ReadReady ready -> readReady(ready);
-        case Effect.Refused refused -> {
-          readsIssuedAt.remove(refused.id());
-          transfersOpen.remove(refused.id());
+        case Effect.Refused rejected -> {
+          readsIssuedAt.remove(rejected.id());
+          transfersOpen.remove(rejected.id());
         }
         case Effect.Transferred over ->
             require(transfersOpen.remove(over.id()) != null, "transfer completed twice: " + over);
@@ -94,7 +94,7 @@ public final class Invariants {
   }
 
   /** Checks that the current configuration is the latest one in the log (§6). */
-  private void inForce(SimServer server) {
+  private void checkConfiguration(SimServer server) {
     List<Entry> log = server.memory();
     for (int i = log.size() - 1; i >= 0; i--) {
       if (isConfiguration(log.get(i))) {
@@ -130,7 +130,7 @@ public final class Invariants {
 
   /** Checks that the membership is stable and that the server has caught up with the leader. */
   void atTheEnd(SimServer server, SimServer leader) {
-    inForce(server);
+    checkConfiguration(server);
     Configuration last = members.asOf(committed.size());
     require(last.isStable(), "membership change did not complete: " + last);
     if (last.isMember(server.id())) {
@@ -254,7 +254,7 @@ public final class Invariants {
         voter + " voted for " + other + " and " + candidate + " in term " + term);
   }
 
-  void transferAsked(long id, long server) {
+  void transferRequested(long id, long server) {
     transfersOpen.put(id, server);
   }
 

@@ -179,7 +179,7 @@ public final class World {
     SimServer server = pickLeader();
     if (server.isUp()) {
       long id = ++requestNumber;
-      invariants.transferAsked(id, server.id());
+      invariants.transferRequested(id, server.id());
       deliver(server.id(), new Event.TransferLeadership(id, random.nextLong(servers.size() + 2)));
     }
   }
@@ -247,29 +247,29 @@ public final class World {
 
   private void planTurn(long id) {
     if (turnPlanned.add(id)) {
-      int life = servers.get(id).starts();
+      int incarnation = servers.get(id).starts();
       long soonest = Math.max(schedule.now(), pausedUntil.getOrDefault(id, 0L));
-      schedule.at(soonest + random.nextLong(MILLI / 2), () -> turn(id, life));
+      schedule.at(soonest + random.nextLong(MILLI / 2), () -> turn(id, incarnation));
     }
   }
 
   private void planTimer(SimServer server) {
     long deadline = server.raft().deadlineNanos();
-    int life = server.starts();
+    int incarnation = server.starts();
     schedule.at(
         deadline,
         () -> {
           if (server.isUp()
-              && server.starts() == life
+              && server.starts() == incarnation
               && server.raft().deadlineNanos() - schedule.now() <= 0) {
             planTurn(server.id());
           }
         });
   }
 
-  private void turn(long id, int life) {
+  private void turn(long id, int incarnation) {
     SimServer server = servers.get(id);
-    if (!server.isUp() || server.starts() != life) {
+    if (!server.isUp() || server.starts() != incarnation) {
       return;
     }
     turnPlanned.remove(id);
@@ -306,11 +306,11 @@ public final class World {
     }
     long index = server.raft().commitIndex();
     SnapshotMeta meta = members.meta(index, invariants.committed());
-    int life = server.starts();
+    int incarnation = server.starts();
     schedule.at(
         schedule.now() + random.nextLong(chaos.diskMaxMillis() * MILLI),
         () -> {
-          if (server.isUp() && server.starts() == life) {
+          if (server.isUp() && server.starts() == incarnation) {
             server.disk().save(meta, invariants.committed());
             long kept = random.nextInt(2) * random.nextLong(100);
             deliver(server.id(), new Event.SnapshotTaken(meta, Math.max(0, index - kept)));
@@ -327,7 +327,7 @@ public final class World {
         newest != null && newest.index() >= send.meta().index(),
         "the snapshot to send does not exist");
     SnapshotMeta meta = newest == null ? send.meta() : newest;
-    int life = from.starts();
+    int incarnation = from.starts();
     long slowest = healed ? 20 : 2 * chaos.delayMaxMillis();
     schedule.at(
         schedule.now() + random.nextLong(slowest * MILLI),
@@ -341,7 +341,7 @@ public final class World {
             to.disk().save(meta, invariants.committed());
             deliver(to.id(), new Event.SnapshotReceived(meta));
           }
-          if (from.isUp() && from.starts() == life) {
+          if (from.isUp() && from.starts() == incarnation) {
             deliver(from.id(), new Event.SnapshotSent(to.id(), meta.index(), !broken));
           }
         });
@@ -351,12 +351,12 @@ public final class World {
     if (server.disk().waiting() == 0 || !syncing.add(server.id())) {
       return;
     }
-    int life = server.starts();
+    int incarnation = server.starts();
     long slowest = healed ? 2 : chaos.diskMaxMillis();
     schedule.at(
         schedule.now() + random.nextLong(slowest * MILLI),
         () -> {
-          if (server.isUp() && server.starts() == life) {
+          if (server.isUp() && server.starts() == incarnation) {
             syncing.remove(server.id());
             sync(server);
           }

@@ -30,7 +30,7 @@ final class Checkpoint {
   private static final Configuration NONE = new Configuration(List.of(1L));
 
   private final SegmentedLog log;
-  private final long everyBytes;
+  private final long intervalBytes;
 
   private final Set<JournaledFile> unsynced = new LinkedHashSet<>();
 
@@ -39,17 +39,17 @@ final class Checkpoint {
   private @Nullable JournaledFile syncing;
   private LogId target = LogId.ORIGIN;
   private long bytes;
-  private long bytesForEach;
+  private long bytesPerFile;
   private long credit;
 
   Checkpoint(SegmentedLog log, int segmentBytes, long bytes) {
     this.log = log;
-    this.everyBytes = (long) SEGMENTS * segmentBytes;
+    this.intervalBytes = (long) SEGMENTS * segmentBytes;
     this.bytes = bytes;
   }
 
   /** Records that the journal contains writes to the file. */
-  void wrote(JournaledFile file) {
+  void markDirty(JournaledFile file) {
     synchronized (unsynced) {
       unsynced.add(file);
     }
@@ -94,18 +94,18 @@ final class Checkpoint {
   void step(long moreBytes) throws IOException {
     bytes += moreBytes;
     if (target.index() == 0) {
-      if (bytes < everyBytes) {
+      if (bytes < intervalBytes) {
         return;
       }
       begin();
     }
     credit += moreBytes;
-    while (!queue.isEmpty() && credit >= bytesForEach) {
-      credit -= bytesForEach;
+    while (!queue.isEmpty() && credit >= bytesPerFile) {
+      credit -= bytesPerFile;
       sync(queue.removeFirst());
     }
     if (queue.isEmpty()) {
-      shorten();
+      compact();
     }
   }
 
@@ -116,7 +116,7 @@ final class Checkpoint {
     target = new LogId(log.lastIndex(), Journal.TERM);
     bytes = 0;
     credit = 0;
-    bytesForEach = everyBytes / PACE / Math.max(1, queue.size());
+    bytesPerFile = intervalBytes / PACE / Math.max(1, queue.size());
   }
 
   private void sync(JournaledFile file) throws IOException {
@@ -126,7 +126,7 @@ final class Checkpoint {
       }
       syncing = file;
     }
-    file.settle();
+    file.syncDirectly();
     synchronized (unsynced) {
       syncing = null;
       if (!closed.remove(file)) {
@@ -136,7 +136,7 @@ final class Checkpoint {
     file.release();
   }
 
-  private void shorten() throws IOException {
+  private void compact() throws IOException {
     LogId start = target;
     target = LogId.ORIGIN;
     try (SnapshotWriter empty =

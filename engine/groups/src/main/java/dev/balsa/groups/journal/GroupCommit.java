@@ -46,7 +46,7 @@ final class GroupCommit {
 
   /** Work that must not run during a commit. */
   @FunctionalInterface
-  interface Alone {
+  interface ExclusiveTask {
     void run() throws IOException;
   }
 
@@ -72,7 +72,7 @@ final class GroupCommit {
         await();
       }
       if (ticket.done) {
-        refuseIfFailed(ticket);
+        throwIfFailed(ticket);
         return;
       }
       busy = true;
@@ -93,7 +93,7 @@ final class GroupCommit {
   }
 
   /** Runs a task while no commit is in progress. */
-  void alone(Alone something) throws IOException {
+  void runExclusively(ExclusiveTask task) throws IOException {
     synchronized (lock) {
       while (busy) {
         await();
@@ -101,7 +101,7 @@ final class GroupCommit {
       busy = true;
     }
     try {
-      something.run();
+      task.run();
     } finally {
       end(List.of(), null);
     }
@@ -134,7 +134,7 @@ final class GroupCommit {
     }
   }
 
-  private static void refuseIfFailed(Ticket ticket) throws IOException {
+  private static void throwIfFailed(Ticket ticket) throws IOException {
     IOException failure = ticket.failure;
     if (failure instanceof DiskFullException full) {
       throw new DiskFullException(String.valueOf(full.getMessage()), full);

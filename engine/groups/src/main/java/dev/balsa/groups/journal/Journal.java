@@ -72,31 +72,31 @@ public final class Journal implements AutoCloseable {
      *
      * @throws IOException if the record may not be durable
      */
-    void refuses(int group, DamagedLogException why) throws IOException;
+    void markRejected(int group, DamagedLogException cause) throws IOException;
   }
 
   private final SegmentedLog log;
-  private final int redone;
+  private final int replayedWrites;
   private final int recordBytesMax;
   private final GroupCommit groupCommit = new GroupCommit(this::commit);
   private final Checkpoint checkpoint;
   private @Nullable IOException failure;
-  private boolean stuck;
+  private boolean syncIncomplete;
   private int fullCommits;
 
   private Journal(SegmentedLog log, LogSettings settings, JournalReplay journalReplay) {
     this.log = log;
-    this.redone = journalReplay.pieces();
+    this.replayedWrites = journalReplay.replayedWrites();
     this.recordBytesMax = settings.recordBytesMax() - JournalRecord.HEAD_BYTES;
     this.checkpoint = new Checkpoint(log, settings.segmentBytes(), journalReplay.bytes());
   }
 
-  private static LogSettings own(LogSettings settings) {
+  private static LogSettings journalSettings(LogSettings settings) {
     int segmentBytes = settings.segmentBytes();
     return settings
         .withGroup(GROUP)
         .withSizes(
-            segmentBytes, Math.min(RECORD_BYTES_MAX, LogSettings.recordBytesMost(segmentBytes)))
+            segmentBytes, Math.min(RECORD_BYTES_MAX, LogSettings.recordBytesLimit(segmentBytes)))
         .withMemory(settings.batchBytesMax(), 0);
   }
 
@@ -111,7 +111,7 @@ public final class Journal implements AutoCloseable {
    * @throws IOException if the disk fails
    */
   public static Journal open(Disk disk, LogSettings settings, Disks disks) throws IOException {
-    LogSettings own = own(settings);
+    LogSettings own = journalSettings(settings);
     SegmentedLog log = SegmentedLog.open(disk, own);
     boolean opened = false;
     try {
@@ -141,8 +141,8 @@ public final class Journal implements AutoCloseable {
   }
 
   /** Returns the number of writes that were replayed when the journal was opened. */
-  public int redone() {
-    return redone;
+  public int replayedWrites() {
+    return replayedWrites;
   }
 
   /** Returns the maximum size of the write in one entry, in bytes. */
@@ -190,20 +190,20 @@ public final class Journal implements AutoCloseable {
         worst += BatchFrame.spaceBytes(LogRecord.HEAD_BYTES + payload.length());
       }
     }
-    makeRoom(worst);
+    ensureSpace(worst);
     log.append(log.lastIndex() == 0 ? new HardState(TERM, HardState.NONE) : null, entries);
     sync();
     for (GroupCommit.Ticket ticket : tickets) {
-      checkpoint.wrote(ticket.file());
+      checkpoint.markDirty(ticket.file());
     }
-    shorten(BatchFrame.spaceBytes(bytes));
+    advanceCheckpoint(BatchFrame.spaceBytes(bytes));
   }
 
   /**
    * Rule D5: after a failed sync the content of a file is unknown, so the journal must keep its
    * writes.
    */
-  private void shorten(long bytes) throws IOException {
+  private void advanceCheckpoint(long bytes) throws IOException {
     try {
       checkpoint.step(bytes);
     } catch (IOException e) {
@@ -216,25 +216,25 @@ public final class Journal implements AutoCloseable {
    * Rejects a commit that does not fit before it starts, because it would otherwise stay pending in
    * the journal.
    */
-  private void makeRoom(long bytes) throws IOException {
-    if (!stuck && !log.isFull()) {
+  private void ensureSpace(long bytes) throws IOException {
+    if (!syncIncomplete && !log.isFull()) {
       return;
     }
     if (fullCommits++ % FULL_COMMITS == 0) {
       sync();
-      if (log.makeRoom()) {
+      if (log.tryAllocate()) {
         fullCommits = 0;
       }
     }
-    if (stuck || (log.isFull() && bytes > log.roomBytes())) {
+    if (syncIncomplete || (log.isFull() && bytes > log.remainingBytes())) {
       throw new DiskFullException("no space left for the group journal; free disk space");
     }
   }
 
   private void sync() throws IOException {
-    stuck = true;
+    syncIncomplete = true;
     log.sync();
-    stuck = false;
+    syncIncomplete = false;
   }
 
   /**
@@ -245,7 +245,7 @@ public final class Journal implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      groupCommit.alone(checkpoint::close);
+      groupCommit.runExclusively(checkpoint::close);
     } finally {
       log.close();
     }

@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
 final class JournalReplay {
   private static final int READ_BYTES = 1 << 20;
 
-  private record Place(int group, long segmentId) {}
+  private record SegmentKey(int group, long segmentId) {}
 
-  private interface Step {
-    void take(JournalRecord record) throws IOException;
+  private interface RecordVisitor {
+    void visit(JournalRecord record) throws IOException;
   }
 
   private final SegmentedLog log;
   private final long owner;
   private final Journal.Disks disks;
   private final Map<Integer, @Nullable Disk> found = new HashMap<>();
-  private final Map<Place, Disk.File> files = new LinkedHashMap<>();
-  private final Map<Integer, DamagedLogException> refused = new LinkedHashMap<>();
+  private final Map<SegmentKey, Disk.File> files = new LinkedHashMap<>();
+  private final Map<Integer, DamagedLogException> rejected = new LinkedHashMap<>();
 
-  private int pieces;
+  private int replayedWrites;
   private long bytes;
 
   JournalReplay(SegmentedLog log, long owner, Journal.Disks disks) {
@@ -45,13 +45,13 @@ final class JournalReplay {
 
   void run() throws IOException {
     try {
-      each(this::find);
-      each(this::write);
+      forEachRecord(this::find);
+      forEachRecord(this::write);
       for (Disk.File file : files.values()) {
         file.sync();
       }
-      for (Map.Entry<Integer, DamagedLogException> each : refused.entrySet()) {
-        disks.refuses(each.getKey(), each.getValue());
+      for (Map.Entry<Integer, DamagedLogException> each : rejected.entrySet()) {
+        disks.markRejected(each.getKey(), each.getValue());
       }
     } finally {
       for (Disk.File file : files.values()) {
@@ -61,8 +61,8 @@ final class JournalReplay {
   }
 
   /** Returns the number of replayed writes. */
-  int pieces() {
-    return pieces;
+  int replayedWrites() {
+    return replayedWrites;
   }
 
   /** Returns the total size of the writes in the journal, in bytes. */
@@ -71,7 +71,7 @@ final class JournalReplay {
   }
 
   /** Visits only complete sets of writes; the last set may be incomplete after a crash. */
-  private void each(Step step) throws IOException {
+  private void forEachRecord(RecordVisitor step) throws IOException {
     List<JournalRecord> parts = new ArrayList<>();
     long next = log.start().index() + 1;
     while (next <= log.durableIndex()) {
@@ -83,7 +83,7 @@ final class JournalReplay {
         parts.add(record);
         if (parts.size() == record.parts()) {
           for (JournalRecord part : parts) {
-            step.take(part);
+            step.visit(part);
           }
         }
         next = entry.index() + 1;
@@ -93,16 +93,16 @@ final class JournalReplay {
 
   private void write(JournalRecord record) throws IOException {
     bytes += record.bytes().length();
-    Disk.File file = files.get(new Place(record.group(), record.segmentId()));
-    if (file != null && !refused.containsKey(record.group())) {
+    Disk.File file = files.get(new SegmentKey(record.group(), record.segmentId()));
+    if (file != null && !rejected.containsKey(record.group())) {
       file.write(record.position(), record.buffer());
-      pieces++;
+      replayedWrites++;
     }
   }
 
   private void find(JournalRecord record) throws IOException {
-    Place place = new Place(record.group(), record.segmentId());
-    if (files.containsKey(place)) {
+    SegmentKey key = new SegmentKey(record.group(), record.segmentId());
+    if (files.containsKey(key)) {
       return;
     }
     if (!found.containsKey(record.group())) {
@@ -113,25 +113,25 @@ final class JournalReplay {
     long lowest = disk == null ? 0 : lowest(disk);
     if (disk == null || lowest == 0 || !disk.list().contains(name)) {
       if (lowest == 0 || record.segmentId() > lowest) {
-        refuse(record, name, "it is missing");
+        reject(record, name, "it is missing");
       }
       return;
     }
     Disk.File file = disk.openForWriting(name);
-    files.put(place, file);
+    files.put(key, file);
     ByteBuffer head = ByteBuffer.allocate(SegmentHeader.BYTES);
     file.read(0, head);
-    String complaint = SegmentHeader.complaint(head.flip(), file.sizeBytes());
-    if (complaint == null) {
+    String problem = SegmentHeader.validate(head.flip(), file.sizeBytes());
+    if (problem == null) {
       SegmentHeader header = SegmentHeader.decode(head);
       if (header.group() != record.group()) {
-        complaint = "it belongs to group " + header.group() + ", not " + record.group();
+        problem = "it belongs to group " + header.group() + ", not " + record.group();
       } else if (header.owner() != owner) {
-        complaint = "it belongs to another data directory";
+        problem = "it belongs to another data directory";
       }
     }
-    if (complaint != null) {
-      refuse(record, name, complaint);
+    if (problem != null) {
+      reject(record, name, problem);
     }
   }
 
@@ -139,8 +139,8 @@ final class JournalReplay {
     return disk.list().stream().mapToLong(SegmentHeader::idOf).filter(id -> id > 0).min().orElse(0);
   }
 
-  private void refuse(JournalRecord record, String name, String why) {
-    refused.putIfAbsent(
+  private void reject(JournalRecord record, String name, String reason) {
+    rejected.putIfAbsent(
         record.group(),
         new DamagedLogException(
             name,
@@ -149,6 +149,6 @@ final class JournalReplay {
             "the group journal contains writes to this segment of group "
                 + record.group()
                 + ", but "
-                + why));
+                + reason));
   }
 }

@@ -19,7 +19,7 @@ final class JournaledDisk implements Disk {
   private volatile boolean begun;
 
   /** The segment that is being prepared and does not have its final name yet. */
-  private volatile @Nullable JournaledFile making;
+  private volatile @Nullable JournaledFile preparing;
 
   JournaledDisk(Disk disk, Journal journal, int group) {
     this.disk = disk;
@@ -35,7 +35,7 @@ final class JournaledDisk implements Disk {
   }
 
   /** Returns whether segment writes go through the journal. */
-  boolean journals() {
+  boolean isJournaling() {
     return begun;
   }
 
@@ -69,7 +69,7 @@ final class JournaledDisk implements Disk {
       return file;
     }
     JournaledFile segment = new JournaledFile(file, this, journal, SegmentHeader.idOfNew(name));
-    making = segment;
+    preparing = segment;
     return segment;
   }
 
@@ -77,10 +77,10 @@ final class JournaledDisk implements Disk {
   public void rename(String from, String to) throws IOException {
     disk.rename(from, to);
     forget(from);
-    JournaledFile segment = making;
+    JournaledFile segment = preparing;
     if (segment != null && SegmentHeader.idOfNew(from) == segment.segmentId()) {
-      segment.named();
-      making = null;
+      segment.markRenamed();
+      preparing = null;
     }
   }
 

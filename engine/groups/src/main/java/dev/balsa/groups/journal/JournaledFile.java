@@ -17,7 +17,7 @@ final class JournaledFile implements Disk.File {
   private final Journal journal;
   private final long segmentId;
   private List<byte[]> unsynced = new ArrayList<>();
-  private volatile boolean counts;
+  private volatile boolean hasFinalName;
 
   JournaledFile(Disk.File file, JournaledDisk disk, Journal journal, long segmentId) {
     this.file = file;
@@ -31,8 +31,8 @@ final class JournaledFile implements Disk.File {
   }
 
   /** Called when the file receives its final name. */
-  void named() {
-    counts = true;
+  void markRenamed() {
+    hasFinalName = true;
   }
 
   long segmentId() {
@@ -53,7 +53,7 @@ final class JournaledFile implements Disk.File {
   public void write(long position, ByteBuffer from) throws IOException {
     ByteBuffer rest = from.duplicate();
     file.write(position, from);
-    if (!counts || !disk.journals()) {
+    if (!hasFinalName || !disk.isJournaling()) {
       return;
     }
     for (int at = (int) position; rest.hasRemaining(); ) {
@@ -65,7 +65,7 @@ final class JournaledFile implements Disk.File {
 
   @Override
   public void sync() throws IOException {
-    if (!counts || !disk.journals()) {
+    if (!hasFinalName || !disk.isJournaling()) {
       file.sync();
       return;
     }
@@ -80,7 +80,7 @@ final class JournaledFile implements Disk.File {
   }
 
   /** Syncs the underlying file. May be called from any thread. */
-  void settle() throws IOException {
+  void syncDirectly() throws IOException {
     file.sync();
   }
 

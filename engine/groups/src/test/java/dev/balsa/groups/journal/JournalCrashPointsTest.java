@@ -6,7 +6,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.segments.CrashPointsTest;
@@ -51,7 +51,7 @@ class JournalCrashPointsTest {
     }
   }
 
-  private static Fate fate(int i) {
+  private static CrashOutcome fate(int i) {
     return CrashPointsTest.FATES.get(i % CrashPointsTest.FATES.size());
   }
 
@@ -61,9 +61,11 @@ class JournalCrashPointsTest {
     run(seed, 60, seed < 0);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i <= operations.size(); i++) {
-      recovers(disk.powerCut(fate(i)), i, "power failure before operation " + i);
+      recovers(disk.afterPowerFailure(fate(i)), i, "power failure before operation " + i);
       recovers(
-          disk.powerCut(Fate.random(1000 * seed + i)), i, "power failure before operation " + i);
+          disk.afterPowerFailure(CrashOutcome.random(1000 * seed + i)),
+          i,
+          "power failure before operation " + i);
       if (i < operations.size()) {
         disk.redo(operations.get(i));
       }
@@ -94,7 +96,7 @@ class JournalCrashPointsTest {
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < operations.size(); i++) {
       if (i % 97 == 0) {
-        MemoryDisk first = disk.powerCut(Fate.random(i));
+        MemoryDisk first = disk.afterPowerFailure(CrashOutcome.random(i));
         MemoryDisk second = first.copy();
         List<Operation> starting = new ArrayList<>();
         first.listen(operation -> {
@@ -104,8 +106,14 @@ class JournalCrashPointsTest {
         });
         Journaled.open(first).close();
         for (int j = 0; j < starting.size(); j++) {
-          recovers(second.powerCut(Fate.random(j)), i, "power failure during recovery, " + j);
-          recovers(second.powerCut(Fate.ALL_LOST), i, "power failure during recovery, " + j);
+          recovers(
+              second.afterPowerFailure(CrashOutcome.random(j)),
+              i,
+              "power failure during recovery, " + j);
+          recovers(
+              second.afterPowerFailure(CrashOutcome.ALL_LOST),
+              i,
+              "power failure during recovery, " + j);
           second.redo(starting.get(j));
         }
       }
@@ -140,7 +148,7 @@ class JournalCrashPointsTest {
     } catch (DamagedLogException e) {
       throw new AssertionError(when, e);
     }
-    MemoryDisk cut = disk.powerCut(Fate.ALL_LOST);
+    MemoryDisk cut = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
     try (Journaled all = Journaled.open(cut)) {
       for (int group = 0; group < states.size(); group++) {
         assertThat(State.of(all.logs.get(group))).as(when).isEqualTo(states.get(group));

@@ -8,7 +8,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.segments.SegmentedLog;
@@ -75,7 +75,7 @@ class JournalTest {
       assertThat(syncs).as("the first one, and one for the two others").hasValue(2);
       three.close();
     }
-    try (Journaled again = Journaled.open(disk.powerCut(Fate.ALL_LOST))) {
+    try (Journaled again = Journaled.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST))) {
       assertThat(again.logs).allMatch(log -> log.durableIndex() == 1);
       try (SegmentedLog three = again.openLog(5)) {
         assertThat(three.durableIndex()).isEqualTo(1);
@@ -126,9 +126,9 @@ class JournalTest {
         assertThat(Journaled.segments(disk)).isLessThanOrEqualTo(3 * Checkpoint.SEGMENTS);
       }
     }
-    try (Journaled again = Journaled.open(disk.powerCut(Fate.ALL_LOST))) {
+    try (Journaled again = Journaled.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST))) {
       assertThat(again.logs).allMatch(log -> log.durableIndex() == 100);
-      assertThat(again.journal.redone()).isBetween(1, 100);
+      assertThat(again.journal.replayedWrites()).isBetween(1, 100);
     }
   }
 
@@ -143,7 +143,7 @@ class JournalTest {
         append(log, 10);
         log.sync();
       }
-      try (Journaled again = Journaled.open(cut.powerCut(Fate.ALL_LOST))) {
+      try (Journaled again = Journaled.open(cut.afterPowerFailure(CrashOutcome.ALL_LOST))) {
         assertThat(again.logs.get(0).durableIndex()).isEqualTo(3);
       }
     }
@@ -167,8 +167,8 @@ class JournalTest {
       }
     });
     assertThatThrownBy(log::sync).hasMessage("power failure");
-    return disk.powerCut(
-        new Fate() {
+    return disk.afterPowerFailure(
+        new CrashOutcome() {
           // The first unsynced write to the log's file contains the two entries.
           @Override
           public boolean keeps(int write, int sector, int sectors) {
@@ -196,24 +196,24 @@ class JournalTest {
       full.set(true);
       // Write more than fits in the journal, using few log segments.
       int appended = 0;
-      for (; !log.isFull() || log.roomBytes() > 1024; appended++) {
+      for (; !log.isFull() || log.remainingBytes() > 1024; appended++) {
         append(log, 10);
         log.sync();
       }
-      MemoryDisk cut = disk.powerCut(Fate.ALL_LOST);
+      MemoryDisk cut = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
       cut.listen(operation -> {});
       try (Journaled again = Journaled.open(cut)) {
         assertThat(again.logs.get(0).durableIndex()).isEqualTo(appended);
       }
       full.set(false);
-      assertThat(log.makeRoom()).isTrue();
+      assertThat(log.tryAllocate()).isTrue();
       for (int i = 0; i < 200; i++) {
         append(log, 10);
         log.sync();
       }
-      try (Journaled again = Journaled.open(disk.powerCut(Fate.ALL_LOST))) {
+      try (Journaled again = Journaled.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST))) {
         assertThat(again.logs.get(0).durableIndex()).isEqualTo(appended + 200);
-        assertThat(again.journal.redone()).isPositive();
+        assertThat(again.journal.replayedWrites()).isPositive();
       }
     }
   }
@@ -245,7 +245,7 @@ class JournalTest {
         .isInstanceOf(IOException.class);
     append(all.logs.get(1), 100);
     assertThatThrownBy(() -> all.logs.get(1).sync()).hasMessageContaining("the disk is broken");
-    try (Journaled again = Journaled.open(disk.powerCut(Fate.ALL_LOST))) {
+    try (Journaled again = Journaled.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST))) {
       assertThat(again.logs.get(0).durableIndex()).isGreaterThanOrEqualTo(synced[0]);
     }
   }

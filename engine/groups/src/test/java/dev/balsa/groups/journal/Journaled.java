@@ -56,8 +56,8 @@ public final class Journaled implements AutoCloseable {
       }
 
       @Override
-      public void refuses(int group, DamagedLogException why) {
-        throw new AssertionError("group " + group + " must not be rejected", why);
+      public void markRejected(int group, DamagedLogException reason) {
+        throw new AssertionError("group " + group + " must not be rejected", reason);
       }
     };
   }

@@ -8,7 +8,7 @@ import dev.balsa.kv.requests.Request;
  * included because members may be configured differently but must compute the same response.
  *
  * @param storeBytesMax see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}
- * @param answerBytesMax see {@link dev.balsa.kv.StoreLimits#answerBytesMax()}
+ * @param responseBytesMax see {@link dev.balsa.kv.StoreLimits#responseBytesMax()}
  * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
  * @param historyBytesMax see {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
  * @param caller the requester's credentials
@@ -16,7 +16,7 @@ import dev.balsa.kv.requests.Request;
  */
 public record Command(
     long storeBytesMax,
-    long answerBytesMax,
+    long responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax,
     Caller caller,

@@ -29,7 +29,7 @@ public final class ResponseCodec {
   private static final int CONTROL = 8;
 
   /** The space for the numeric fields of a response. */
-  private static final int SIZE_LEAST = 32;
+  private static final int SIZE_MIN = 32;
 
   private ResponseCodec() {}
 
@@ -41,21 +41,21 @@ public final class ResponseCodec {
     return switch (response) {
       case PutResponse put -> {
         KeyValue previous = put.prevKv();
-        yield SIZE_LEAST + (previous == null ? 0 : sizeBytes(previous));
+        yield SIZE_MIN + (previous == null ? 0 : sizeBytes(previous));
       }
       case RangeResponse range -> sizeHint(range.kvs());
       case DeleteRangeResponse delete -> sizeHint(delete.prevKvs());
       case TxnResponse txn ->
-          SIZE_LEAST + txn.responses().stream().mapToInt(ResponseCodec::sizeHint).sum();
-      case PutSequentialResponse put -> SIZE_LEAST + put.key().length();
-      case AddResponse add -> SIZE_LEAST;
-      case ControlResponse control -> SIZE_LEAST;
-      case ErrorResponse refused -> SIZE_LEAST;
+          SIZE_MIN + txn.responses().stream().mapToInt(ResponseCodec::sizeHint).sum();
+      case PutSequentialResponse put -> SIZE_MIN + put.key().length();
+      case AddResponse add -> SIZE_MIN;
+      case ControlResponse control -> SIZE_MIN;
+      case ErrorResponse rejected -> SIZE_MIN;
     };
   }
 
   private static int sizeHint(List<KeyValue> pairs) {
-    int bytes = SIZE_LEAST;
+    int bytes = SIZE_MIN;
     for (KeyValue pair : pairs) {
       bytes += sizeBytes(pair);
     }
@@ -112,9 +112,9 @@ public final class ResponseCodec {
         txn.responses().forEach(each -> write(each, out));
       }
       case ControlResponse control -> ControlCodec.write(control, out.octet(CONTROL));
-      case ErrorResponse refused -> {
+      case ErrorResponse rejected -> {
         out.octet(ERROR);
-        out.varint(refused.error().number());
+        out.varint(rejected.error().number());
       }
     }
   }

@@ -54,17 +54,17 @@ public final class SnapshotInput {
     throw malformed("has a number of more than 64 bits");
   }
 
-  public long varint(String name, long least, long most) throws IOException {
+  public long varint(String name, long min, long max) throws IOException {
     long value = varint();
-    if (value < least || value > most) {
-      throw outOfRange(name, value, least, most);
+    if (value < min || value > max) {
+      throw outOfRange(name, value, min, max);
     }
     return value;
   }
 
-  private IOException outOfRange(String name, long number, long least, long most) {
+  private IOException outOfRange(String name, long number, long min, long max) {
     return malformed(
-        "has " + number + " for " + name + ", outside the range " + least + " to " + most);
+        "has " + number + " for " + name + ", outside the range " + min + " to " + max);
   }
 
   /**

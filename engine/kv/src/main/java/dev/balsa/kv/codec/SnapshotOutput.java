@@ -22,13 +22,13 @@ public final class SnapshotOutput {
     this.to = to;
   }
 
-  /** Returns the buffer to write to. The caller must call {@link #flow} periodically. */
+  /** Returns the buffer to write to. The caller must call {@link #flushIfFull} periodically. */
   public ByteWriter buffer() {
     return buffer;
   }
 
   /** Flushes the buffer if it is full. */
-  public void flow() throws IOException {
+  public void flushIfFull() throws IOException {
     if (buffer.length() >= BUFFER_BYTES) {
       drain();
     }

@@ -27,7 +27,7 @@ public final class LeaderDuties {
   private final StoreLimits limits;
   private final Ticks ticks = new Ticks();
   private final Retention regular;
-  private final Retention atQuota = new Retention(AutoCompaction.STANDARD);
+  private final Retention atQuota = new Retention(AutoCompaction.DEFAULT);
   private @Nullable Long compactedNanos;
 
   /** Creates an instance for a member with the given settings. */

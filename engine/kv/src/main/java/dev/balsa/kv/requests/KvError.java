@@ -33,8 +33,8 @@ public enum KvError {
   NO_SPACE(11, Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
   /** The sequence numbers for a prefix are exhausted. */
   SEQUENCE_EXHAUSTED(12, Code.OUT_OF_RANGE, "balsa: sequence numbers for the prefix are exhausted"),
-  /** The response would be larger than {@link StoreLimits#answerBytesMax()}. */
-  ANSWER_TOO_LARGE(
+  /** The response would be larger than {@link StoreLimits#responseBytesMax()}. */
+  RESPONSE_TOO_LARGE(
       13, Code.INVALID_ARGUMENT, "balsa: response is too large; request fewer keys, or keys only"),
   /** The request would visit more than {@link StoreLimits#visitedKeysMax()} keys. */
   TOO_MANY_KEYS(

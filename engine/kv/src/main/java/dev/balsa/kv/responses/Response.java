@@ -13,8 +13,8 @@ public sealed interface Response
    * @throws ClassCastException if it has a different type
    */
   default <T extends Response> T as(Class<T> kind) {
-    if (this instanceof ErrorResponse refused) {
-      throw new KvException(refused.error());
+    if (this instanceof ErrorResponse rejected) {
+      throw new KvException(rejected.error());
     }
     return kind.cast(this);
   }

@@ -15,7 +15,7 @@ public final class TreeBuilder {
    */
 
   /** The target width of new nodes, between the minimum and the maximum. */
-  private static final int WIDTH_AIM = Node.WIDTH_MAX / 4 * 3;
+  private static final int WIDTH_TARGET = Node.WIDTH_MAX / 4 * 3;
 
   private final int size;
   private final List<Node> leaves = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class TreeBuilder {
   }
 
   /** Returns the tree. All pairs must have been added. */
-  public Tree built() {
+  public Tree build() {
     Check.that(leaves.size() == groups(size), "not all pairs have been added");
     List<Node> nodes = leaves;
     List<Bytes> firsts = firstKeys;
@@ -66,7 +66,7 @@ public final class TreeBuilder {
   }
 
   private static int groups(int things) {
-    return Math.max(Math.ceilDiv(things, Node.WIDTH_MAX), things / WIDTH_AIM);
+    return Math.max(Math.ceilDiv(things, Node.WIDTH_MAX), things / WIDTH_TARGET);
   }
 
   private static int start(int group, int things) {

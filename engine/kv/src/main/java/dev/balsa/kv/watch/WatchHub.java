@@ -202,7 +202,7 @@ public final class WatchHub {
             view,
             firstToRead(watcher),
             dispatched,
-            change -> watcher.wants(change) && keys.contains(change.key()),
+            change -> watcher.matches(change) && keys.contains(change.key()),
             limits);
     move(watcher, batch.lastRevision() + 1);
     if (!batch.changes().isEmpty()) {
@@ -273,7 +273,7 @@ public final class WatchHub {
     }
   }
 
-  boolean hasRoomFor(WatchRequest request) {
+  boolean hasCapacityFor(WatchRequest request) {
     return watcherBytes + request.sizeBytes() <= limits.watcherBytesMax();
   }
 

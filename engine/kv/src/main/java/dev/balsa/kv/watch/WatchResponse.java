@@ -25,7 +25,7 @@ public sealed interface WatchResponse {
   /**
    * Reports that no watcher was created. The reason uses etcd's text if etcd has the same error.
    */
-  record Refused(long revision, String reason) implements WatchResponse {
+  record Rejected(long revision, String reason) implements WatchResponse {
     @Override
     public long watchId() {
       return NO_WATCH_ID;

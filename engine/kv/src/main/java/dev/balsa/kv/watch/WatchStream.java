@@ -31,9 +31,9 @@ public final class WatchStream {
   }
 
   /**
-   * Adds a watcher and sends {@link WatchResponse.Created}, or sends {@link WatchResponse.Refused}.
-   * The next revision is relative to the hub's view, so call {@link WatchHub#advance} first. A
-   * closed stream sends nothing.
+   * Adds a watcher and sends {@link WatchResponse.Created}, or sends {@link
+   * WatchResponse.Rejected}. The next revision is relative to the hub's view, so call {@link
+   * WatchHub#advance} first. A closed stream sends nothing.
    *
    * @return the watcher's ID, or {@link WatchResponse#NO_WATCH_ID} if none was created
    */
@@ -42,9 +42,9 @@ public final class WatchStream {
       return NO_WATCH_ID;
     }
     long revision = hub.view().revision();
-    String refusal = refusal(request);
-    if (refusal != null) {
-      sink.send(new WatchResponse.Refused(revision, refusal));
+    String rejection = rejection(request);
+    if (rejection != null) {
+      sink.send(new WatchResponse.Rejected(revision, rejection));
       return NO_WATCH_ID;
     }
     long id = request.watchId() == 0 ? freeId() : request.watchId();
@@ -86,7 +86,7 @@ public final class WatchStream {
     hub.forget(this);
   }
 
-  private @Nullable String refusal(WatchRequest request) {
+  private @Nullable String rejection(WatchRequest request) {
     if (request.startRevision() < 0) {
       return "etcdserver: mvcc: required revision has been compacted";
     }
@@ -99,7 +99,7 @@ public final class WatchStream {
     if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    return hub.hasRoomFor(request)
+    return hub.hasCapacityFor(request)
         ? null
         : "balsa: too many watchers; cancel some, or give the member a larger heap";
   }

@@ -43,7 +43,7 @@ final class Watcher {
   /**
    * Returns whether a change to one of the watched keys matches the start revision and the filters.
    */
-  boolean wants(Change change) {
+  boolean matches(Change change) {
     return change.revision() >= next && (change.after() == null ? wantsDeletions : wantsPuts);
   }
 
@@ -53,6 +53,6 @@ final class Watcher {
   List<Change> select(List<Change> changes) {
     return wantsPuts && wantsDeletions && changes.getFirst().revision() >= next
         ? changes
-        : changes.stream().filter(this::wants).toList();
+        : changes.stream().filter(this::matches).toList();
   }
 }

@@ -44,9 +44,9 @@ final class AuthTest {
 
   @BeforeEach
   void enable() {
-    assertEquals(KvError.ROOT_USER_MISSING, ask(Caller.ANONYMOUS, new AuthRequest.Enable()));
+    assertEquals(KvError.ROOT_USER_MISSING, submit(Caller.ANONYMOUS, new AuthRequest.Enable()));
     done(new AuthRequest.UserAdd("root", utf8("hash"), false));
-    assertEquals(KvError.ROOT_ROLE_MISSING, ask(Caller.ANONYMOUS, new AuthRequest.Enable()));
+    assertEquals(KvError.ROOT_ROLE_MISSING, submit(Caller.ANONYMOUS, new AuthRequest.Enable()));
     done(new AuthRequest.UserGrantRole("root", "root"));
     done(new AuthRequest.UserAdd("ann", utf8("hash"), false));
     freshRoles();
@@ -72,7 +72,7 @@ final class AuthTest {
                 utf8(bounds.get(random.nextInt(8))));
         assertEquals(
             permission.range().isEmpty() ? KvError.INVALID_AUTH_MANAGEMENT : null,
-            ask(Caller.TRUSTED, new AuthRequest.RoleGrantPermission("r" + i % 2, permission)));
+            submit(Caller.TRUSTED, new AuthRequest.RoleGrantPermission("r" + i % 2, permission)));
       }
       List<KeyRange> writable =
           auth().roles().stream()
@@ -88,7 +88,7 @@ final class AuthTest {
               .allMatch(key -> writable.stream().anyMatch(range -> range.contains(key)));
       assertEquals(
           covered ? null : KvError.PERMISSION_DENIED,
-          ask(ANN, new DeleteRangeRequest(from, end, false)),
+          submit(ANN, new DeleteRangeRequest(from, end, false)),
           "round " + round);
       permitted += covered ? 1 : 0;
     }
@@ -98,27 +98,29 @@ final class AuthTest {
   @Test
   void writerCannotReadThroughPrevKvOrUntakenBranch() {
     grantWrite("k");
-    assertNull(ask(ANN, put("k", 0)));
+    assertNull(submit(ANN, put("k", 0)));
     TxnRequest inner = new TxnRequest(List.of(), List.of(), List.of(put("k", 0).withPrevKv()));
     assertEquals(
-        KvError.PERMISSION_DENIED, ask(ANN, new TxnRequest(List.of(), List.of(inner), List.of())));
+        KvError.PERMISSION_DENIED,
+        submit(ANN, new TxnRequest(List.of(), List.of(inner), List.of())));
     assertEquals(
-        KvError.PERMISSION_DENIED, ask(ANN, new DeleteRangeRequest(utf8("k"), Bytes.EMPTY, true)));
-    assertEquals(KvError.USER_EMPTY, ask(Caller.ANONYMOUS, put("k", 0)));
+        KvError.PERMISSION_DENIED,
+        submit(ANN, new DeleteRangeRequest(utf8("k"), Bytes.EMPTY, true)));
+    assertEquals(KvError.USER_EMPTY, submit(Caller.ANONYMOUS, put("k", 0)));
     done(new AuthRequest.RoleRevokePermission("r0", utf8("k"), Bytes.EMPTY));
-    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, put("k", 0)));
+    assertEquals(KvError.PERMISSION_DENIED, submit(ANN, put("k", 0)));
     assertEquals(2, store.revision());
   }
 
   @Test
   void leaseRequiresPermissionForAllKeys() {
     grantWrite("k");
-    assertNull(ask(ANN, new LeaseGrantRequest(7, 60)));
-    assertNull(ask(ANN, put("k", 7)));
+    assertNull(submit(ANN, new LeaseGrantRequest(7, 60)));
+    assertNull(submit(ANN, put("k", 7)));
     done(put("secret", 7));
     for (Request request :
         List.of(put("k", 7), new LeaseRevokeRequest(7), new LeaseRenewRequest(List.of(7L)))) {
-      assertEquals(KvError.PERMISSION_DENIED, ask(ANN, request));
+      assertEquals(KvError.PERMISSION_DENIED, submit(ANN, request));
     }
   }
 
@@ -129,11 +131,11 @@ final class AuthTest {
             new AuthRequest.UserDelete("root"),
             new AuthRequest.RoleDelete("root"),
             new AuthRequest.UserRevokeRole("root", "root"))) {
-      assertEquals(KvError.INVALID_AUTH_MANAGEMENT, ask(new Caller.Named("root"), request));
-      assertEquals(KvError.PERMISSION_DENIED, ask(ANN, request));
+      assertEquals(KvError.INVALID_AUTH_MANAGEMENT, submit(new Caller.Named("root"), request));
+      assertEquals(KvError.PERMISSION_DENIED, submit(ANN, request));
     }
-    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, new CompactionRequest(1)));
-    assertEquals(KvError.PERMISSION_DENIED, ask(ANN, authenticate("root", "t")));
+    assertEquals(KvError.PERMISSION_DENIED, submit(ANN, new CompactionRequest(1)));
+    assertEquals(KvError.PERMISSION_DENIED, submit(ANN, authenticate("root", "t")));
   }
 
   @Test
@@ -141,13 +143,13 @@ final class AuthTest {
     Caller bearer = login("root", "t");
     Caller signed = new Caller.Signed("root", auth().revision());
     Request underWay = authenticate("root", "u");
-    assertNull(ask(signed, new AuthRequest.RoleAdd("x")));
-    assertEquals(KvError.AUTH_OLD_REVISION, ask(signed, put("k", 0)));
-    assertNull(ask(bearer, put("k", 0)));
-    assertNull(ask(signed, new AuthRequest.UserChangePassword("root", utf8("new"))));
-    assertEquals(KvError.INVALID_AUTH_TOKEN, ask(bearer, new AuthRequest.Disable()));
-    assertEquals(KvError.AUTH_OLD_REVISION, ask(signed, new AuthRequest.Disable()));
-    assertEquals(KvError.AUTH_FAILED, ask(Caller.TRUSTED, underWay));
+    assertNull(submit(signed, new AuthRequest.RoleAdd("x")));
+    assertEquals(KvError.AUTH_OLD_REVISION, submit(signed, put("k", 0)));
+    assertNull(submit(bearer, put("k", 0)));
+    assertNull(submit(signed, new AuthRequest.UserChangePassword("root", utf8("new"))));
+    assertEquals(KvError.INVALID_AUTH_TOKEN, submit(bearer, new AuthRequest.Disable()));
+    assertEquals(KvError.AUTH_OLD_REVISION, submit(signed, new AuthRequest.Disable()));
+    assertEquals(KvError.AUTH_FAILED, submit(Caller.TRUSTED, underWay));
   }
 
   @Test
@@ -159,10 +161,10 @@ final class AuthTest {
     done(new RestoreRequest());
     store.termStarted(new Entry(store.appliedIndex() + 1, 9, EntryKind.NO_OP, Bytes.EMPTY));
     for (Caller caller : issued) {
-      assertEquals(KvError.AUTH_OLD_REVISION, ask(caller, put("k", 0)));
-      assertEquals(KvError.AUTH_OLD_REVISION, ask(caller, new AuthRequest.Disable()));
+      assertEquals(KvError.AUTH_OLD_REVISION, submit(caller, put("k", 0)));
+      assertEquals(KvError.AUTH_OLD_REVISION, submit(caller, new AuthRequest.Disable()));
     }
-    assertNull(ask(new Caller.Signed("root", auth().revision()), new AuthRequest.Disable()));
+    assertNull(submit(new Caller.Signed("root", auth().revision()), new AuthRequest.Disable()));
   }
 
   @Test
@@ -170,13 +172,13 @@ final class AuthTest {
     Caller idle = login("root", "idle");
     Caller used = login("root", "used");
     for (int tick = 1; tick <= 9; tick++) {
-      assertNull(ask(idle, put("k", 0)));
+      assertNull(submit(idle, put("k", 0)));
       done(new TickRequest(store.view().logTimeMillis(), 100));
       done(new AuthRequest.TokenRenew(utf8("used")));
     }
     done(new AuthRequest.TokenRenew(utf8("idle")));
-    assertEquals(KvError.INVALID_AUTH_TOKEN, ask(idle, put("k", 0)));
-    assertNull(ask(used, put("k", 0)));
+    assertEquals(KvError.INVALID_AUTH_TOKEN, submit(idle, put("k", 0)));
+    assertNull(submit(used, put("k", 0)));
   }
 
   @Test
@@ -186,20 +188,20 @@ final class AuthTest {
       done(authenticate("ann", "t" + i));
     }
     assertEquals(AuthState.TOKENS_MAX, auth().tokenCount());
-    assertNull(ask(root, put("k", 0)));
+    assertNull(submit(root, put("k", 0)));
   }
 
   @Test
   void usersAndRolesHaveLimits() {
     assertEquals(
         KvError.TOO_LARGE,
-        ask(Caller.TRUSTED, new AuthRequest.RoleAdd("x".repeat(AuthState.NAME_CHARS_MAX + 1))));
+        submit(Caller.TRUSTED, new AuthRequest.RoleAdd("x".repeat(AuthState.NAME_CHARS_MAX + 1))));
     Bytes large = Bytes.wrap(new byte[1 << 20]);
     for (int i = 1; i < AuthState.BYTES_MAX >> 20; i++) {
       done(new AuthRequest.UserAdd("u" + i, large, false));
     }
     assertEquals(
-        KvError.AUTH_FULL, ask(Caller.TRUSTED, new AuthRequest.UserAdd("u", large, false)));
+        KvError.AUTH_FULL, submit(Caller.TRUSTED, new AuthRequest.UserAdd("u", large, false)));
     done(new AuthRequest.UserDelete("u1"));
     done(new AuthRequest.UserAdd("u", large, false));
   }
@@ -218,13 +220,13 @@ final class AuthTest {
     assertEquals(0, auth().tokenCount());
     store.restore(new ByteArrayInputStream(snapshot.toByteArray()));
     assertEquals(saved, store.stateHash());
-    assertNull(ask(ann, put("k", 0)));
-    assertEquals(KvError.PERMISSION_DENIED, ask(ann, put("l", 0)));
+    assertNull(submit(ann, put("k", 0)));
+    assertEquals(KvError.PERMISSION_DENIED, submit(ann, put("l", 0)));
   }
 
   private void freshRoles() {
     for (String role : List.of("r0", "r1")) {
-      ask(Caller.TRUSTED, new AuthRequest.RoleDelete(role));
+      submit(Caller.TRUSTED, new AuthRequest.RoleDelete(role));
       assertEquals(false, auth().requireUser("ann").has(role));
       done(new AuthRequest.RoleAdd(role));
       done(new AuthRequest.UserGrantRole("ann", role));
@@ -256,14 +258,15 @@ final class AuthTest {
   }
 
   private void done(Request request) {
-    assertNull(ask(Caller.TRUSTED, request));
+    assertNull(submit(Caller.TRUSTED, request));
   }
 
-  private @Nullable KvError ask(Caller caller, Request request) {
-    Bytes command = Commands.encode(request, StoreLimits.STANDARD, caller);
-    Bytes answer = store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
-    return Commands.decodeResponse(answer) instanceof ErrorResponse refused
-        ? refused.error()
+  private @Nullable KvError submit(Caller caller, Request request) {
+    Bytes command = Commands.encode(request, StoreLimits.DEFAULT, caller);
+    Bytes response =
+        store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
+    return Commands.decodeResponse(response) instanceof ErrorResponse rejected
+        ? rejected.error()
         : null;
   }
 }

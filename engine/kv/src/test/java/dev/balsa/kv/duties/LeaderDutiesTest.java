@@ -3,7 +3,7 @@ package dev.balsa.kv.duties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.kv.AutoCompaction;
-import dev.balsa.kv.Some;
+import dev.balsa.kv.Fixtures;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LeaderDutiesTest {
   private static final long MILLI = 1_000_000;
   private static final StoreLimits AS_ETCD =
-      StoreLimits.STANDARD.withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
+      StoreLimits.DEFAULT.withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
-  private final Some.Log log = new Some.Log();
+  private final Fixtures.Log log = new Fixtures.Log();
   private long nowMillis;
 
   /**
@@ -43,7 +43,7 @@ class LeaderDutiesTest {
   }
 
   private static long greatestGain(Random random) {
-    Some.Log log = new Some.Log();
+    Fixtures.Log log = new Fixtures.Log();
     log.apply(new LeaseGrantRequest(1, 1_000_000));
     LeaderDuties[] members = new LeaderDuties[1 + random.nextInt(3)];
     Arrays.setAll(members, i -> new LeaderDuties(AutoCompaction.OFF, AS_ETCD));
@@ -84,7 +84,7 @@ class LeaderDutiesTest {
 
   @Test
   void logTimeStopsWithoutLeaderAndLostTickIsRetried() {
-    LeaderDuties duties = new LeaderDuties(AutoCompaction.STANDARD, StoreLimits.STANDARD);
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.DEFAULT, StoreLimits.DEFAULT);
     assertThat(duties.isNeeded(log.store.view())).isFalse();
     log.apply(new LeaseGrantRequest(1, 5));
     StoreView view = log.store.view();
@@ -147,7 +147,7 @@ class LeaderDutiesTest {
 
   private void write(int revisions) {
     for (int i = 0; i < revisions; i++) {
-      log.apply(Some.put("k", "v"));
+      log.apply(Fixtures.put("k", "v"));
     }
   }
 

@@ -38,13 +38,13 @@ class TreeBuilderTest {
   void rejectsBuildWithMissingPairs() {
     TreeBuilder builder = new TreeBuilder(40);
     pairs(39).forEach(builder::add);
-    assertThatIllegalStateException().isThrownBy(builder::built).withMessageContaining("pairs");
+    assertThatIllegalStateException().isThrownBy(builder::build).withMessageContaining("pairs");
   }
 
   private static Tree built(List<KeyValue> pairs) {
     TreeBuilder builder = new TreeBuilder(pairs.size());
     pairs.forEach(builder::add);
-    return builder.built();
+    return builder.build();
   }
 
   private static List<KeyValue> pairs(int size) {

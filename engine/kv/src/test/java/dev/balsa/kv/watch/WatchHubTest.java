@@ -216,7 +216,7 @@ class WatchHubTest implements WatchSink {
         switch (response) {
           case WatchResponse.Created(long id, long at) -> "created " + id + " at " + at;
           case WatchResponse.Progress(long id, long at) -> "progress " + id + " at " + at;
-          case WatchResponse.Refused refused -> refused.reason();
+          case WatchResponse.Rejected rejected -> rejected.reason();
           case WatchResponse.Canceled end -> "canceled " + end.watchId();
           case WatchResponse.Compacted end ->
               "compacted " + end.watchId() + " below " + end.compactRevision();

@@ -26,7 +26,7 @@ final class WatchedStore {
   long nowMillis;
 
   void apply(Request request) {
-    Bytes command = Commands.encode(request, StoreLimits.STANDARD);
+    Bytes command = Commands.encode(request, StoreLimits.DEFAULT);
     store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
     views.add(store.view());
   }

@@ -10,9 +10,9 @@ public final class DamagedBackupException extends IOException {
   /**
    * Creates an exception for the given backup.
    *
-   * @param why the reason, such as "it is truncated"
+   * @param reason the reason, such as "it is truncated"
    */
-  public DamagedBackupException(Path backup, String why) {
-    super("cannot use " + backup + ": " + why + ". Use another copy or create a new backup");
+  public DamagedBackupException(Path backup, String reason) {
+    super("cannot use " + backup + ": " + reason + ". Use another copy or create a new backup");
   }
 }

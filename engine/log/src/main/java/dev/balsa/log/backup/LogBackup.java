@@ -4,7 +4,7 @@ import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
-import dev.balsa.log.directory.DirectoryLook;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
@@ -30,7 +30,7 @@ import java.util.Properties;
  * state machine. It contains no identity, so a member cannot start from it directly; use {@link
  * NewMember} to restore it.
  *
- * @param folder the backup directory
+ * @param directory the backup directory
  * @param id a random ID of the backup
  * @param time the creation time, according to the clock of the machine that created it
  * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
@@ -39,7 +39,7 @@ import java.util.Properties;
  * @param voterAddresses the peer addresses (host:port) of the voters at the time of the backup
  */
 public record LogBackup(
-    Path folder,
+    Path directory,
     long id,
     Instant time,
     long snapshotIndex,
@@ -76,10 +76,10 @@ public record LogBackup(
           "no log found in " + directory + "; specify the data directory of a single-group member");
     }
     for (int attempt = 1; ; attempt++) {
-      try (StagedFolder staged = new StagedFolder(folder)) {
+      try (StagedDirectory staged = new StagedDirectory(folder)) {
         copySegments(directory, staged.path());
         linkSnapshots(directory, staged.path());
-        List<String> voters = DirectoryLook.voterAddresses(directory, staged.path());
+        List<String> voters = DirectorySummary.voterAddresses(directory, staged.path());
         LogBackup backup =
             verified(staged.path(), folder, new SecureRandom().nextLong(), now, voters);
         Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
@@ -100,35 +100,35 @@ public record LogBackup(
    * @throws DamagedBackupException if the directory is not a complete, intact backup
    * @throws UnsupportedFormatException if this release cannot read its format
    */
-  public static LogBackup open(Path folder) throws IOException {
-    if (!FileDisk.at(folder).list().contains(MANIFEST)
-        || Files.exists(folder.resolve(DataDirectory.UNFINISHED))) {
-      throw new DamagedBackupException(folder, "not a backup, or the backup is incomplete");
+  public static LogBackup open(Path directory) throws IOException {
+    if (!FileDisk.at(directory).list().contains(MANIFEST)
+        || Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
+      throw new DamagedBackupException(directory, "not a backup, or the backup is incomplete");
     }
-    try (InputStream in = Files.newInputStream(folder.resolve(MANIFEST))) {
+    try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
       Properties manifest = new Properties();
       manifest.load(in);
       int format = Integer.parseInt(manifest.getProperty("format", ""));
       if (format != FORMAT) {
-        throw new UnsupportedFormatException("the backup " + folder, format, FORMAT);
+        throw new UnsupportedFormatException("the backup " + directory, format, FORMAT);
       }
-      FileFormats.check(folder);
+      FileFormats.check(directory);
       long id = Long.parseLong(manifest.getProperty("id", ""));
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
       Instant time = Instant.parse(manifest.getProperty("time", ""));
       List<String> voters = manifest.getProperty("voters", "").lines().toList();
-      LogBackup found = verified(folder, folder, id, time, voters);
+      LogBackup found = verified(directory, directory, id, time, voters);
       // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
-            folder, "the last entry is " + found.lastIndex + " instead of " + lastIndex);
+            directory, "the last entry is " + found.lastIndex + " instead of " + lastIndex);
       }
       return found;
     } catch (DamagedLogException e) {
       throw new DamagedBackupException(
-          folder, e.file() + " is corrupt at byte " + e.offset() + ": " + e.why());
+          directory, e.file() + " is corrupt at byte " + e.offset() + ": " + e.why());
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new DamagedBackupException(folder, MANIFEST + " is corrupt: " + e.getMessage());
+      throw new DamagedBackupException(directory, MANIFEST + " is corrupt: " + e.getMessage());
     }
   }
 
@@ -138,16 +138,17 @@ public record LogBackup(
   }
 
   private static LogBackup verified(
-      Path files, Path folder, long id, Instant time, List<String> voters) throws IOException {
+      Path files, Path directory, long id, Instant time, List<String> voters) throws IOException {
     LogScanner.Verdict verdict = LogScanner.of(files).verify();
     for (LogItem finding : verdict.findings()) {
       if (finding instanceof LogItem.Damage damage) {
-        throw new DamagedLogException(damage.file(), damage.offset(), damage.index(), damage.why());
+        throw new DamagedLogException(
+            damage.file(), damage.offset(), damage.index(), damage.reason());
       }
     }
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
     return new LogBackup(
-        folder, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()), voters);
+        directory, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()), voters);
   }
 
   private static List<Long> segments(Path directory) throws IOException {
@@ -181,8 +182,8 @@ public record LogBackup(
     }
   }
 
-  private static void sync(Path folder) throws IOException {
-    Disk disk = FileDisk.at(folder);
+  private static void sync(Path directory) throws IOException {
+    Disk disk = FileDisk.at(directory);
     for (String name : disk.list()) {
       try (Disk.File file = disk.openForWriting(name)) {
         file.sync();

@@ -48,7 +48,7 @@ public record NewMember(
     void writeTo(OutputStream out) throws IOException;
   }
 
-  private interface Filling {
+  private interface LogInitializer {
     void fill(SegmentedLog log) throws IOException;
   }
 
@@ -63,7 +63,7 @@ public record NewMember(
    * @throws IllegalArgumentException if the directory is not empty
    */
   public void requireEmpty() throws IOException {
-    StagedFolder.requireEmpty(directory);
+    StagedDirectory.requireEmpty(directory);
   }
 
   /**
@@ -83,7 +83,7 @@ public record NewMember(
     create(
         origin(backup, toIndex),
         log -> {
-          LogScanner scanner = LogScanner.of(backup.folder());
+          LogScanner scanner = LogScanner.of(backup.directory());
           LogScanner.Verdict found = scanner.verify();
           SnapshotMeta snapshot = found.snapshot();
           LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
@@ -91,7 +91,7 @@ public record NewMember(
           log.append(new HardState(term, HardState.NONE), List.of());
           if (snapshot != null) {
             String name = SnapshotHeader.fileName(snapshot);
-            try (Disk.File file = FileDisk.at(backup.folder()).open(name)) {
+            try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
               begin(
                   log,
                   start,
@@ -134,9 +134,9 @@ public record NewMember(
     return Bootstrap.unformed(clusterId, configuration().voters(), origin);
   }
 
-  private void create(List<Long> origin, Filling filling) throws IOException {
+  private void create(List<Long> origin, LogInitializer filling) throws IOException {
     Bootstrap bootstrap = bootstrap(origin);
-    try (StagedFolder staged = new StagedFolder(directory)) {
+    try (StagedDirectory staged = new StagedDirectory(directory)) {
       try (DataDirectory data = DataDirectory.open(staged.path(), clusterId, member, bootstrap);
           SegmentedLog log = data.openLog(settings)) {
         data.startedWith(voters);

@@ -63,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
       Path directory, long clusterId, long memberId, Bootstrap bootstrap, LongSupplier random)
       throws DataDirectoryException {
     try {
-      make(directory.toAbsolutePath());
+      createDirectory(directory.toAbsolutePath());
       FileFormats.check(directory);
       DirectoryLock lock = DirectoryLock.acquire(directory);
       boolean opened = false;
@@ -156,8 +156,8 @@ public final class DataDirectory implements AutoCloseable {
    * @param members at most {@link KnownPeer#MAX} peers, as selected by {@code Admission}
    * @throws IOException if an I/O error occurs; the previous list is retained
    */
-  public void remember(List<KnownPeer> members) throws IOException {
-    identityFile.remember(members);
+  public void storeKnownPeers(List<KnownPeer> members) throws IOException {
+    identityFile.storeKnownPeers(members);
   }
 
   /**
@@ -165,8 +165,8 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @throws IOException if an I/O error occurs
    */
-  public void retire(FencedDirectory fencedDirectory) throws IOException {
-    identityFile.retire(fencedDirectory);
+  public void fence(FencedDirectory fencedDirectory) throws IOException {
+    identityFile.fence(fencedDirectory);
   }
 
   /**
@@ -227,7 +227,7 @@ public final class DataDirectory implements AutoCloseable {
     SegmentedLog log = SegmentedLog.open(disk, own);
     boolean remembered = false;
     try {
-      identityFile.logMade();
+      identityFile.markLogCreated();
       hasNewestSegment();
       remembered = true;
       return log;
@@ -252,7 +252,7 @@ public final class DataDirectory implements AutoCloseable {
    * Durably creates a directory with access for the current user only, unless it exists. The path
    * must be absolute.
    */
-  public static void make(Path directory) throws IOException {
+  public static void createDirectory(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }

@@ -31,10 +31,10 @@ public final class DataDirectoryException extends IOException {
     record Unfinished() implements Problem {}
 
     /** The identity cannot be read. */
-    record Damaged(String file, String why) implements Problem {}
+    record Damaged(String file, String reason) implements Problem {}
 
     /** The directory was written by a release with a different format. */
-    record OtherVersion(String why) implements Problem {}
+    record OtherVersion(String reason) implements Problem {}
 
     /** The directory contains a log but no identity. */
     record IdentityMissing(String logFile) implements Problem {}
@@ -43,10 +43,10 @@ public final class DataDirectoryException extends IOException {
     record LogMissing() implements Problem {}
 
     /** The directory is fenced because a peer detected that its data is incomplete. */
-    record Retired(FencedDirectory fencedDirectory) implements Problem {}
+    record Fenced(FencedDirectory fencedDirectory) implements Problem {}
 
     /** The directory cannot be created or written. */
-    record NotWritable(String why) implements Problem {}
+    record NotWritable(String reason) implements Problem {}
   }
 
   private final transient Path directory;
@@ -104,9 +104,9 @@ public final class DataDirectoryException extends IOException {
           "has a corrupt identity: "
               + damaged.file()
               + " "
-              + damaged.why()
+              + damaged.reason()
               + ". Move the directory aside and rejoin as a new member.";
-      case Problem.OtherVersion other -> "was not changed: " + other.why() + ".";
+      case Problem.OtherVersion other -> "was not changed: " + other.reason() + ".";
       case Problem.IdentityMissing missing ->
           "contains a log ("
               + missing.logFile()
@@ -116,10 +116,10 @@ public final class DataDirectoryException extends IOException {
           "has lost its log: the member has run before, but no segment files remain, "
               + "so it cannot vote safely. Restore the segments, or move the directory aside "
               + "and rejoin as a new member.";
-      case Problem.Retired retired -> retired.fencedDirectory().text();
+      case Problem.Fenced fenced -> fenced.fencedDirectory().text();
       case Problem.NotWritable not ->
           "cannot be used: "
-              + not.why()
+              + not.reason()
               + ". Check the path, its owner and permissions, and the free disk space.";
     };
   }

@@ -17,7 +17,7 @@ final class DirectoryArchive {
    * The operation can therefore be interrupted at any point and repeated.
    */
   static final String MARK = "successor";
-  private static final String FOLDER = "lost-";
+  private static final String DIRECTORY = "lost-";
   private static final String LOCK = "lock";
 
   private DirectoryArchive() {}
@@ -36,11 +36,11 @@ final class DirectoryArchive {
     FileDisk disk = FileDisk.at(directory.toRealPath());
     disk.createEmpty(MARK);
     disk.sync();
-    Path folder = freeFolder(directory);
+    Path folder = freeDirectory(directory);
     Files.createDirectory(folder);
     disk.sync();
     List<String> names = new ArrayList<>(disk.list());
-    names.removeIf(name -> name.equals(MARK) || name.equals(LOCK) || name.startsWith(FOLDER));
+    names.removeIf(name -> name.equals(MARK) || name.equals(LOCK) || name.startsWith(DIRECTORY));
     names.sort((a, b) -> Boolean.compare(IdentityFile.isSlot(b), IdentityFile.isSlot(a)));
     for (String name : names) {
       Files.move(directory.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -53,11 +53,11 @@ final class DirectoryArchive {
     return folder;
   }
 
-  private static Path freeFolder(Path directory) {
+  private static Path freeDirectory(Path directory) {
     int number = 1;
-    while (Files.exists(directory.resolve(FOLDER + number))) {
+    while (Files.exists(directory.resolve(DIRECTORY + number))) {
       number++;
     }
-    return directory.resolve(FOLDER + number);
+    return directory.resolve(DIRECTORY + number);
   }
 }

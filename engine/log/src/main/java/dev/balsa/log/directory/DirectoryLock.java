@@ -52,7 +52,7 @@ final class DirectoryLock implements AutoCloseable {
     }
     Path real = directory.toRealPath();
     if (!HELD.add(real)) {
-      throw new DataDirectoryException(directory, us());
+      throw new DataDirectoryException(directory, currentProcess());
     }
     boolean acquired = false;
     try {
@@ -92,10 +92,10 @@ final class DirectoryLock implements AutoCloseable {
    *
    * @throws DataDirectoryException if the directory is locked
    */
-  static void refuseIfHeld(Path directory) throws IOException {
+  static void rejectIfHeld(Path directory) throws IOException {
     Path real = directory.toRealPath();
     if (HELD.contains(real)) {
-      throw new DataDirectoryException(directory, us());
+      throw new DataDirectoryException(directory, currentProcess());
     }
     Path file = real.resolve(NAME);
     if (!Files.exists(file)) {
@@ -134,7 +134,7 @@ final class DirectoryLock implements AutoCloseable {
       if (lock == null) {
         throw new DataDirectoryException(directory, holder(channel));
       }
-      DataDirectoryException.Problem.Locked us = us();
+      DataDirectoryException.Problem.Locked us = currentProcess();
       String text = "pid " + us.pid() + "\nstarted " + us.started() + "\n";
       channel.truncate(0);
       channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
@@ -147,7 +147,7 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  private static DataDirectoryException.Problem.Locked us() {
+  private static DataDirectoryException.Problem.Locked currentProcess() {
     ProcessHandle process = ProcessHandle.current();
     String started = process.info().startInstant().map(Object::toString).orElse("");
     return new DataDirectoryException.Problem.Locked(process.pid(), started);

@@ -14,7 +14,7 @@ public record FencedDirectory(Cause cause, long by) {
     /** The directory is a stale copy. */
     OLD_COPY(2, "it is a stale copy of a directory that has been started since"),
     /** The directory is a clone of one that is in use elsewhere. */
-    SECOND_LIFE(3, "it is a clone of a directory that has been used elsewhere"),
+    CLONED_DIRECTORY(3, "it is a clone of a directory that has been used elsewhere"),
     /** The log is missing entries that the member had acknowledged. */
     ENTRIES_LOST(4, "it is missing entries that the member had acknowledged");
 
@@ -36,7 +36,7 @@ public record FencedDirectory(Cause cause, long by) {
           return cause;
         }
       }
-      return SECOND_LIFE;
+      return CLONED_DIRECTORY;
     }
   }
 

@@ -43,20 +43,20 @@ public final class FileFormats {
     checkFiles(directory.resolve(JOURNAL));
     Path groups = directory.resolve(GROUPS);
     if (Files.isDirectory(groups)) {
-      try (Stream<Path> folders = Files.list(groups)) {
-        for (Path folder : folders.toList()) {
+      try (Stream<Path> directories = Files.list(groups)) {
+        for (Path folder : directories.toList()) {
           checkFiles(folder);
         }
       }
     }
   }
 
-  private static void checkFiles(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
+  private static void checkFiles(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
       return;
     }
-    for (String name : FileDisk.at(folder).list()) {
-      Path file = folder.resolve(name);
+    for (String name : FileDisk.at(directory).list()) {
+      Path file = directory.resolve(name);
       if (IdentityFile.isSlot(name)) {
         checkFile(file, IdentitySlot.MAGIC, IdentitySlot.VERSION, IdentitySlot.VERSION);
       } else if (SegmentHeader.idOf(name) > 0) {

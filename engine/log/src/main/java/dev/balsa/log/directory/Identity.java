@@ -11,8 +11,8 @@ import java.util.List;
  * @param directoryId a random ID assigned when the directory is created; detects a new directory
  *     with an existing member ID
  * @param bootCounter the number of starts of this directory; detects a stale copy
- * @param lives a random incarnation ID for each of the last {@value #LIVES_MAX} starts, newest
- *     first, or 0 if unknown; detects a clone with the same boot counter
+ * @param incarnations a random incarnation ID for each of the last {@value #INCARNATIONS_MAX}
+ *     starts, newest first, or 0 if unknown; detects a clone with the same boot counter
  * @param bootstrapId the cluster's {@link Bootstrap#id}, or 0 until this member joins a cluster
  */
 public record Identity(
@@ -20,24 +20,24 @@ public record Identity(
     long memberId,
     long directoryId,
     long bootCounter,
-    List<Long> lives,
+    List<Long> incarnations,
     long bootstrapId) {
   /** Maximum number of stored incarnation IDs. */
-  public static final int LIVES_MAX = 32;
+  public static final int INCARNATIONS_MAX = 32;
 
   /** Validates the number of incarnation IDs. */
   public Identity {
-    lives = List.copyOf(lives);
-    if (lives.size() > LIVES_MAX) {
+    incarnations = List.copyOf(incarnations);
+    if (incarnations.size() > INCARNATIONS_MAX) {
       throw new IllegalArgumentException(
-          lives.size() + " incarnation IDs exceed the limit of " + LIVES_MAX);
+          incarnations.size() + " incarnation IDs exceed the limit of " + INCARNATIONS_MAX);
     }
   }
 
   /** Creates an identity without a bootstrap ID. */
   public Identity(
-      long clusterId, long memberId, long directoryId, long bootCounter, List<Long> lives) {
-    this(clusterId, memberId, directoryId, bootCounter, lives, 0);
+      long clusterId, long memberId, long directoryId, long bootCounter, List<Long> incarnations) {
+    this(clusterId, memberId, directoryId, bootCounter, incarnations, 0);
   }
 
   /** Creates an identity without incarnation IDs. */
@@ -46,8 +46,9 @@ public record Identity(
   }
 
   /** Returns a copy with the given bootstrap ID. */
-  public Identity in(long newBootstrapId) {
-    return new Identity(clusterId, memberId, directoryId, bootCounter, lives, newBootstrapId);
+  public Identity withBootstrapId(long newBootstrapId) {
+    return new Identity(
+        clusterId, memberId, directoryId, bootCounter, incarnations, newBootstrapId);
   }
 
   /** Returns the ID reported to clients: the bootstrap ID, or 0 if this member has none yet. */
@@ -56,14 +57,14 @@ public record Identity(
   }
 
   /** Returns the incarnation ID for the given boot counter, or 0 if it is unknown. */
-  public long lifeAt(long counter) {
+  public long incarnationAt(long counter) {
     long back = bootCounter - counter;
-    return back >= 0 && back < lives.size() ? lives.get((int) back) : 0;
+    return back >= 0 && back < incarnations.size() ? incarnations.get((int) back) : 0;
   }
 
   /** Returns the part of this identity that peers store. */
   public KnownPeer knownPeer() {
-    return new KnownPeer(memberId, directoryId, bootCounter, lifeAt(bootCounter));
+    return new KnownPeer(memberId, directoryId, bootCounter, incarnationAt(bootCounter));
   }
 
   @Override

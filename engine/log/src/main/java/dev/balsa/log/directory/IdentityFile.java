@@ -32,12 +32,12 @@ final class IdentityFile {
   private static final int SLOT_BYTES_MAX = 65_536;
 
   private final Disk disk;
-  private int place;
+  private int currentSlot;
   private volatile IdentitySlot newest;
 
   private IdentityFile(Disk disk, int place, IdentitySlot newest) {
     this.disk = disk;
-    this.place = place;
+    this.currentSlot = place;
     this.newest = newest;
   }
 
@@ -68,7 +68,7 @@ final class IdentityFile {
     IdentitySlot b = read(disk, directory, names, 1);
     IdentitySlot newest = newer(a, b);
     if (newest == null) {
-      refuseUnlessNew(directory, names, segment);
+      rejectUnlessNew(directory, names, segment);
       Identity none =
           new Identity(clusterId, memberId, random.getAsLong(), 0, List.of(), bootstrap.id());
       IdentitySlot first =
@@ -77,7 +77,7 @@ final class IdentityFile {
       file.start(false, false, random);
       return file;
     }
-    refuseUnlessUsable(directory, newest, clusterId, memberId, segment);
+    rejectUnlessUsable(directory, newest, clusterId, memberId, segment);
     IdentityFile file = new IdentityFile(disk, newest.equals(a) ? 0 : 1, newest);
     file.start(a != null && b != null, segment != null, random);
     return file;
@@ -88,21 +88,21 @@ final class IdentityFile {
    *
    * @return null if there is neither an identity nor a log
    */
-  static @Nullable IdentitySlot look(Disk disk, Path directory) throws IOException {
+  static @Nullable IdentitySlot peek(Disk disk, Path directory) throws IOException {
     List<String> names = disk.list();
     IdentitySlot newest = newer(read(disk, directory, names, 0), read(disk, directory, names, 1));
     if (newest == null) {
-      refuseUnlessNew(directory, names, anySegment(names));
+      rejectUnlessNew(directory, names, anySegment(names));
     }
     return newest;
   }
 
-  /** Like {@link #look(Disk, Path)}, but also rejects a directory that this member cannot use. */
-  static @Nullable IdentitySlot look(Disk disk, Path directory, long clusterId, long memberId)
+  /** Like {@link #peek(Disk, Path)}, but also rejects a directory that this member cannot use. */
+  static @Nullable IdentitySlot peek(Disk disk, Path directory, long clusterId, long memberId)
       throws IOException {
-    IdentitySlot newest = look(disk, directory);
+    IdentitySlot newest = peek(disk, directory);
     if (newest != null) {
-      refuseUnlessUsable(directory, newest, clusterId, memberId, anySegment(disk.list()));
+      rejectUnlessUsable(directory, newest, clusterId, memberId, anySegment(disk.list()));
     }
     return newest;
   }
@@ -164,13 +164,13 @@ final class IdentityFile {
 
   /** Returns whether a log was created in this directory. */
   boolean hasLog() {
-    return newest.logMade();
+    return newest.logCreated();
   }
 
   /** Records that a log exists, so that a later start fails if it is missing. */
-  synchronized void logMade() throws IOException {
-    if (!newest.logMade()) {
-      write(newest.withLogMade(true), true);
+  synchronized void markLogCreated() throws IOException {
+    if (!newest.logCreated()) {
+      write(newest.withLogCreated(true), true);
     }
   }
 
@@ -179,7 +179,7 @@ final class IdentityFile {
    *
    * @throws IllegalArgumentException if there are more than {@link KnownPeer#MAX}
    */
-  synchronized void remember(List<KnownPeer> members) throws IOException {
+  synchronized void storeKnownPeers(List<KnownPeer> members) throws IOException {
     if (members.size() > KnownPeer.MAX) {
       throw new IllegalArgumentException(
           members.size() + " known peers exceed the limit of " + KnownPeer.MAX);
@@ -189,7 +189,7 @@ final class IdentityFile {
     }
   }
 
-  synchronized void retire(FencedDirectory fencedDirectory) throws IOException {
+  synchronized void fence(FencedDirectory fencedDirectory) throws IOException {
     writeBoth(newest.with(fencedDirectory));
   }
 
@@ -212,30 +212,30 @@ final class IdentityFile {
         identity.memberId(),
         identity.directoryId(),
         identity.bootCounter(),
-        identity.lives(),
+        identity.incarnations(),
         bootstrapId);
   }
 
-  private void start(boolean otherWhole, boolean logMade, LongSupplier random) throws IOException {
+  private void start(boolean otherIntact, boolean logMade, LongSupplier random) throws IOException {
     Identity last = newest.identity();
-    long step = otherWhole || last.bootCounter() == 0 ? 1 : 2;
-    List<Long> lives = new ArrayList<>(last.lives());
+    long step = otherIntact || last.bootCounter() == 0 ? 1 : 2;
+    List<Long> incarnations = new ArrayList<>(last.incarnations());
     if (step == 2) {
-      lives.addFirst(0L);
+      incarnations.addFirst(0L);
     }
     // Zero means unknown.
-    lives.addFirst(random.getAsLong() | 1);
+    incarnations.addFirst(random.getAsLong() | 1);
     Identity next =
         new Identity(
             last.clusterId(),
             last.memberId(),
             last.directoryId(),
             last.bootCounter() + step,
-            lives.subList(0, Math.min(lives.size(), Identity.LIVES_MAX)),
+            incarnations.subList(0, Math.min(incarnations.size(), Identity.INCARNATIONS_MAX)),
             last.bootstrapId());
-    IdentitySlot started = newest.with(next).withLogMade(logMade || newest.logMade());
-    write(started, otherWhole);
-    if (!otherWhole) {
+    IdentitySlot started = newest.with(next).withLogCreated(logMade || newest.logCreated());
+    write(started, otherIntact);
+    if (!otherIntact) {
       // Write both slots, so that the counter cannot repeat if one is corrupted later.
       write(started, last.bootCounter() > 0);
     }
@@ -249,7 +249,7 @@ final class IdentityFile {
 
   /** Writes the inactive slot and makes it current. */
   private void write(IdentitySlot slot, boolean inPlace) throws IOException {
-    int target = 1 - place;
+    int target = 1 - currentSlot;
     String name = NAMES.get(target);
     IdentitySlot next = slot.generation(newest.generation() + 1);
     if (!inPlace && disk.list().contains(name)) {
@@ -262,11 +262,11 @@ final class IdentityFile {
     if (!inPlace) {
       disk.sync();
     }
-    place = target;
+    currentSlot = target;
     newest = next;
   }
 
-  private static void refuseUnlessNew(Path directory, List<String> names, @Nullable String segment)
+  private static void rejectUnlessNew(Path directory, List<String> names, @Nullable String segment)
       throws DataDirectoryException {
     List<String> present = NAMES.stream().filter(names::contains).toList();
     if (segment != null && present.isEmpty()) {
@@ -281,7 +281,7 @@ final class IdentityFile {
     }
   }
 
-  private static void refuseUnlessUsable(
+  private static void rejectUnlessUsable(
       Path directory, IdentitySlot slot, long clusterId, long memberId, @Nullable String segment)
       throws DataDirectoryException {
     Identity found = slot.identity();
@@ -295,9 +295,9 @@ final class IdentityFile {
     }
     FencedDirectory fencedDirectory = slot.fencedDirectory();
     if (fencedDirectory != null) {
-      throw new DataDirectoryException(directory, new Problem.Retired(fencedDirectory));
+      throw new DataDirectoryException(directory, new Problem.Fenced(fencedDirectory));
     }
-    if (slot.logMade() && segment == null) {
+    if (slot.logCreated() && segment == null) {
       throw new DataDirectoryException(directory, new Problem.LogMissing());
     }
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param generation incremented on each write; the slot with the higher generation is current
  * @param initialVoters the initial voters of the cluster; empty if this member joined later
  * @param startedWith the members configured at the last start
- * @param logMade whether a log was created and must therefore exist
+ * @param logCreated whether a log was created and must therefore exist
  * @param fencedDirectory why this directory is fenced, or null if it is not
  * @param peers the known peers, oldest first
  */
@@ -24,7 +24,7 @@ record IdentitySlot(
     Identity identity,
     List<Long> initialVoters,
     List<Address> startedWith,
-    boolean logMade,
+    boolean logCreated,
     @Nullable FencedDirectory fencedDirectory,
     List<KnownPeer> peers) {
   /*
@@ -48,37 +48,37 @@ record IdentitySlot(
 
   IdentitySlot with(Identity newIdentity) {
     return new IdentitySlot(
-        generation, newIdentity, initialVoters, startedWith, logMade, fencedDirectory, peers);
+        generation, newIdentity, initialVoters, startedWith, logCreated, fencedDirectory, peers);
   }
 
   IdentitySlot withInitialVoters(List<Long> newInitialVoters) {
     return new IdentitySlot(
-        generation, identity, newInitialVoters, startedWith, logMade, fencedDirectory, peers);
+        generation, identity, newInitialVoters, startedWith, logCreated, fencedDirectory, peers);
   }
 
   IdentitySlot withStartedWith(List<Address> members) {
     return new IdentitySlot(
-        generation, identity, initialVoters, members, logMade, fencedDirectory, peers);
+        generation, identity, initialVoters, members, logCreated, fencedDirectory, peers);
   }
 
-  IdentitySlot withLogMade(boolean newLogMade) {
+  IdentitySlot withLogCreated(boolean newLogMade) {
     return new IdentitySlot(
         generation, identity, initialVoters, startedWith, newLogMade, fencedDirectory, peers);
   }
 
-  IdentitySlot with(FencedDirectory newRetirement) {
+  IdentitySlot with(FencedDirectory newFencing) {
     return new IdentitySlot(
-        generation, identity, initialVoters, startedWith, logMade, newRetirement, peers);
+        generation, identity, initialVoters, startedWith, logCreated, newFencing, peers);
   }
 
   IdentitySlot withPeers(List<KnownPeer> newPeers) {
     return new IdentitySlot(
-        generation, identity, initialVoters, startedWith, logMade, fencedDirectory, newPeers);
+        generation, identity, initialVoters, startedWith, logCreated, fencedDirectory, newPeers);
   }
 
   IdentitySlot generation(long newGeneration) {
     return new IdentitySlot(
-        newGeneration, identity, initialVoters, startedWith, logMade, fencedDirectory, peers);
+        newGeneration, identity, initialVoters, startedWith, logCreated, fencedDirectory, peers);
   }
 
   ByteBuffer encode() {
@@ -86,7 +86,7 @@ record IdentitySlot(
     bytes.putLong(MAGIC).putInt(0).putInt(VERSION).putLong(generation);
     bytes.putLong(identity.clusterId()).putLong(identity.bootstrapId());
     bytes.putLong(identity.memberId()).putLong(identity.directoryId());
-    bytes.putLong(identity.bootCounter()).putLong(logMade ? 1 : 0);
+    bytes.putLong(identity.bootCounter()).putLong(logCreated ? 1 : 0);
     bytes.putLong(fencedDirectory == null ? 0 : fencedDirectory.cause().number());
     bytes.putLong(fencedDirectory == null ? 0 : fencedDirectory.by());
     put(bytes, initialVoters, bytes::putLong);
@@ -97,13 +97,13 @@ record IdentitySlot(
           byte[] text = member.address().getBytes(StandardCharsets.UTF_8);
           bytes.putLong(member.member()).putLong(text.length).put(text);
         });
-    put(bytes, identity.lives(), bytes::putLong);
+    put(bytes, identity.incarnations(), bytes::putLong);
     put(
         bytes,
         peers,
         peer -> {
           bytes.putLong(peer.memberId()).putLong(peer.directoryId());
-          bytes.putLong(peer.bootCounter()).putLong(peer.life());
+          bytes.putLong(peer.bootCounter()).putLong(peer.incarnation());
         });
     bytes.clear();
     return bytes.putInt(8, new Checksum(0, 0).of(bytes, 12, BYTES));

@@ -30,7 +30,7 @@ public record StoredMember(
     }
     try {
       FileFormats.check(directory);
-      IdentitySlot slot = IdentityFile.look(FileDisk.at(directory.toRealPath()), directory);
+      IdentitySlot slot = IdentityFile.peek(FileDisk.at(directory.toRealPath()), directory);
       return slot == null
           ? null
           : new StoredMember(slot.identity(), slot.initialVoters(), slot.startedWith());

@@ -12,25 +12,25 @@ public final class CachedFreeSpace {
 
   /** Queries the operating system for the free space. */
   @FunctionalInterface
-  public interface Look {
+  public interface Source {
     /** Returns the free space; see {@link Disk#freeBytes}. */
     public long freeBytes() throws IOException;
   }
 
-  private final Look look;
-  private long lookedNanos = System.nanoTime() - 2 * AGE_NANOS_MAX;
+  private final Source source;
+  private long queriedNanos = System.nanoTime() - 2 * AGE_NANOS_MAX;
   private long freeBytes;
 
-  public CachedFreeSpace(Look look) {
-    this.look = look;
+  public CachedFreeSpace(Source look) {
+    this.source = look;
   }
 
   /** Returns the free space, which may be up to one second stale; see {@link Disk#freeBytes}. */
   public synchronized long freeBytes() throws IOException {
     long nowNanos = System.nanoTime();
-    if (nowNanos - lookedNanos > AGE_NANOS_MAX) {
-      freeBytes = look.freeBytes();
-      lookedNanos = nowNanos;
+    if (nowNanos - queriedNanos > AGE_NANOS_MAX) {
+      freeBytes = source.freeBytes();
+      queriedNanos = nowNanos;
     }
     return freeBytes;
   }

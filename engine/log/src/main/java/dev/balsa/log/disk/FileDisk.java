@@ -34,13 +34,13 @@ public final class FileDisk implements Disk {
   private final Path directory;
   private final @Nullable CachedFreeSpace volume;
   private final boolean posix;
-  private final FileAttribute<?>[] onlyForUs;
+  private final FileAttribute<?>[] ownerOnly;
 
   private FileDisk(Path directory, @Nullable CachedFreeSpace volume) {
     this.directory = directory;
     this.volume = volume;
     this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-    this.onlyForUs =
+    this.ownerOnly =
         posix
             ? new FileAttribute<?>[] {
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
@@ -77,9 +77,9 @@ public final class FileDisk implements Disk {
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       return new OpenFile(
-          path(name), SPARE.create(() -> FileChannel.open(path(name), options, onlyForUs)));
+          path(name), SPARE.create(() -> FileChannel.open(path(name), options, ownerOnly)));
     } catch (IOException e) {
-      throw named(path(name), e);
+      throw translate(path(name), e);
     }
   }
 
@@ -145,7 +145,7 @@ public final class FileDisk implements Disk {
   }
 
   /** Detects a full disk from the message, because Java does not expose errno. */
-  private static IOException named(Path path, IOException e) {
+  private static IOException translate(Path path, IOException e) {
     String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     boolean full =
         text.contains("no space left")
@@ -182,7 +182,7 @@ public final class FileDisk implements Disk {
           at += channel.write(from, at);
         }
       } catch (IOException e) {
-        throw named(path, e);
+        throw translate(path, e);
       }
     }
 

@@ -21,15 +21,15 @@ final class SpareFiles {
   private static final int WAIT_SECONDS_MAX = 60;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  interface Opening<T> {
+  interface Opener<T> {
     T open() throws IOException;
   }
 
-  private final Opening<? extends Closeable> spare;
+  private final Opener<? extends Closeable> spare;
   private final Deque<Closeable> spares = new ArrayDeque<>();
 
   /** Reserves as many descriptors as possible. */
-  SpareFiles(Opening<? extends Closeable> spare) {
+  SpareFiles(Opener<? extends Closeable> spare) {
     this.spare = spare;
     fill();
   }
@@ -39,7 +39,7 @@ final class SpareFiles {
    *
    * @throws DiskFullException if no descriptor is available and the reserve is empty
    */
-  <T> T create(Opening<T> opening) throws IOException {
+  <T> T create(Opener<T> opening) throws IOException {
     return open(opening, 0);
   }
 
@@ -50,21 +50,21 @@ final class SpareFiles {
    * @throws DiskFullException if no descriptor becomes available within {@value #WAIT_SECONDS_MAX}
    *     seconds
    */
-  <T> T open(Opening<T> opening) throws IOException {
+  <T> T open(Opener<T> opening) throws IOException {
     return open(opening, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
   }
 
-  private <T> T open(Opening<T> opening, long waitNanos) throws IOException {
+  private <T> T open(Opener<T> opening, long waitNanos) throws IOException {
     fill();
     long begun = System.nanoTime();
     while (true) {
       try {
         return opening.open();
       } catch (IOException e) {
-        if (!isNoFileFree(e)) {
+        if (!isOutOfDescriptors(e)) {
           throw e;
         }
-        if (!giveUpOne()) {
+        if (!releaseOne()) {
           if (System.nanoTime() - begun >= waitNanos) {
             throw new DiskFullException(
                 e.getMessage() + "; raise the open file limit (ulimit -n)", e);
@@ -86,7 +86,7 @@ final class SpareFiles {
     }
   }
 
-  private synchronized boolean giveUpOne() throws IOException {
+  private synchronized boolean releaseOne() throws IOException {
     if (spares.isEmpty()) {
       return false;
     }
@@ -95,7 +95,7 @@ final class SpareFiles {
   }
 
   /** Inspects the message, because Java does not expose errno. */
-  private static boolean isNoFileFree(IOException e) {
+  private static boolean isOutOfDescriptors(IOException e) {
     return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files");
   }
 }

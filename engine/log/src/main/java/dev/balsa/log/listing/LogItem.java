@@ -31,9 +31,11 @@ public sealed interface LogItem {
   /**
    * An appended entry.
    *
-   * @param cuts whether the entry truncated the log, because its index was not above the last index
+   * @param truncates whether the entry truncated the log, because its index was not above the last
+   *     index
    */
-  record EntryAppended(String file, long offset, Entry entry, boolean cuts) implements LogItem {}
+  record EntryAppended(String file, long offset, Entry entry, boolean truncates)
+      implements LogItem {}
 
   /**
    * A move of the log's start past an entry that a snapshot covers.
@@ -49,9 +51,9 @@ public sealed interface LogItem {
   /**
    * A corrupt snapshot that the log does not need; it is deleted at the next start.
    *
-   * @param why a short description of the corruption
+   * @param reason a short description of the corruption
    */
-  record SnapshotUseless(String file, long offset, String why) implements LogItem {}
+  record UnusableSnapshot(String file, long offset, String reason) implements LogItem {}
 
   /** The end mark of a segment that is followed by another one. */
   record SegmentEnd(String file, long offset, String nextFile) implements LogItem {}
@@ -63,7 +65,7 @@ public sealed interface LogItem {
    * Corruption of durable data. Later items in the listing are verified only individually.
    *
    * @param index the first entry that may be lost
-   * @param why a short description of the corruption
+   * @param reason a short description of the corruption
    */
-  record Damage(String file, long offset, long index, String why) implements LogItem {}
+  record Damage(String file, long offset, long index, String reason) implements LogItem {}
 }

@@ -60,7 +60,7 @@ final class LogListing {
   void add(long id, long lastId, SegmentImage file) {
     segments++;
     String name = SegmentHeader.fileName(id);
-    boolean readable = file.complaint() == null;
+    boolean readable = file.headerError() == null;
     if (readable) {
       SegmentHeader header = SegmentHeader.decode(file.content());
       consumer.accept(
@@ -81,7 +81,8 @@ final class LogListing {
         }
       }
     } else if (!readable) {
-      consumer.accept(new LogItem.Damage(name, 0, lastIndex + 1, String.valueOf(file.complaint())));
+      consumer.accept(
+          new LogItem.Damage(name, 0, lastIndex + 1, String.valueOf(file.headerError())));
     }
     if (readable) {
       addUnchecked(name, new SegmentScan(SegmentHeader.decode(file.content()), file), from);
@@ -98,10 +99,10 @@ final class LogListing {
       }
     }
     DamagedLogException complaint =
-        damaged ? null : Recovery.complaint(segments, replay.start(), snapshots);
+        damaged ? null : Recovery.validate(segments, replay.start(), snapshots);
     for (DamagedSnapshotException e : snapshots.unusable()) {
       if (complaint == null || !complaint.file().equals(e.file())) {
-        consumer.accept(new LogItem.SnapshotUseless(e.file(), e.offset(), e.why()));
+        consumer.accept(new LogItem.UnusableSnapshot(e.file(), e.offset(), e.why()));
       }
     }
     SnapshotMeta newest = snapshots.newest();
@@ -122,7 +123,7 @@ final class LogListing {
       if (end instanceof SegmentScan.End.Damaged damage) {
         consumer.accept(
             new LogItem.Damage(
-                name, Sectors.position(damage.offset()), lastIndex + 1, damage.why()));
+                name, Sectors.position(damage.offset()), lastIndex + 1, damage.reason()));
       } else {
         showEnd(name, end);
       }
@@ -142,7 +143,7 @@ final class LogListing {
               name, Sectors.position(record.offset()), record.hardState()));
       return null;
     }
-    if (record.kind() == LogRecord.START && Replay.knowsStart(record)) {
+    if (record.kind() == LogRecord.START && Replay.isValidStart(record)) {
       boolean resets = record.entryKind() == LogRecord.RESETS;
       lastIndex = resets ? record.index() : lastIndex;
       consumer.accept(

@@ -58,7 +58,7 @@ public final class LogScanner {
     }
 
     /** Returns whether a member can start with this log. */
-    public boolean sound() {
+    public boolean isIntact() {
       return findings.stream().noneMatch(LogItem.Damage.class::isInstance);
     }
   }
@@ -96,7 +96,7 @@ public final class LogScanner {
     LogListing listing =
         new LogListing(item -> {
           if (item instanceof LogItem.TornTail
-              || item instanceof LogItem.SnapshotUseless
+              || item instanceof LogItem.UnusableSnapshot
               || item instanceof LogItem.Damage) {
             findings.add(item);
           }
@@ -135,7 +135,7 @@ public final class LogScanner {
           throw new NoSuchFileException(SegmentHeader.fileName(id));
         }
       } else {
-        file = steady(id);
+        file = readStable(id);
         ids = LogWalk.ids(disk.list());
         if (next(ids, id) > 0) {
           // A running member has started the next segment, so reread this one now that it is
@@ -161,7 +161,7 @@ public final class LogScanner {
     return 0;
   }
 
-  private SegmentImage steady(long id) throws IOException {
+  private SegmentImage readStable(long id) throws IOException {
     SegmentImage file = SegmentImage.of(disk, id);
     int damage = damage(file);
     for (int read = 1; damage >= 0 && read < READS_MAX; read++) {
@@ -178,7 +178,7 @@ public final class LogScanner {
 
   /** Returns the offset of the first corruption, or -1. */
   private static int damage(SegmentImage file) {
-    if (file.complaint() != null) {
+    if (file.headerError() != null) {
       return 0;
     }
     SegmentScan scan = new SegmentScan(SegmentHeader.decode(file.content()), file);

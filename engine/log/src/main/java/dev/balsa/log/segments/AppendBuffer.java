@@ -68,7 +68,7 @@ final class AppendBuffer {
    * Returns the space left in the open segment after all pending batches, or 0 if they need a new
    * segment.
    */
-  public int roomBytes() {
+  public int remainingBytes() {
     Batch last = batches.peekLast();
     for (Batch batch : batches) {
       if (batch.opens() != null) {
@@ -130,7 +130,7 @@ final class AppendBuffer {
   }
 
   private void begin(LogId start) {
-    boolean resets = !terms.holds(start);
+    boolean resets = !terms.contains(start);
     Batch batch = batchFor(0);
     chain = batch.add(checksum, chain, settings.group(), start, resets);
     if (resets) {
@@ -141,15 +141,15 @@ final class AppendBuffer {
   }
 
   private void check(@Nullable HardState newHardState, @Nullable LogId start, List<Entry> entries) {
-    String complaint = newHardState == null ? null : Replay.complaint(hardState, newHardState);
+    String error = newHardState == null ? null : Replay.validate(hardState, newHardState);
     long termMax = newHardState == null ? hardState.term() : newHardState.term();
-    if (complaint == null && start != null) {
-      complaint = Replay.complaint(terms.start(), start, termMax);
+    if (error == null && start != null) {
+      error = Replay.validate(terms.start(), start, termMax);
     }
-    for (int i = 0; i < entries.size() && complaint == null; i++) {
+    for (int i = 0; i < entries.size() && error == null; i++) {
       Entry entry = entries.get(i);
       if (entry.payload().length() > settings.recordBytesMax()) {
-        complaint =
+        error =
             "entry "
                 + entry.index()
                 + " has "
@@ -157,15 +157,15 @@ final class AppendBuffer {
                 + " bytes, which exceeds the limit of "
                 + settings.recordBytesMax();
       } else if (entry.term() > termMax) {
-        complaint = Replay.newerThan(termMax, entry.index(), entry.term());
+        error = Replay.newerThan(termMax, entry.index(), entry.term());
       } else if (i == 0) {
-        complaint = complaint(start, entry);
+        error = validate(start, entry);
       } else {
-        complaint = complaint(entries.get(i - 1), entry);
+        error = validate(entries.get(i - 1), entry);
       }
     }
-    if (complaint != null) {
-      throw new IllegalArgumentException("cannot append to the log: " + complaint);
+    if (error != null) {
+      throw new IllegalArgumentException("cannot append to the log: " + error);
     }
   }
 
@@ -173,16 +173,16 @@ final class AppendBuffer {
    * Returns why an entry cannot follow the new start (or the log, if there is none), or null if it
    * can.
    */
-  private @Nullable String complaint(@Nullable LogId start, Entry entry) {
-    if (start == null || (terms.holds(start) && entry.index() > start.index())) {
-      return terms.complaint(entry.index(), entry.term());
+  private @Nullable String validate(@Nullable LogId start, Entry entry) {
+    if (start == null || (terms.contains(start) && entry.index() > start.index())) {
+      return terms.validate(entry.index(), entry.term());
     }
     return entry.index() == start.index() + 1 && entry.term() >= start.term()
         ? null
         : "entry " + entry.index() + " of term " + entry.term() + " follows " + start;
   }
 
-  private static @Nullable String complaint(Entry before, Entry entry) {
+  private static @Nullable String validate(Entry before, Entry entry) {
     return entry.index() == before.index() + 1 && entry.term() >= before.term()
         ? null
         : "entry "
@@ -199,7 +199,7 @@ final class AppendBuffer {
     int recordBytes = LogRecord.HEAD_BYTES + payloadBytes;
     Batch last = batches.peekLast();
     if (last != null) {
-      if (last.hasRoom(payloadBytes)
+      if (last.hasCapacity(payloadBytes)
           && last.offset() + BatchFrame.spaceBytes(last.recordsBytes() + recordBytes) <= usable()) {
         return last;
       }

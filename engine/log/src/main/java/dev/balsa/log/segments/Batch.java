@@ -89,7 +89,7 @@ public final class Batch {
   }
 
   /** Returns whether a record with the given payload size fits. */
-  boolean hasRoom(int payloadBytes) {
+  boolean hasCapacity(int payloadBytes) {
     int end = buffer.position() + LogRecord.HEAD_BYTES + payloadBytes;
     return finishedBytes == 0 && end <= Sectors.contentBytes(buffer.capacity());
   }

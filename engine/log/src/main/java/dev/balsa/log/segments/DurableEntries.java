@@ -44,7 +44,7 @@ final class DurableEntries {
       if (fromIndex > index.lastIndex() || fromIndex <= index.startIndex()) {
         return List.of();
       }
-      if (recentEntries.holds(fromIndex)) {
+      if (recentEntries.contains(fromIndex)) {
         return recentEntries.from(fromIndex, toIndex, bytesMax);
       }
       reader = EntryReader.of(index.partOf(fromIndex), fromIndex, toIndex, bytesMax, owner);
@@ -75,7 +75,7 @@ final class DurableEntries {
       if (upToIndex <= index.startIndex()) {
         return upToIndex;
       }
-      return index.leaving(bytesKept, Math.min(upToIndex, index.lastIndex()));
+      return index.indexRetaining(bytesKept, Math.min(upToIndex, index.lastIndex()));
     }
   }
 

@@ -90,7 +90,7 @@ final class EntryIndex {
   /** Adds an entry, first truncating any existing entries at or after its index. */
   void add(long index, int offset) {
     if (index <= lastIndex) {
-      cut(index);
+      truncate(index);
     }
     parts.getLast().add(offset);
     lastIndex = index;
@@ -121,7 +121,7 @@ final class EntryIndex {
    * Returns the highest index that leaves at least the given number of file bytes before {@code
    * upToIndex}, or the start index if there are fewer. {@code upToIndex} must be in the log.
    */
-  long leaving(long bytes, long upToIndex) {
+  long indexRetaining(long bytes, long upToIndex) {
     long left = bytes;
     long end = upToIndex;
     for (int i = parts.size() - 1; i >= 0 && left > 0; i--) {
@@ -158,7 +158,7 @@ final class EntryIndex {
     return parts.get(low);
   }
 
-  private void cut(long index) {
+  private void truncate(long index) {
     Part open = parts.removeLast();
     while (!parts.isEmpty() && parts.getLast().firstIndex >= index) {
       parts.removeLast();

@@ -35,7 +35,7 @@ final class EntryReader {
     this.offsets = offsets;
     this.bytesMax = bytesMax;
     this.checksum = checksum;
-    this.chunk = room(offsets[0], Math.min(endOffset - offsets[0], CHUNK_BYTES_MAX));
+    this.chunk = allocate(offsets[0], Math.min(endOffset - offsets[0], CHUNK_BYTES_MAX));
   }
 
   /** Copies the entry offsets, so that the index may change during the read. */
@@ -112,7 +112,7 @@ final class EntryReader {
       long wanted = LogRecord.HEAD_BYTES + (long) chunk.getInt(at + Integer.BYTES);
       if (wanted > chunk.limit() - at
           && wanted <= Sectors.contentBytes(file.sizeBytes()) - offset) {
-        chunk = room(offset, (int) wanted);
+        chunk = allocate(offset, (int) wanted);
         readAt(file, offset);
       }
     }
@@ -123,7 +123,7 @@ final class EntryReader {
   }
 
   /** Allocates a buffer for the sectors that span a byte range. */
-  private static ByteBuffer room(int offset, int bytes) {
+  private static ByteBuffer allocate(int offset, int bytes) {
     int sectors = (offset + bytes - 1) / Sectors.CONTENT_BYTES - offset / Sectors.CONTENT_BYTES + 1;
     return ByteBuffer.allocate(sectors * Sectors.SECTOR_BYTES).limit(0);
   }

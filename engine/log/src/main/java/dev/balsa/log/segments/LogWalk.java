@@ -78,10 +78,10 @@ public final class LogWalk {
     SegmentScan scan = new SegmentScan(header, file);
     SegmentScan.End end = scan.run((record, bytes) -> both(visitor, record, bytes));
     if (end instanceof SegmentScan.End.Damaged damage) {
-      DamagedLogException unreadable = damaged(id, damage.offset(), damage.why());
+      DamagedLogException unreadable = damaged(id, damage.offset(), damage.reason());
       if (foundUnsupported) {
         unreadable.initCause(
-            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + damage.why()));
+            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + damage.reason()));
       }
       throw unreadable;
     }
@@ -103,7 +103,7 @@ public final class LogWalk {
    * @throws DamagedLogException if a segment is missing
    */
   public void finish(Segment last) throws DamagedLogException {
-    if (replay.hasHole()) {
+    if (replay.hasGap()) {
       throw new DamagedLogException(
           SegmentHeader.fileName(firstId - 1),
           0,
@@ -117,15 +117,15 @@ public final class LogWalk {
   }
 
   private @Nullable String both(SegmentScan.Visitor visitor, LogRecord record, ByteBuffer bytes) {
-    String complaint = replay.accept(record, bytes);
-    foundUnsupported = complaint != null && Replay.isUnsupported(record, bytes);
-    return complaint == null ? visitor.accept(record, bytes) : complaint;
+    String error = replay.accept(record, bytes);
+    foundUnsupported = error != null && Replay.isUnsupported(record, bytes);
+    return error == null ? visitor.accept(record, bytes) : error;
   }
 
   private SegmentHeader header(long id, SegmentImage file) throws DamagedLogException {
-    String complaint = file.complaint();
-    if (complaint != null) {
-      throw damaged(id, 0, complaint);
+    String error = file.headerError();
+    if (error != null) {
+      throw damaged(id, 0, error);
     }
     SegmentHeader header = SegmentHeader.decode(file.content());
     long owner =
@@ -137,31 +137,34 @@ public final class LogWalk {
             ? settings.group()
             : before != null ? before.header().group() : header.group();
     if (header.id() != id) {
-      complaint = "the file contains segment " + header.id();
+      error = "the file contains segment " + header.id();
     } else if (header.owner() != owner) {
-      complaint =
+      error =
           String.format(
               "it was written by data directory %016x, but this is %016x", header.owner(), owner);
     } else if (header.group() != group) {
-      complaint = "it belongs to group " + header.group() + ", not " + group;
+      error = "it belongs to group " + header.group() + ", not " + group;
     } else if (before != null
         && (before.chain() != header.chain() || before.sequence() != header.sequence())) {
-      complaint = "it does not continue where " + before.name() + " ends";
+      error = "it does not continue where " + before.name() + " ends";
     } else if (before == null && id > 1) {
       // Earlier segments may have been deleted; finish() verifies that they were obsolete.
       replay.adopt(header);
     } else {
-      complaint = replay.complaint(header);
+      error = replay.validate(header);
     }
-    if (complaint != null) {
-      throw damaged(id, 0, complaint);
+    if (error != null) {
+      throw damaged(id, 0, error);
     }
     firstId = before == null ? id : firstId;
     return header;
   }
 
-  private DamagedLogException damaged(long id, int offset, String why) {
+  private DamagedLogException damaged(long id, int offset, String reason) {
     return new DamagedLogException(
-        SegmentHeader.fileName(id), Sectors.position(offset), replay.terms().lastIndex() + 1, why);
+        SegmentHeader.fileName(id),
+        Sectors.position(offset),
+        replay.terms().lastIndex() + 1,
+        reason);
   }
 }

@@ -17,15 +17,15 @@ public final class NewSegment {
    * large unit dirty on each small write. Filling allocates the blocks up front, so later syncs
    * have no allocation to record and are much cheaper than syncs of a growing file.
    */
-  private static final int PIECE_BYTES = 4096;
+  private static final int PAGE_BYTES = 4096;
 
   private final Disk disk;
   private final long id;
   private final int segmentBytes;
   private final Disk.File file;
-  private final Sectors unreached;
+  private final Sectors unwritten;
   private final Sectors own;
-  private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+  private final ByteBuffer piece = ByteBuffer.allocate(PAGE_BYTES);
   private final boolean used;
   private int filled;
 
@@ -36,7 +36,7 @@ public final class NewSegment {
     this.segmentBytes = segmentBytes;
     this.file = file;
     this.used = used;
-    this.unreached = new Sectors(owner, 0);
+    this.unwritten = new Sectors(owner, 0);
     this.own = new Sectors(owner, id);
   }
 
@@ -51,7 +51,7 @@ public final class NewSegment {
       Disk.File file = disk.create(SegmentHeader.newFileName(id));
       return new NewSegment(disk, id, owner, segmentBytes, file, false);
     } catch (DiskFullException full) {
-      throw noRoom(id, segmentBytes, 0, full);
+      throw noSpace(id, segmentBytes, 0, full);
     }
   }
 
@@ -68,10 +68,10 @@ public final class NewSegment {
       segment.fill(segmentBytes);
       return segment;
     } catch (DiskFullException full) {
-      if (!reserve.isWhole() || segmentBytes != settings.segmentBytes()) {
+      if (!reserve.exists() || segmentBytes != settings.segmentBytes()) {
         throw full;
       }
-      reserve.giveTo(SegmentHeader.newFileName(id));
+      reserve.renameTo(SegmentHeader.newFileName(id));
       NewSegment segment = used(disk, id, settings.owner(), segmentBytes);
       segment.fill(segmentBytes);
       return segment;
@@ -108,24 +108,24 @@ public final class NewSegment {
     try {
       long until = Math.min(segmentBytes, filled + bytesWanted);
       while (filled < until) {
-        int length = Math.min(PIECE_BYTES, segmentBytes - filled);
-        if (!used || !isUnreached(length)) {
-          unreached.fill(piece.clear().limit(length), filled);
+        int length = Math.min(PAGE_BYTES, segmentBytes - filled);
+        if (!used || !isUnwritten(length)) {
+          unwritten.fill(piece.clear().limit(length), filled);
           file.write(filled, piece);
         }
         filled += length;
       }
     } catch (DiskFullException full) {
       abandon();
-      throw noRoom(id, segmentBytes, filled, full);
+      throw noSpace(id, segmentBytes, filled, full);
     }
   }
 
-  private boolean isUnreached(int length) throws IOException {
+  private boolean isUnwritten(int length) throws IOException {
     file.read(filled, piece.clear().limit(length));
     for (int at = 0; at < length; at += Sectors.SECTOR_BYTES) {
       long stamp = piece.getLong(at + Sectors.CONTENT_BYTES);
-      if (!own.isUnreached(stamp, (filled + at) / Sectors.SECTOR_BYTES)) {
+      if (!own.isUnwritten(stamp, (filled + at) / Sectors.SECTOR_BYTES)) {
         return false;
       }
     }
@@ -163,7 +163,7 @@ public final class NewSegment {
     file.close();
   }
 
-  private static DiskFullException noRoom(
+  private static DiskFullException noSpace(
       long id, int segmentBytes, int filled, DiskFullException full) {
     return new DiskFullException(
         "No space for "

@@ -22,7 +22,7 @@ public final class NextSegment {
    * per byte written, twice the necessary rate.
    */
   /** Number of bytes written per sync. */
-  static final int PIECE_BYTES = 1 << 20;
+  static final int CHUNK_BYTES = 1 << 20;
 
   /**
    * Preallocation starts when the open segment is 1/8 full, so that a small log occupies only one
@@ -46,8 +46,8 @@ public final class NextSegment {
   /** Whether the log's thread is finishing the segment. */
   private volatile boolean isTakenOver;
 
-  private volatile boolean hasNoRoom;
-  private volatile boolean whole;
+  private volatile boolean isDiskFull;
+  private volatile boolean complete;
   private volatile @Nullable IOException failure;
   private @Nullable NewSegment segment;
 
@@ -57,9 +57,9 @@ public final class NextSegment {
     this.spares = spares;
   }
 
-  /** Returns whether {@link #makePiece} has work to do. */
-  public boolean isWanted() {
-    return wantedId != 0 && !whole && !hasNoRoom && !isTakenOver && failure == null;
+  /** Returns whether {@link #preallocateChunk} has work to do. */
+  public boolean needsPreallocation() {
+    return wantedId != 0 && !complete && !isDiskFull && !isTakenOver && failure == null;
   }
 
   /**
@@ -68,16 +68,16 @@ public final class NextSegment {
    * @return whether a chunk was written
    * @throws IOException if an I/O error occurs, which fails the log (rule D5)
    */
-  public synchronized boolean makePiece() throws IOException {
-    if (!isWanted()) {
+  public synchronized boolean preallocateChunk() throws IOException {
+    if (!needsPreallocation()) {
       return false;
     }
     try {
-      fill(PIECE_BYTES).sync();
-      whole = segment != null && segment.full();
+      fill(CHUNK_BYTES).sync();
+      complete = segment != null && segment.full();
     } catch (DiskFullException full) {
       segment = null;
-      hasNoRoom = true;
+      isDiskFull = true;
     } catch (IOException e) {
       failure = e;
       throw e;
@@ -89,9 +89,9 @@ public final class NextSegment {
    * Delegates preallocation to another thread. By default, the appending thread preallocates
    * incrementally on each sync.
    *
-   * @param newWake called on the appending thread when {@link #isWanted} becomes true
+   * @param newWake called on the appending thread when {@link #needsPreallocation} becomes true
    */
-  public void leaveToMaker(Runnable newWake) {
+  public void delegatePreallocation(Runnable newWake) {
     wake = newWake;
   }
 
@@ -108,7 +108,7 @@ public final class NextSegment {
         wantedId = open.id() + 1;
         maker.run();
       }
-    } else if (!hasNoRoom && writtenBytes > open.segmentBytes() / 2) {
+    } else if (!isDiskFull && writtenBytes > open.segmentBytes() / 2) {
       fillAhead(open.id() + 1, Math.max(AHEAD_BYTES_MIN, (long) AHEAD_FACTOR * newBytes));
     }
   }
@@ -120,7 +120,7 @@ public final class NextSegment {
     } catch (DiskFullException full) {
       // The new segment is not needed yet, and the open one has space for the entries in flight.
       segment = null;
-      hasNoRoom = true;
+      isDiskFull = true;
     }
   }
 
@@ -139,32 +139,32 @@ public final class NextSegment {
   }
 
   private synchronized void finishAlone(long id) throws IOException {
-    refuseIfFailed();
+    rejectIfFailed();
     wantedId = id;
-    hasNoRoom = true;
+    isDiskFull = true;
     try {
       fill(settings.segmentBytes());
     } catch (DiskFullException full) {
       segment = null;
       throw full;
     }
-    hasNoRoom = false;
+    isDiskFull = false;
   }
 
   /** Returns whether preallocation failed because the disk was full. */
-  public boolean hasNoRoom() {
-    return hasNoRoom;
+  public boolean isDiskFull() {
+    return isDiskFull;
   }
 
   /** Removes and returns the completed segment. Must be called after {@link #finish}. */
   public synchronized NewSegment take(long id) throws IOException {
-    refuseIfFailed();
+    rejectIfFailed();
     NewSegment taken = segment;
     if (taken == null || !taken.full() || taken.id() != id) {
       throw new IllegalStateException("segment " + id + " is not ready");
     }
     segment = null;
-    whole = false;
+    complete = false;
     wantedId = 0;
     return taken;
   }
@@ -182,7 +182,7 @@ public final class NextSegment {
     if (making == null) {
       long id = wantedId;
       making =
-          spares.giveTo(SegmentHeader.newFileName(id))
+          spares.reuseAs(SegmentHeader.newFileName(id))
               ? NewSegment.used(disk, id, settings.owner(), settings.segmentBytes())
               : NewSegment.create(disk, id, settings.owner(), settings.segmentBytes());
       segment = making;
@@ -192,7 +192,7 @@ public final class NextSegment {
   }
 
   /** The file's contents are unknown after a failed sync. */
-  private void refuseIfFailed() throws FailedLogException {
+  private void rejectIfFailed() throws FailedLogException {
     IOException first = failure;
     if (first != null) {
       throw new FailedLogException(first);

@@ -28,7 +28,7 @@ final class RecentEntries {
     return bytesMax;
   }
 
-  boolean holds(long index) {
+  boolean contains(long index) {
     return index >= firstIndex && index < firstIndex + count;
   }
 
@@ -37,7 +37,7 @@ final class RecentEntries {
    * entries if necessary.
    */
   void add(Entry entry) {
-    if (!holds(entry.index() - 1)) {
+    if (!contains(entry.index() - 1)) {
       clear(entry.index());
     }
     while (firstIndex + count > entry.index()) {

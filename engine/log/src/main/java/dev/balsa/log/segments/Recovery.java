@@ -51,7 +51,7 @@ public final class Recovery {
      * Returns the state for the core. If the snapshot is ahead of the log, the log starts after it.
      */
     public Recovered recovered() {
-      if (snapshot == null || replay.terms().holds(snapshot.logStart())) {
+      if (snapshot == null || replay.terms().contains(snapshot.logStart())) {
         return new Recovered(
             replay.hardState(),
             snapshot,
@@ -86,14 +86,14 @@ public final class Recovery {
    *
    * @param segments the number of segments in the log
    */
-  public static @Nullable DamagedLogException complaint(
+  public static @Nullable DamagedLogException validate(
       int segments, LogId start, Snapshots.Found snapshots) {
     String some = snapshots.anyName();
     if (segments == 0 && some != null) {
       return new DamagedLogException(
           SegmentHeader.fileName(1), 0, 1, "the log is missing, but " + some + " exists");
     }
-    return snapshots.complaint(start);
+    return snapshots.validate(start);
   }
 
   /**
@@ -119,9 +119,9 @@ public final class Recovery {
       walk.finish(last);
     }
     Snapshots.Found snapshots = Snapshots.find(disk, names, settings);
-    DamagedLogException complaint = complaint(ids.size(), recovery.replay.start(), snapshots);
-    if (complaint != null) {
-      throw complaint;
+    DamagedLogException error = validate(ids.size(), recovery.replay.start(), snapshots);
+    if (error != null) {
+      throw error;
     }
     recovery.snapshot = snapshots.newest();
     recovery.firstSegmentId = ids.isEmpty() ? 1 : ids.getFirst();

@@ -41,7 +41,7 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   /** Returns whether entries after the start of the log are missing. */
-  boolean hasHole() {
+  boolean hasGap() {
     return start.index() < terms.start().index();
   }
 
@@ -84,7 +84,7 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   /** Returns why a segment with this header cannot come next, or null if it can. */
-  @Nullable String complaint(SegmentHeader header) {
+  @Nullable String validate(SegmentHeader header) {
     if (header.firstIndex() != terms.lastIndex() + 1) {
       return "it begins with entry " + header.firstIndex() + " after entry " + terms.lastIndex();
     }
@@ -140,25 +140,25 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   /** Returns whether this version can read a start record. */
-  public static boolean knowsStart(LogRecord record) {
+  public static boolean isValidStart(LogRecord record) {
     boolean knowsHow =
         record.entryKind() == LogRecord.KEEPS || record.entryKind() == LogRecord.RESETS;
     return knowsHow && record.index() > 0 && record.term() > 0;
   }
 
   private @Nullable String accept(HardState next) {
-    String complaint = complaint(hardState, next);
-    if (complaint == null) {
+    String error = validate(hardState, next);
+    if (error == null) {
       hardState = next;
     }
-    return complaint;
+    return error;
   }
 
   /**
    * Returns why a hard state transition is invalid, or null if it is valid. The term never
    * decreases, and a vote never changes within a term (§5.2).
    */
-  static @Nullable String complaint(HardState before, HardState next) {
+  static @Nullable String validate(HardState before, HardState next) {
     if (next.term() < before.term()) {
       return "term " + next.term() + " follows term " + before.term();
     }
@@ -178,7 +178,7 @@ public final class Replay implements SegmentScan.Visitor {
    * Returns why a move of the log start is invalid, or null if it is valid. The start only
    * advances.
    */
-  static @Nullable String complaint(LogId before, LogId next, long currentTerm) {
+  static @Nullable String validate(LogId before, LogId next, long currentTerm) {
     if (next.index() <= before.index() || next.term() < before.term()) {
       return "the start of the log moves from " + before + " to " + next;
     }
@@ -191,17 +191,17 @@ public final class Replay implements SegmentScan.Visitor {
   }
 
   private @Nullable String acceptStart(LogRecord record) {
-    if (!knowsStart(record)) {
+    if (!isValidStart(record)) {
       return "this version cannot read a log start record";
     }
     LogId next = record.start();
     boolean resets = record.entryKind() == LogRecord.RESETS;
-    String complaint = complaint(start, next, hardState.term());
-    if (complaint != null) {
-      return complaint;
+    String error = validate(start, next, hardState.term());
+    if (error != null) {
+      return error;
     }
     boolean known = next.index() > terms.start().index();
-    if (known && resets == terms.holds(next)) {
+    if (known && resets == terms.contains(next)) {
       return "the log start record marks entry "
           + next.index()
           + (resets ? " as absent, but it is present" : " as present, but it is absent");
@@ -228,12 +228,12 @@ public final class Replay implements SegmentScan.Visitor {
     if (record.term() > hardState.term()) {
       return newerThan(hardState.term(), record.index(), record.term());
     }
-    if (hasHole() && record.index() > start.index() && record.index() <= terms.start().index()) {
-      cutIntoHole(record.index() - 1);
+    if (hasGap() && record.index() > start.index() && record.index() <= terms.start().index()) {
+      truncateIntoGap(record.index() - 1);
     }
-    String complaint = terms.complaint(record.index(), record.term());
-    if (complaint != null) {
-      return complaint;
+    String error = terms.validate(record.index(), record.term());
+    if (error != null) {
+      return error;
     }
     terms.add(record.index(), record.term());
     index.add(record.index(), record.offset());
@@ -247,7 +247,7 @@ public final class Replay implements SegmentScan.Visitor {
     return null;
   }
 
-  private void cutIntoHole(long lastIndex) {
+  private void truncateIntoGap(long lastIndex) {
     LogId before =
         lastIndex == start.index() ? start : new LogId(lastIndex, Math.max(1, start.term()));
     terms.reset(before);

@@ -21,7 +21,7 @@ final class ReserveSegment {
   static final String NAME = "reserve";
   static final String NEW = "reserve.new";
 
-  private static final int PIECE_BYTES = 4096;
+  private static final int PAGE_BYTES = 4096;
 
   private final Disk disk;
   private final LogSettings settings;
@@ -52,7 +52,7 @@ final class ReserveSegment {
   }
 
   /** Returns whether the reserve exists. */
-  public boolean isWhole() {
+  public boolean exists() {
     return whole;
   }
 
@@ -61,8 +61,8 @@ final class ReserveSegment {
    *
    * @throws DiskFullException if the disk is full; the partial file is deleted
    */
-  public void make(SpareSegments spares) throws IOException {
-    if (whole || spares.giveTo(NAME)) {
+  public void create(SpareSegments spares) throws IOException {
+    if (whole || spares.reuseAs(NAME)) {
       whole = true;
       return;
     }
@@ -82,16 +82,16 @@ final class ReserveSegment {
   }
 
   private void fill(Disk.File file) throws IOException {
-    ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
+    ByteBuffer piece = ByteBuffer.allocateDirect(PAGE_BYTES);
     Sectors unreached = new Sectors(settings.owner(), 0);
-    for (int at = 0; at < settings.segmentBytes(); at += PIECE_BYTES) {
-      unreached.fill(piece.clear().limit(Math.min(PIECE_BYTES, settings.segmentBytes() - at)), at);
+    for (int at = 0; at < settings.segmentBytes(); at += PAGE_BYTES) {
+      unreached.fill(piece.clear().limit(Math.min(PAGE_BYTES, settings.segmentBytes() - at)), at);
       file.write(at, piece);
     }
   }
 
   /** Renames the reserve so that its blocks can be reused. */
-  void giveTo(String name) throws IOException {
+  void renameTo(String name) throws IOException {
     disk.rename(NAME, name);
     whole = false;
   }

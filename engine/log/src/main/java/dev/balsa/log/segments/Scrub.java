@@ -110,7 +110,7 @@ public final class Scrub implements AutoCloseable {
     checking.add(piece.flip());
     segmentAt += read;
     if (read == 0 || segmentAt == segmentBytes) {
-      SegmentImage whole = checking.isSound() ? null : SegmentImage.of(file);
+      SegmentImage whole = checking.isIntact() ? null : SegmentImage.of(file);
       close();
       if (whole != null && segmentId >= durable.neededSegmentId()) {
         check(whole);
@@ -121,7 +121,7 @@ public final class Scrub implements AutoCloseable {
   }
 
   private void check(SegmentImage file) throws DamagedLogException {
-    String complaint = file.complaint();
+    String complaint = file.headerError();
     if (complaint != null) {
       throw damaged(0, complaint, durable.start().index() + 1);
     }
@@ -146,7 +146,7 @@ public final class Scrub implements AutoCloseable {
         }
       }
       case SegmentScan.End.Damaged damage ->
-          throw damaged(damage.offset(), damage.why(), lastIndex + 1);
+          throw damaged(damage.offset(), damage.reason(), lastIndex + 1);
       case SegmentScan.End.Torn torn ->
           throw damaged(torn.offset(), "the segment's end mark is missing", lastIndex + 1);
       case SegmentScan.End.Open open ->
@@ -154,9 +154,9 @@ public final class Scrub implements AutoCloseable {
     }
   }
 
-  private DamagedLogException damaged(int offset, String why, long index) {
+  private DamagedLogException damaged(int offset, String reason, long index) {
     return new DamagedLogException(
-        SegmentHeader.fileName(segmentId), Sectors.position(offset), index, why);
+        SegmentHeader.fileName(segmentId), Sectors.position(offset), index, reason);
   }
 
   private boolean openSnapshot() throws IOException {
@@ -202,7 +202,7 @@ public final class Scrub implements AutoCloseable {
   /** Determines, as at startup, whether the log requires the corrupt snapshot. */
   private IOException needed(DamagedSnapshotException damage) {
     DamagedLogException complaint =
-        new Snapshots.Found(null, 0, List.of(damage)).complaint(durable.start());
+        new Snapshots.Found(null, 0, List.of(damage)).validate(durable.start());
     return complaint == null ? damage : complaint;
   }
 

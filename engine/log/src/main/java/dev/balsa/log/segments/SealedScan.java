@@ -34,7 +34,7 @@ final class SealedScan {
   private final Checksum checksum;
   private final ByteBuffer part = ByteBuffer.allocate(SegmentHeader.BYTES);
 
-  private Part now = Part.HEADER;
+  private Part state = Part.HEADER;
   private int wanted = SegmentHeader.BYTES;
   private long position;
   private int offset;
@@ -70,9 +70,9 @@ final class SealedScan {
       }
       int length = Math.min(Math.min(wanted, Sectors.CONTENT_BYTES - inSector), piece.remaining());
       int from = piece.position();
-      if (now == Part.PAYLOAD) {
+      if (state == Part.PAYLOAD) {
         checksum.add(piece, from, from + length);
-      } else if (now != Part.GAP) {
+      } else if (state != Part.GAP) {
         part.put(piece.slice(from, length));
       }
       skip(piece, length);
@@ -80,7 +80,7 @@ final class SealedScan {
       wanted -= length;
       if (wanted == 0) {
         part.flip();
-        whole();
+        partCompleted();
         part.clear();
       }
     }
@@ -94,12 +94,12 @@ final class SealedScan {
   /**
    * Returns whether the segment is valid and complete, and its end mark refers to the next segment.
    */
-  public boolean isSound() {
-    return now == Part.REST && nextId == id + 1;
+  public boolean isIntact() {
+    return state == Part.REST && nextId == id + 1;
   }
 
   private void expect(Part next, int bytes) {
-    now = next;
+    state = next;
     wanted = bytes;
   }
 
@@ -107,8 +107,8 @@ final class SealedScan {
     expect(Part.WRONG, 0);
   }
 
-  private void whole() {
-    switch (now) {
+  private void partCompleted() {
+    switch (state) {
       case HEADER -> header();
       case FRAME -> frame();
       case RECORD -> record();
@@ -119,7 +119,7 @@ final class SealedScan {
   }
 
   private void header() {
-    if (SegmentHeader.complaint(part, fileBytes) != null) {
+    if (SegmentHeader.validate(part, fileBytes) != null) {
       wrong();
       return;
     }

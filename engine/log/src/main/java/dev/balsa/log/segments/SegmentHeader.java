@@ -129,7 +129,7 @@ public record SegmentHeader(
    * @param file the first bytes of the file
    * @param fileBytes the size of the file
    */
-  public static @Nullable String complaint(ByteBuffer file, long fileBytes) {
+  public static @Nullable String validate(ByteBuffer file, long fileBytes) {
     if (file.limit() < BYTES) {
       return "the file has " + fileBytes + " bytes, too few for a header";
     }
@@ -152,7 +152,7 @@ public record SegmentHeader(
     return null;
   }
 
-  /** Decodes a header for which {@link #complaint} returned null. */
+  /** Decodes a header for which {@link #validate} returned null. */
   public static SegmentHeader decode(ByteBuffer file) {
     return new SegmentHeader(
         file.getLong(16),

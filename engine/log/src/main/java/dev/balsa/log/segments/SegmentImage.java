@@ -18,7 +18,7 @@ public final class SegmentImage {
   /** Creates an image that takes ownership of a buffer containing the whole file. */
   public SegmentImage(ByteBuffer file) {
     this.fileBytes = file.limit();
-    this.stamps = Sectors.takeStamps(file);
+    this.stamps = Sectors.stripStamps(file);
     this.content = file;
   }
 
@@ -56,20 +56,20 @@ public final class SegmentImage {
   }
 
   /** Returns why the file does not start with a readable header, or null if it does. */
-  public @Nullable String complaint() {
-    return SegmentHeader.complaint(content, fileBytes);
+  public @Nullable String headerError() {
+    return SegmentHeader.validate(content, fileBytes);
   }
 
   /** Returns whether the sector at the offset was never written for this segment. */
-  public boolean isUnreached(Sectors sectors, int offset) {
+  public boolean isUnwritten(Sectors sectors, int offset) {
     int sector = offset / Sectors.CONTENT_BYTES;
-    return sectors.isUnreached(stamps[sector], sector);
+    return sectors.isUnwritten(stamps[sector], sector);
   }
 
   /** Returns whether any sector in the range was never written for this segment. */
-  boolean hasUnreached(Sectors sectors, int from, int to) {
+  boolean hasUnwritten(Sectors sectors, int from, int to) {
     for (int at = from; at < to; at += Sectors.CONTENT_BYTES) {
-      if (isUnreached(sectors, at)) {
+      if (isUnwritten(sectors, at)) {
         return true;
       }
     }
@@ -77,9 +77,9 @@ public final class SegmentImage {
   }
 
   /** Returns whether any sector at or after the offset was written for this segment. */
-  boolean hasReached(Sectors sectors, int from) {
+  boolean hasWritten(Sectors sectors, int from) {
     for (int sector = from / Sectors.CONTENT_BYTES; sector < stamps.length; sector++) {
-      if (sectors.isReached(stamps[sector], sector)) {
+      if (sectors.isWritten(stamps[sector], sector)) {
         return true;
       }
     }

@@ -41,7 +41,7 @@ public final class SegmentScan {
     record Sealed(int offset, long nextId) implements End {}
 
     /** Durable data is corrupt at this offset. */
-    record Damaged(int offset, String why) implements End {}
+    record Damaged(int offset, String reason) implements End {}
   }
 
   private final SegmentHeader header;
@@ -120,8 +120,8 @@ public final class SegmentScan {
   }
 
   private End withoutFrame(int offset) {
-    if (image.isUnreached(sectors, offset)) {
-      boolean any = image.hasReached(sectors, offset);
+    if (image.isUnwritten(sectors, offset)) {
+      boolean any = image.hasWritten(sectors, offset);
       return unlessSynced(offset, any ? new End.Torn(offset, offset) : new End.Open(offset));
     }
     return new End.Damaged(offset, "a batch header does not match its checksum");
@@ -154,10 +154,10 @@ public final class SegmentScan {
     return null;
   }
 
-  private End tornOr(BatchFrame frame, int at, String why) {
-    return image.hasUnreached(sectors, frame.offset(), frame.end())
+  private End tornOr(BatchFrame frame, int at, String reason) {
+    return image.hasUnwritten(sectors, frame.offset(), frame.end())
         ? unlessSynced(frame.offset(), new End.Torn(frame.offset(), at))
-        : new End.Damaged(at, why);
+        : new End.Damaged(at, reason);
   }
 
   private End unlessSynced(int offset, End end) {

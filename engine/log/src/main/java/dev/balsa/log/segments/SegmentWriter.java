@@ -54,7 +54,7 @@ final class SegmentWriter {
 
   /** Returns whether the next segment could not be allocated because the disk was full. */
   public boolean lacksNext() {
-    return next.hasNoRoom();
+    return next.isDiskFull();
   }
 
   public NextSegment next() {

@@ -98,7 +98,7 @@ public final class SegmentedLog implements AutoCloseable {
       log.follow(found, foundStart);
       log.snapshots.sweep();
       log.deleteUnneeded(Long.MAX_VALUE);
-      log.makeRoom();
+      log.tryAllocate();
       opened = true;
       return log;
     } finally {
@@ -158,7 +158,7 @@ public final class SegmentedLog implements AutoCloseable {
    */
   public void append(@Nullable HardState hardState, @Nullable LogId start, List<Entry> entries)
       throws IOException {
-    refuseIfFailed();
+    rejectIfFailed();
     appendBuffer.append(hardState, start, entries);
     if (hardState != null) {
       appendedTerm = hardState.term();
@@ -176,17 +176,17 @@ public final class SegmentedLog implements AutoCloseable {
    *     log is reopened, and all later calls fail (rule D5)
    */
   public void sync() throws IOException {
-    refuseIfFailed();
+    rejectIfFailed();
     for (Batch batch = appendBuffer.first(); batch != null; batch = appendBuffer.first()) {
       if (batch.opens() != null && batch.segmentId() > writer.segmentId()) {
-        settle();
+        syncWritten();
         prepare();
         roll(batch);
       }
       write(batch);
       appendBuffer.removeFirst();
     }
-    settle();
+    syncWritten();
     durableTerm = appendedTerm;
     deleteUnneeded(DELETES_PER_SYNC);
   }
@@ -198,18 +198,18 @@ public final class SegmentedLog implements AutoCloseable {
 
   /**
    * Returns whether the disk lacks space for the next segment or the reserve. Up to {@link
-   * #roomBytes} bytes can still be appended. Must be called on the appending thread.
+   * #remainingBytes} bytes can still be appended. Must be called on the appending thread.
    */
   public boolean isFull() {
-    return writer.lacksNext() || !reserve.isWhole();
+    return writer.lacksNext() || !reserve.exists();
   }
 
   /**
    * Returns the number of bytes, including headers, that can be appended before the next segment is
    * needed. Must be called on the appending thread.
    */
-  public int roomBytes() {
-    return appendBuffer.roomBytes();
+  public int remainingBytes() {
+    return appendBuffer.remainingBytes();
   }
 
   /**
@@ -218,8 +218,8 @@ public final class SegmentedLog implements AutoCloseable {
    * @return whether the log is no longer full
    * @throws IOException if an I/O error occurs; see {@link #sync}
    */
-  public boolean makeRoom() throws IOException {
-    refuseIfFailed();
+  public boolean tryAllocate() throws IOException {
+    rejectIfFailed();
     try {
       if (isFull()) {
         deleteUnneeded(Long.MAX_VALUE);
@@ -227,7 +227,7 @@ public final class SegmentedLog implements AutoCloseable {
       if (writer.lacksNext()) {
         writer.prepare();
       }
-      reserve.make(spares);
+      reserve.create(spares);
       return true;
     } catch (DiskFullException full) {
       return false;
@@ -261,7 +261,7 @@ public final class SegmentedLog implements AutoCloseable {
       throw new IllegalArgumentException(
           "toIndex " + toIndex + " is less than fromIndex " + fromIndex);
     }
-    refuseIfFailed();
+    rejectIfFailed();
     return durable.read(disk, settings.owner(), fromIndex, toIndex, bytesMax);
   }
 
@@ -334,7 +334,7 @@ public final class SegmentedLog implements AutoCloseable {
 
   private void prepare() throws IOException {
     try {
-      prepareWithWhatIsFree();
+      prepareReclaimingSpace();
     } catch (DiskFullException full) {
       throw full;
     } catch (IOException e) {
@@ -342,7 +342,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  private void prepareWithWhatIsFree() throws IOException {
+  private void prepareReclaimingSpace() throws IOException {
     try {
       writer.prepare();
     } catch (DiskFullException full) {
@@ -357,7 +357,7 @@ public final class SegmentedLog implements AutoCloseable {
   private void deleteUnneeded(long most) throws IOException {
     try {
       for (long i = 0; i < most && firstSegmentId < durable.neededSegmentId(); i++) {
-        spares.retire(firstSegmentId);
+        spares.recycle(firstSegmentId);
         firstSegmentId++;
       }
     } catch (IOException e) {
@@ -385,7 +385,7 @@ public final class SegmentedLog implements AutoCloseable {
     written.add(batch);
   }
 
-  private void settle() throws IOException {
+  private void syncWritten() throws IOException {
     if (written.isEmpty()) {
       return;
     }
@@ -406,7 +406,7 @@ public final class SegmentedLog implements AutoCloseable {
     return e;
   }
 
-  private void refuseIfFailed() throws FailedLogException {
+  private void rejectIfFailed() throws FailedLogException {
     IOException first = failure;
     if (first != null) {
       throw new FailedLogException(first);

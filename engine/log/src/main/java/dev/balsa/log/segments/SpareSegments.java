@@ -59,7 +59,7 @@ final class SpareSegments implements Snapshots.SpareSpace {
   }
 
   /** Durably turns an obsolete segment into a spare, or deletes it if the pool is full. */
-  public synchronized void retire(long id) throws IOException {
+  public synchronized void recycle(long id) throws IOException {
     if (ids.size() < COUNT_MAX) {
       disk.rename(SegmentHeader.fileName(id), SegmentHeader.spareName(id));
       ids.addLast(id);
@@ -83,7 +83,7 @@ final class SpareSegments implements Snapshots.SpareSpace {
    * @param name the new name, which must not be a segment name
    * @return whether a spare was available
    */
-  public synchronized boolean giveTo(String name) throws IOException {
+  public synchronized boolean reuseAs(String name) throws IOException {
     while (!ids.isEmpty()) {
       String spare = SegmentHeader.spareName(ids.removeFirst());
       long sizeBytes;

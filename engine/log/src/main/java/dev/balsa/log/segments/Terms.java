@@ -35,14 +35,14 @@ public final class Terms {
   }
 
   /** Returns whether the log contains the entry or starts immediately after it. */
-  boolean holds(LogId entry) {
+  boolean contains(LogId entry) {
     return entry.index() >= start.index()
         && entry.index() <= lastIndex
         && termAt(entry.index()) == entry.term();
   }
 
   /** Returns why an entry cannot be appended, or null if it can. */
-  @Nullable String complaint(long index, long term) {
+  @Nullable String validate(long index, long term) {
     if (index <= start.index()) {
       return "entry " + index + " precedes the start of the log at " + start.index();
     }

@@ -15,13 +15,13 @@ final class ContentChunker {
   private static final long[] GEAR = gear();
 
   /** Ratio of the maximum to the minimum chunk length. */
-  private static final int MOST_BY_LEAST = 16;
+  private static final int MAX_TO_MIN_RATIO = 16;
 
   /** Approximate ratio of the maximum chunk length to the average length beyond the minimum. */
-  private static final int MOST_BY_EXPECTED = 8;
+  private static final int MAX_TO_EXPECTED_RATIO = 8;
 
-  private final int least;
-  private final int most;
+  private final int bytesMin;
+  private final int bytesMax;
   private final long mask;
   private long hash;
   private int length;
@@ -33,9 +33,9 @@ final class ContentChunker {
    * @param most the maximum chunk length in bytes, at least 16; the average is about 1/8 of it
    */
   ContentChunker(int most) {
-    this.least = most / MOST_BY_LEAST;
-    this.most = most;
-    int bits = Integer.SIZE - 1 - Integer.numberOfLeadingZeros(most / MOST_BY_EXPECTED);
+    this.bytesMin = most / MAX_TO_MIN_RATIO;
+    this.bytesMax = most;
+    int bits = Integer.SIZE - 1 - Integer.numberOfLeadingZeros(most / MAX_TO_EXPECTED_RATIO);
     this.mask = bits == 0 ? 0 : -1L << (Long.SIZE - bits);
   }
 
@@ -44,9 +44,9 @@ final class ContentChunker {
    *
    * @return the number of bytes consumed
    */
-  int take(byte[] bytes, int from, int to) {
+  int consume(byte[] bytes, int from, int to) {
     int at = from;
-    int unseen = Math.max(0, Math.min(to - at, least - Long.SIZE - length));
+    int unseen = Math.max(0, Math.min(to - at, bytesMin - Long.SIZE - length));
     at += unseen;
     int bytesNow = length + unseen;
     long hashNow = hash;
@@ -55,7 +55,7 @@ final class ContentChunker {
       hashNow = (hashNow << 1) + GEAR[bytes[at] & 0xff];
       at++;
       bytesNow++;
-      cutNow = bytesNow >= most || (bytesNow >= least && (hashNow & mask) == 0);
+      cutNow = bytesNow >= bytesMax || (bytesNow >= bytesMin && (hashNow & mask) == 0);
     }
     hash = hashNow;
     cut = cutNow;
@@ -64,7 +64,7 @@ final class ContentChunker {
   }
 
   /** Returns whether the last consumed byte ended a chunk. */
-  boolean isCut() {
+  boolean isAtBoundary() {
     return cut;
   }
 

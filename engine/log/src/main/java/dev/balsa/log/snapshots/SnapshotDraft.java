@@ -38,7 +38,7 @@ public final class SnapshotDraft {
     try {
       this.file = disk.create(name);
     } catch (DiskFullException full) {
-      throw noRoom(full);
+      throw noSpace(full);
     }
   }
 
@@ -53,13 +53,13 @@ public final class SnapshotDraft {
       file.write(position, bytes);
     } catch (DiskFullException full) {
       close();
-      throw noRoom(full);
+      throw noSpace(full);
     }
     writtenBytes = Math.max(writtenBytes, end);
   }
 
   void sync() throws IOException {
-    refuseIfClosed();
+    rejectIfClosed();
     file.sync();
   }
 
@@ -95,14 +95,14 @@ public final class SnapshotDraft {
   }
 
   /** Throws if the snapshot was committed or aborted. */
-  void refuseIfClosed() throws IOException {
+  void rejectIfClosed() throws IOException {
     if (closed) {
       throw new IOException(SnapshotHeader.fileName(meta) + " was already committed or aborted");
     }
   }
 
-  private DiskFullException noRoom(DiskFullException full) throws IOException {
-    snapshots.makeRoom();
+  private DiskFullException noSpace(DiskFullException full) throws IOException {
+    snapshots.releaseSpareSpace();
     return new DiskFullException(
         "No space for "
             + SnapshotHeader.fileName(meta)

@@ -103,7 +103,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   }
 
   /** Returns why the sectors are not a readable header, or null if they are. */
-  static @Nullable String complaint(ByteBuffer sectors) {
+  static @Nullable String validate(ByteBuffer sectors) {
     int bytes = bytes(sectors);
     if (sectors.limit() < bytes) {
       return "the file has " + sectors.limit() + " bytes, too few for a header";
@@ -121,8 +121,8 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
           + VERSION;
     }
     int chunkBytes = sectors.getInt(28);
-    if (chunkBytes < LogSettings.SNAPSHOT_CHUNK_BYTES_LEAST
-        || chunkBytes > LogSettings.SNAPSHOT_CHUNK_BYTES_MOST) {
+    if (chunkBytes < LogSettings.SNAPSHOT_CHUNK_BYTES_MIN
+        || chunkBytes > LogSettings.SNAPSHOT_CHUNK_BYTES_MAX) {
       return "the header has an invalid chunk size";
     }
     try {
@@ -133,7 +133,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     }
   }
 
-  /** Decodes a header for which {@link #complaint} returned null. */
+  /** Decodes a header for which {@link #validate} returned null. */
   static SnapshotHeader decode(ByteBuffer sectors) {
     int length = sectors.getInt(48);
     if (length < 1 || length > sectors.limit() - CONFIGURATION) {

@@ -23,7 +23,7 @@ public final class SnapshotLayout {
     this.chunkBytes = chunkBytes;
     this.sizeBytes = sizeBytes;
     this.table = table;
-    this.tailBytes = ChunkTable.bytes(table.size()) + SnapshotEnd.BYTES;
+    this.tailBytes = ChunkTable.bytes(table.size()) + SnapshotTrailer.BYTES;
     this.starts = new long[table.size() + 1];
     starts[0] = headerBytes;
     for (int i = 0; i < table.size(); i++) {
@@ -33,7 +33,7 @@ public final class SnapshotLayout {
 
   /** Returns the layout of a file with the given parts, or null if they are inconsistent. */
   static @Nullable SnapshotLayout of(
-      int headerBytes, int chunkBytes, SnapshotEnd end, ChunkTable table, long sizeBytes) {
+      int headerBytes, int chunkBytes, SnapshotTrailer end, ChunkTable table, long sizeBytes) {
     for (int i = 0; i < table.size(); i++) {
       int contentBytes = table.contentBytes(i);
       if (contentBytes < 1 || contentBytes > chunkBytes - SnapshotScan.CHUNK_HEAD_BYTES) {

@@ -23,7 +23,7 @@ final class SnapshotOutline {
   private ByteBuffer bytes = ByteBuffer.allocate(SnapshotHeader.BYTES_MIN);
   private @Nullable SnapshotHeader header;
   private int headerBytes;
-  private @Nullable SnapshotEnd end;
+  private @Nullable SnapshotTrailer end;
   private @Nullable SnapshotLayout layout;
 
   /**
@@ -40,7 +40,7 @@ final class SnapshotOutline {
     this.checksum = new Checksum(meta.index(), meta.term());
   }
 
-  boolean isWhole() {
+  boolean isComplete() {
     return layout != null;
   }
 
@@ -61,8 +61,8 @@ final class SnapshotOutline {
   /** Returns the table and the trailer, in file order. The outline must be complete. */
   ByteBuffer tail() {
     ByteBuffer tail = ByteBuffer.allocate(bytes.limit() - headerBytes);
-    tail.put(part(headerBytes + SnapshotEnd.BYTES, bytes.limit()));
-    return tail.put(part(headerBytes, headerBytes + SnapshotEnd.BYTES)).flip();
+    tail.put(part(headerBytes + SnapshotTrailer.BYTES, bytes.limit()));
+    return tail.put(part(headerBytes, headerBytes + SnapshotTrailer.BYTES)).flip();
   }
 
   /**
@@ -70,18 +70,18 @@ final class SnapshotOutline {
    *
    * @throws DamagedSnapshotException if they are not a valid outline of this snapshot
    */
-  void take(ByteBuffer from) throws DamagedSnapshotException {
+  void consume(ByteBuffer from) throws DamagedSnapshotException {
     while (layout == null && from.hasRemaining()) {
       int some = Math.min(from.remaining(), bytes.remaining());
       bytes.put(from.slice(from.position(), some));
       from.position(from.position() + some);
       if (!bytes.hasRemaining()) {
-        partIsThere();
+        partCompleted();
       }
     }
   }
 
-  private void partIsThere() throws DamagedSnapshotException {
+  private void partCompleted() throws DamagedSnapshotException {
     if (header == null) {
       int length = SnapshotHeader.bytes(bytes);
       if (length > bytes.limit()) {
@@ -90,9 +90,9 @@ final class SnapshotOutline {
       }
       header = readHeader();
       headerBytes = length;
-      grow(length + SnapshotEnd.BYTES);
+      grow(length + SnapshotTrailer.BYTES);
     } else if (end == null) {
-      SnapshotEnd read = SnapshotEnd.decode(part(headerBytes, bytes.limit()), checksum);
+      SnapshotTrailer read = SnapshotTrailer.decode(part(headerBytes, bytes.limit()), checksum);
       long whole =
           read == null ? Long.MAX_VALUE : bytes.limit() + ChunkTable.bytes(read.tableChunks());
       if (read == null || whole > sizeBytes) {
@@ -110,7 +110,7 @@ final class SnapshotOutline {
   }
 
   private SnapshotHeader readHeader() throws DamagedSnapshotException {
-    String complaint = SnapshotHeader.complaint(bytes);
+    String complaint = SnapshotHeader.validate(bytes);
     if (complaint != null) {
       throw damaged(complaint);
     }
@@ -124,8 +124,8 @@ final class SnapshotOutline {
     return read;
   }
 
-  private void readTable(SnapshotEnd read) throws DamagedSnapshotException {
-    ByteBuffer part = part(headerBytes + SnapshotEnd.BYTES, bytes.limit());
+  private void readTable(SnapshotTrailer read) throws DamagedSnapshotException {
+    ByteBuffer part = part(headerBytes + SnapshotTrailer.BYTES, bytes.limit());
     ChunkTable table = ChunkTable.decode(part, checksum);
     if (table == null) {
       throw damaged("the chunk table does not match its checksum");
@@ -144,7 +144,7 @@ final class SnapshotOutline {
     bytes = ByteBuffer.allocate(length).put(bytes.flip());
   }
 
-  private DamagedSnapshotException damaged(String why) {
-    return new DamagedSnapshotException(SnapshotHeader.fileName(meta), 0, why);
+  private DamagedSnapshotException damaged(String reason) {
+    return new DamagedSnapshotException(SnapshotHeader.fileName(meta), 0, reason);
   }
 }

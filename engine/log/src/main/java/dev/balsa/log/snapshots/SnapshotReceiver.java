@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Receives a snapshot from another member, in the order of {@link SnapshotReader#read}. Chunks that
  * exist locally, in the latest snapshot or an incomplete one, are copied instead of transferred.
  * The snapshot takes effect on {@link #commit}; closing the receiver earlier deletes the file. An
- * interrupted transfer can resume with the {@link #wanted} ranges until this process exits. Not
- * thread-safe.
+ * interrupted transfer can resume with the {@link #missingRanges} ranges until this process exits.
+ * Not thread-safe.
  */
 public final class SnapshotReceiver implements Closeable {
   /*
@@ -30,7 +30,7 @@ public final class SnapshotReceiver implements Closeable {
    */
 
   /** The cost of a chunk lookup, expressed in copied bytes. */
-  private static final int LOOK_BYTES = 32;
+  private static final int LOOKUP_COST_BYTES = 32;
 
   private final SnapshotDraft draft;
   private final SnapshotMeta meta;
@@ -39,10 +39,10 @@ public final class SnapshotReceiver implements Closeable {
   private final @Nullable Snapshots reused;
   private @Nullable SnapshotReceiver before;
   private final SnapshotOutline outline;
-  private final BitSet taken = new BitSet();
-  private final List<LocalChunkSource> own = new ArrayList<>();
+  private final BitSet copied = new BitSet();
+  private final List<LocalChunkSource> localSources = new ArrayList<>();
   private ByteBuffer chunk = ByteBuffer.allocate(0);
-  private int looked;
+  private int nextLookup;
   private long position;
   private long reusedBytes;
   private long receivedBytes;
@@ -95,14 +95,17 @@ public final class SnapshotReceiver implements Closeable {
     return reusedBytes;
   }
 
-  /** Returns whether {@link #takeOwn} has more to copy. No bytes can be written while it does. */
-  public boolean isTaking() {
-    return !own.isEmpty();
+  /**
+   * Returns whether {@link #copyLocalChunks} has more to copy. No bytes can be written while it
+   * does.
+   */
+  public boolean isCopying() {
+    return !localSources.isEmpty();
   }
 
   /** Returns whether the file is complete. */
   public boolean isComplete() {
-    return position == sizeBytes && !isTaking();
+    return position == sizeBytes && !isCopying();
   }
 
   /**
@@ -110,13 +113,13 @@ public final class SnapshotReceiver implements Closeable {
    *
    * @param most the maximum number of ranges, at least 1
    */
-  public List<ByteRange> wanted(int most) {
+  public List<ByteRange> missingRanges(int most) {
     List<ByteRange> wanted = new ArrayList<>();
     long from = position;
-    while (!isTaking() && from < sizeBytes && wanted.size() < most) {
+    while (!isCopying() && from < sizeBytes && wanted.size() < most) {
       ByteRange range = new ByteRange(from, endOfGap(from));
       wanted.add(range);
-      from = afterTaken(range.to());
+      from = nextMissing(range.to());
     }
     return wanted;
   }
@@ -127,13 +130,13 @@ public final class SnapshotReceiver implements Closeable {
    * @param at the transfer offset of the buffer's first byte; must equal {@link #position}
    * @throws IllegalArgumentException if the offset is wrong or the bytes extend past the end of the
    *     file
-   * @throws IllegalStateException if {@link #isTaking} is true
+   * @throws IllegalStateException if {@link #isCopying} is true
    * @throws DamagedSnapshotException if the bytes are the start of a different snapshot
    * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
    * @throws IOException if an I/O error occurs or the receiver is closed
    */
   public void write(long at, ByteBuffer bytes) throws IOException {
-    draft.refuseIfClosed();
+    draft.rejectIfClosed();
     if (at != position || bytes.remaining() > sizeBytes - position) {
       throw new IllegalArgumentException(
           bytes.remaining()
@@ -145,65 +148,65 @@ public final class SnapshotReceiver implements Closeable {
               + sizeBytes
               + " bytes");
     }
-    if (isTaking()) {
+    if (isCopying()) {
       throw new IllegalStateException("the missing ranges of the snapshot are not known yet");
     }
-    if (!outline.isWhole()) {
+    if (!outline.isComplete()) {
       takeOutline(bytes);
     }
     int length = (int) Math.min(bytes.remaining(), endOfGap(position) - position);
-    if (length > 0 && !isTaking()) {
+    if (length > 0 && !isCopying()) {
       ByteBuffer part = bytes.slice(bytes.position(), length);
       bytes.position(bytes.position() + length);
       draft.write(outline.layout().positionOf(position), part);
       receivedBytes += length;
-      position = afterTaken(position + length);
+      position = nextMissing(position + length);
     }
   }
 
   private void takeOutline(ByteBuffer bytes) throws IOException {
     int before = outline.length();
     try {
-      outline.take(bytes);
+      outline.consume(bytes);
     } catch (DamagedSnapshotException damaged) {
       draft.close();
       throw damaged;
     }
     receivedBytes += outline.length() - before;
     position += outline.length() - before;
-    if (outline.isWhole()) {
+    if (outline.isComplete()) {
       SnapshotHeader header = outline.header().withOwner(settings.owner());
       draft.write(0, header.encode());
       draft.write(outline.layout().chunksEnd(), outline.tail());
       chunk = ByteBuffer.allocate(header.chunkBytes());
-      openOwn();
+      openLocalSources();
     }
   }
 
-  private void openOwn() throws IOException {
+  private void openLocalSources() throws IOException {
     boolean names = outline.layout().table().size() > 0;
     LocalChunkSource newest = reused != null && names ? LocalChunkSource.of(reused) : null;
     if (newest != null) {
-      own.add(newest);
+      localSources.add(newest);
     }
     SnapshotReceiver partial = before;
     before = null;
     if (partial != null) {
       LocalChunkSource chunks =
-          partial.outline.isWhole() ? LocalChunkSource.of(partial.draft, partial) : null;
+          partial.outline.isComplete() ? LocalChunkSource.of(partial.draft, partial) : null;
       if (chunks != null && names) {
-        own.add(chunks);
+        localSources.add(chunks);
       } else {
         partial.close();
       }
     }
   }
 
-  private void closeOwn() throws IOException {
-    for (LocalChunkSource each : own) {
+  private void closeLocalSources() throws IOException {
+    for (LocalChunkSource each : localSources) {
       each.close();
     }
-    own.clear();
+    localSources.clear();
   }
 
   /**
@@ -213,28 +216,28 @@ public final class SnapshotReceiver implements Closeable {
    * @throws DiskFullException see {@link #write}
    * @throws IOException if a write fails; unreadable chunks are skipped
    */
-  public void takeOwn(int bytesMax) throws IOException {
-    draft.refuseIfClosed();
+  public void copyLocalChunks(int bytesMax) throws IOException {
+    draft.rejectIfClosed();
     ChunkTable table = outline.layout().table();
     int left = bytesMax;
-    while (isTaking() && left > 0) {
+    while (isCopying() && left > 0) {
       ByteBuffer content = find(table);
-      left -= LOOK_BYTES;
+      left -= LOOKUP_COST_BYTES;
       if (content != null) {
         left -= content.remaining();
         take(content);
       }
-      looked++;
-      if (looked == table.size()) {
-        closeOwn();
-        position = afterTaken(position);
+      nextLookup++;
+      if (nextLookup == table.size()) {
+        closeLocalSources();
+        position = nextMissing(position);
       }
     }
   }
 
   private @Nullable ByteBuffer find(ChunkTable table) {
-    for (LocalChunkSource each : own) {
-      ByteBuffer content = each.content(table, looked);
+    for (LocalChunkSource each : localSources) {
+      ByteBuffer content = each.content(table, nextLookup);
       if (content != null) {
         return content;
       }
@@ -245,33 +248,33 @@ public final class SnapshotReceiver implements Closeable {
   private void take(ByteBuffer content) throws IOException {
     chunk.clear().position(SnapshotScan.CHUNK_HEAD_BYTES);
     chunk.put(content).flip();
-    SnapshotScan.encodeChunkHead(chunk, looked, new Checksum(meta.index(), meta.term()));
+    SnapshotScan.encodeChunkHead(chunk, nextLookup, new Checksum(meta.index(), meta.term()));
     int length = chunk.limit();
-    draft.write(outline.layout().startOf(looked), chunk);
-    taken.set(looked);
+    draft.write(outline.layout().startOf(nextLookup), chunk);
+    copied.set(nextLookup);
     reusedBytes += length;
   }
 
   /** Returns the end of the missing range that starts at a transfer offset. */
   private long endOfGap(long place) {
-    if (!outline.isWhole()) {
+    if (!outline.isComplete()) {
       return sizeBytes;
     }
     SnapshotLayout layout = outline.layout();
     long number = layout.numberAt(layout.positionOf(place));
-    int next = number < layout.table().size() ? taken.nextSetBit((int) number) : -1;
+    int next = number < layout.table().size() ? copied.nextSetBit((int) number) : -1;
     return next < 0 ? sizeBytes : layout.placeOf(layout.startOf(next));
   }
 
   /** Returns the first missing transfer offset at or after the given one. */
-  private long afterTaken(long place) {
-    if (!outline.isWhole() || place == sizeBytes) {
+  private long nextMissing(long place) {
+    if (!outline.isComplete() || place == sizeBytes) {
       return place;
     }
     SnapshotLayout layout = outline.layout();
     long number = layout.numberAt(layout.positionOf(place));
-    boolean has = number < layout.table().size() && taken.get((int) number);
-    return has ? layout.placeOf(layout.startOf(taken.nextClearBit((int) number))) : place;
+    boolean has = number < layout.table().size() && copied.get((int) number);
+    return has ? layout.placeOf(layout.startOf(copied.nextClearBit((int) number))) : place;
   }
 
   /**
@@ -284,7 +287,7 @@ public final class SnapshotReceiver implements Closeable {
    *     restart
    */
   public void commit() throws IOException {
-    draft.refuseIfClosed();
+    draft.rejectIfClosed();
     if (!isComplete()) {
       throw new IllegalStateException(
           "only " + presentBytes() + " of " + sizeBytes + " bytes of the snapshot are present");
@@ -295,7 +298,7 @@ public final class SnapshotReceiver implements Closeable {
   /** Deletes the file unless it was committed. Idempotent. */
   @Override
   public void close() throws IOException {
-    closeOwn();
+    closeLocalSources();
     if (before != null) {
       before.close();
       before = null;

@@ -44,9 +44,9 @@ public final class SnapshotScan {
     this.header = header;
     this.checksum = new Checksum(header.meta().index(), header.meta().term());
     long sizeBytes = file.sizeBytes();
-    long endAt = Math.max(0, sizeBytes - SnapshotEnd.BYTES);
-    this.end = read(file, endAt, SnapshotEnd.BYTES);
-    SnapshotEnd parsed = SnapshotEnd.decode(end, checksum);
+    long endAt = Math.max(0, sizeBytes - SnapshotTrailer.BYTES);
+    this.end = read(file, endAt, SnapshotTrailer.BYTES);
+    SnapshotTrailer parsed = SnapshotTrailer.decode(end, checksum);
     long tableAt = parsed == null ? -1 : endAt - ChunkTable.bytes(parsed.tableChunks());
     if (parsed == null || tableAt < first.limit()) {
       throw damaged(endAt, "the trailer is missing or invalid");
@@ -81,7 +81,7 @@ public final class SnapshotScan {
     if (headerBytes > SnapshotHeader.BYTES_MIN) {
       first = read(file, 0, headerBytes);
     }
-    String complaint = SnapshotHeader.complaint(first);
+    String complaint = SnapshotHeader.validate(first);
     if (complaint != null) {
       throw new DamagedSnapshotException(name, 0, complaint);
     }
@@ -139,7 +139,7 @@ public final class SnapshotScan {
    */
   void checkWhole(CRC32C whole) throws DamagedSnapshotException {
     if ((int) whole.getValue() != wholeChecksum) {
-      throw damaged(sizeBytes() - SnapshotEnd.BYTES, "the content does not match its checksum");
+      throw damaged(sizeBytes() - SnapshotTrailer.BYTES, "the content does not match its checksum");
     }
   }
 
@@ -210,7 +210,7 @@ public final class SnapshotScan {
     return bytes.flip();
   }
 
-  private DamagedSnapshotException damaged(long offset, String why) {
-    return new DamagedSnapshotException(name, offset, why);
+  private DamagedSnapshotException damaged(long offset, String reason) {
+    return new DamagedSnapshotException(name, offset, reason);
   }
 }

@@ -67,18 +67,18 @@ public final class SnapshotWriter extends OutputStream {
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     Objects.checkFromIndexSize(offset, length, bytes.length);
-    draft.refuseIfClosed();
+    draft.rejectIfClosed();
     whole.update(bytes, offset, length);
     contentBytes += length;
     int from = offset;
     while (from < offset + length) {
       int some = Math.min(chunk.remaining(), offset + length - from);
       if (cutsByContent()) {
-        some = chunker.take(bytes, from, from + some);
+        some = chunker.consume(bytes, from, from + some);
       }
       chunk.put(bytes, from, some);
       from += some;
-      if (!chunk.hasRemaining() || (cutsByContent() && chunker.isCut())) {
+      if (!chunk.hasRemaining() || (cutsByContent() && chunker.isAtBoundary())) {
         writeChunk();
       }
     }
@@ -104,11 +104,12 @@ public final class SnapshotWriter extends OutputStream {
    *     restart
    */
   public void commit() throws IOException {
-    draft.refuseIfClosed();
+    draft.rejectIfClosed();
     if (chunk.position() > SnapshotScan.CHUNK_HEAD_BYTES) {
       writeChunk();
     }
-    SnapshotEnd end = new SnapshotEnd(contentBytes, chunks, (int) whole.getValue(), table.size());
+    SnapshotTrailer end =
+        new SnapshotTrailer(contentBytes, chunks, (int) whole.getValue(), table.size());
     ByteBuffer last = table.encode(checksum);
     int tableBytes = last.remaining();
     if (tableBytes > 0) {

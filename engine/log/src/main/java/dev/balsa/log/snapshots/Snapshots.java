@@ -33,7 +33,7 @@ public final class Snapshots {
   private final SpareSpace spares;
 
   /** Minimum size of a snapshot file, in bytes. */
-  public static final long SIZE_BYTES_MIN = SnapshotHeader.BYTES_MIN + SnapshotEnd.BYTES;
+  public static final long SIZE_BYTES_MIN = SnapshotHeader.BYTES_MIN + SnapshotTrailer.BYTES;
 
   private final Object committing = new Object();
   private final Object lock = new Object();
@@ -83,7 +83,7 @@ public final class Snapshots {
   }
 
   /** Deletes the spare segments to free space for a snapshot. */
-  public void makeRoom() throws IOException {
+  public void releaseSpareSpace() throws IOException {
     spares.release();
   }
 
@@ -276,7 +276,7 @@ public final class Snapshots {
      * Returns why a log with the given start cannot be used with these snapshots, or null if it
      * can. A snapshot must cover the entries before the start.
      */
-    public @Nullable DamagedLogException complaint(LogId start) {
+    public @Nullable DamagedLogException validate(LogId start) {
       boolean covered =
           start.index() == 0
               || (newest != null

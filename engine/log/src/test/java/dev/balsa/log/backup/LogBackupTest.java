@@ -35,20 +35,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogBackupTest {
-  private static final LogSettings SMALL = LogSettings.STANDARD.withSizes(1 << 16, 1 << 12);
+  private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12);
   private static final Configuration FORMER = new Configuration(List.of(7L, 8L, 9L));
 
   @TempDir Path folder;
   private DataDirectory directory;
   private SegmentedLog log;
-  private int folders;
+  private int directories;
 
   private record Restored(
       String snapshot, List<String> commands, Recovered recovered, long bootstrapId) {}
 
   @BeforeEach
   void open() throws IOException {
-    directory = DataDirectory.open(newFolder(), 1, 7, Bootstrap.of(1, FORMER.voters()));
+    directory = DataDirectory.open(newDirectory(), 1, 7, Bootstrap.of(1, FORMER.voters()));
     log = directory.openLog(SMALL);
     log.append(new HardState(5, 7), List.of());
   }
@@ -59,8 +59,8 @@ class LogBackupTest {
     directory.close();
   }
 
-  private Path newFolder() {
-    return folder.resolve("folder-" + folders++);
+  private Path newDirectory() {
+    return folder.resolve("folder-" + directories++);
   }
 
   private void append(long index, long term, String... commands) throws IOException {
@@ -79,7 +79,7 @@ class LogBackupTest {
   }
 
   private LogBackup backup() throws IOException {
-    return LogBackup.create(directory.path(), newFolder(), Instant.EPOCH);
+    return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH);
   }
 
   private static NewMember member(Path path) {
@@ -87,8 +87,8 @@ class LogBackupTest {
   }
 
   private Restored restore(LogBackup backup, long toIndex) throws IOException {
-    Path path = newFolder();
-    member(path).restore(LogBackup.open(backup.folder()), toIndex, List.of(Bytes.utf8("end")));
+    Path path = newDirectory();
+    member(path).restore(LogBackup.open(backup.directory()), toIndex, List.of(Bytes.utf8("end")));
     try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING);
         SegmentedLog restored = data.openLog(SMALL)) {
       List<String> commands = new ArrayList<>();
@@ -180,7 +180,7 @@ class LogBackupTest {
     snapshot(1, 1);
     log.append(null, new LogId(1, 1), List.of());
     log.sync();
-    Path backup = backup().folder();
+    Path backup = backup().directory();
     List<String> names = FileDisk.at(backup).list();
     assertThat(names).hasSize(3);
     for (String name : names) {
@@ -198,7 +198,7 @@ class LogBackupTest {
 
   @Test
   void rejectsDirectoryWithIncompleteRestore() throws IOException {
-    Path path = newFolder();
+    Path path = newDirectory();
     NewMember.Content meanwhile =
         out ->
             assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
@@ -209,7 +209,7 @@ class LogBackupTest {
 
   @Test
   void failedRestoreLeavesNoDirectoryAndOverwritesNothing() {
-    Path path = newFolder();
+    Path path = newDirectory();
     NewMember.Content failing =
         out -> {
           throw new IOException("full");

@@ -70,12 +70,12 @@ class DataDirectoryTest {
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(1);
       for (int i = 0; i < 2; i++) {
-        DataDirectoryException refusal = refusal(temporary);
-        assertThat(refusal.problem())
+        DataDirectoryException rejection = rejection(temporary);
+        assertThat(rejection.problem())
             .isInstanceOfSatisfying(
                 Problem.Locked.class,
                 locked -> assertThat(locked.pid()).isEqualTo(ProcessHandle.current().pid()));
-        assertThat(refusal)
+        assertThat(rejection)
             .hasMessageContaining("in use by process " + ProcessHandle.current().pid())
             .hasMessageContaining("Stop that process first");
       }
@@ -94,7 +94,7 @@ class DataDirectoryTest {
     try (DataDirectory data = open(temporary)) {
       assertThat(data.identity().bootCounter()).isEqualTo(1);
       // A rejected attempt in this process must not release the lock.
-      assertThat(refusal(temporary).problem()).isInstanceOf(Problem.Locked.class);
+      assertThat(rejection(temporary).problem()).isInstanceOf(Problem.Locked.class);
       assertThat(openElsewhere())
           .contains("in use by process " + ProcessHandle.current().pid() + ", started ");
     }
@@ -133,7 +133,7 @@ class DataDirectoryTest {
     }
     Files.delete(temporary.resolve("identity.a"));
     Files.delete(temporary.resolve("identity.b"));
-    assertThat(refusal(temporary).problem())
+    assertThat(rejection(temporary).problem())
         .isEqualTo(new Problem.IdentityMissing("0000000001.segment"));
   }
 
@@ -146,9 +146,9 @@ class DataDirectoryTest {
       log.sync();
     }
     Files.delete(temporary.resolve("0000000001.segment"));
-    DataDirectoryException refusal = refusal(temporary);
-    assertThat(refusal.problem()).isEqualTo(new Problem.LogMissing());
-    assertThat(refusal)
+    DataDirectoryException rejection = rejection(temporary);
+    assertThat(rejection.problem()).isEqualTo(new Problem.LogMissing());
+    assertThat(rejection)
         .hasMessageContaining("has lost its log")
         .hasMessageContaining("as a new member");
   }
@@ -171,9 +171,9 @@ class DataDirectoryTest {
   @Test
   void rejectsUnwritablePath() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
-    assertThat(refusal(file).problem()).isInstanceOf(Problem.NotWritable.class);
-    assertThat(refusal(file.resolve("below")).problem()).isInstanceOf(Problem.NotWritable.class);
-    assertThat(refusal(file)).hasMessageContaining("permissions");
+    assertThat(rejection(file).problem()).isInstanceOf(Problem.NotWritable.class);
+    assertThat(rejection(file.resolve("below")).problem()).isInstanceOf(Problem.NotWritable.class);
+    assertThat(rejection(file)).hasMessageContaining("permissions");
   }
 
   @Test
@@ -220,7 +220,7 @@ class DataDirectoryTest {
     return DataDirectory.open(directory, CLUSTER, MEMBER, BOOTSTRAP, () -> 42);
   }
 
-  private static DataDirectoryException refusal(Path directory) {
+  private static DataDirectoryException rejection(Path directory) {
     return catchThrowableOfType(DataDirectoryException.class, () -> open(directory).close());
   }
 

@@ -26,7 +26,7 @@ class DirectoryArchiveTest {
   private Identity begin(Path directory) throws IOException {
     try (DataDirectory data =
         DataDirectory.open(directory, CLUSTER, 3, Bootstrap.of(CLUSTER, List.of(3L)))) {
-      try (SegmentedLog log = data.openLog(LogSettings.STANDARD)) {
+      try (SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
         log.append(
             new HardState(1, 3), List.of(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("x"))));
         log.sync();

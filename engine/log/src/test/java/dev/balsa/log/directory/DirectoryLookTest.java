@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectoryLookTest {
   private static final Bootstrap BOOTSTRAP = Bootstrap.of(7, List.of(1L, 2L, 3L));
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  private static DirectoryLook look(Path directory) throws IOException {
-    return DirectoryLook.at(directory, 7, 1);
+  private static DirectorySummary look(Path directory) throws IOException {
+    return DirectorySummary.at(directory, 7, 1);
   }
 
-  private static Problem refusal(Path directory) {
+  private static Problem rejection(Path directory) {
     return catchThrowableOfType(DataDirectoryException.class, () -> look(directory)).problem();
   }
 
@@ -57,17 +57,17 @@ class DirectoryLookTest {
   void matchesRecoveryWithoutModifyingFiles(long seed) throws IOException {
     Workload workload = Workload.on(seed, true);
     for (int start = 0; start < 4; start++) {
-      try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP);
+      try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP);
           SegmentedLog log = data.openLog(Workload.SETTINGS)) {
         for (int i = 0; i < 6; i++) {
           workload.step(log);
         }
       }
-      Map<String, String> before = files(folder);
-      DirectoryLook look = look(folder);
-      assertThat(files(folder)).isEqualTo(before);
+      Map<String, String> before = files(directory);
+      DirectorySummary look = look(directory);
+      assertThat(files(directory)).isEqualTo(before);
       assertThat(look.identity().bootCounter()).isEqualTo(2L * start + 1);
-      try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP);
+      try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP);
           SegmentedLog log = data.openLog(Workload.SETTINGS)) {
         Recovered recovered = log.recovered();
         assertThat(look.lastIndex()).isEqualTo(recovered.lastIndex());
@@ -94,33 +94,34 @@ class DirectoryLookTest {
 
   @Test
   void rejectsUnusedDirectoryWithoutCreatingFiles() throws IOException {
-    assertThat(refusal(folder)).isEqualTo(new Problem.Empty());
-    assertThat(files(folder)).isEmpty();
-    assertThat(refusal(folder.resolve("none"))).isEqualTo(new Problem.Empty());
-    assertThat(folder.resolve("none")).doesNotExist();
+    assertThat(rejection(directory)).isEqualTo(new Problem.Empty());
+    assertThat(files(directory)).isEmpty();
+    assertThat(rejection(directory.resolve("none"))).isEqualTo(new Problem.Empty());
+    assertThat(directory.resolve("none")).doesNotExist();
   }
 
   @Test
   void rejectsLockedDirectoryAndWrongMember() throws IOException {
-    try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
+    try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP)) {
       data.openLog(Workload.SETTINGS).close();
-      assertThat(refusal(folder)).isInstanceOf(Problem.Locked.class);
+      assertThat(rejection(directory)).isInstanceOf(Problem.Locked.class);
     }
     assertThat(
-            catchThrowableOfType(DataDirectoryException.class, () -> DirectoryLook.at(folder, 7, 2))
+            catchThrowableOfType(
+                    DataDirectoryException.class, () -> DirectorySummary.at(directory, 7, 2))
                 .problem())
         .isEqualTo(new Problem.WrongMember(2, 1));
   }
 
   @Test
   void addressesFallBackToLastStartSettings() throws IOException {
-    try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
+    try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP)) {
       data.openLog(Workload.SETTINGS).close();
       data.startedWith(List.of(new Address(1, "ä:1"), new Address(2, "b:2")));
     }
-    assertThat(look(folder).address(1)).isEqualTo("ä:1");
-    assertThat(look(folder).address(2)).isEqualTo("b:2");
-    assertThat(look(folder).address(3)).isEmpty();
+    assertThat(look(directory).address(1)).isEqualTo("ä:1");
+    assertThat(look(directory).address(2)).isEqualTo("b:2");
+    assertThat(look(directory).address(3)).isEmpty();
   }
 
   @Test
@@ -130,17 +131,17 @@ class DirectoryLookTest {
       all.add(new Address(member, "x".repeat(Configuration.ADDRESS_BYTES_MAX)));
     }
     List<Long> voters = all.stream().map(Address::member).toList();
-    for (int start = 1; start <= Identity.LIVES_MAX; start++) {
-      DataDirectory.open(folder, 7, 1, Bootstrap.of(7, voters)).close();
+    for (int start = 1; start <= Identity.INCARNATIONS_MAX; start++) {
+      DataDirectory.open(directory, 7, 1, Bootstrap.of(7, voters)).close();
     }
-    try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
+    try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP)) {
       data.startedWith(all);
-      data.remember(
+      data.storeKnownPeers(
           LongStream.rangeClosed(2, KnownPeer.MAX + 1)
               .mapToObj(member -> new KnownPeer(member, member, 1, 1))
               .toList());
     }
-    try (DataDirectory data = DataDirectory.open(folder, 7, 1, BOOTSTRAP)) {
+    try (DataDirectory data = DataDirectory.open(directory, 7, 1, BOOTSTRAP)) {
       assertThat(data.startedWith()).isEqualTo(all);
       assertThat(data.knownPeers()).hasSize(KnownPeer.MAX);
       assertThat(data.bootstrap().voters()).isEqualTo(voters);

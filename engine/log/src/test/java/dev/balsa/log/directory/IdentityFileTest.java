@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.balsa.log.Disk;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.segments.SegmentedLog;
@@ -56,10 +56,10 @@ class IdentityFileTest {
         }
         assertOpens(killed.copy(), bootsBefore.get(i));
         for (int seed = 0; seed < 4; seed++) {
-          assertOpens(killed.powerCut(Fate.random(seed)), bootsBefore.get(i));
+          assertOpens(killed.afterPowerFailure(CrashOutcome.random(seed)), bootsBefore.get(i));
         }
-        assertOpens(killed.powerCut(Fate.ALL_LOST), bootsBefore.get(i));
-        assertOpens(killed.powerCut(Fate.BYTES_LOST), bootsBefore.get(i));
+        assertOpens(killed.afterPowerFailure(CrashOutcome.ALL_LOST), bootsBefore.get(i));
+        assertOpens(killed.afterPowerFailure(CrashOutcome.BYTES_LOST), bootsBefore.get(i));
       }
       again.redo(operation);
     }
@@ -130,14 +130,19 @@ class IdentityFileTest {
       List<Operation> second = operations(before.copy());
       MemoryDisk again = before.copy();
       for (int j = 0; j <= second.size(); j++) {
-        for (Fate fate : List.of(Fate.ALL_LOST, Fate.ALL_KEPT, Fate.BYTES_LOST, Fate.NAMES_LOST)) {
-          long boot = open(again.powerCut(fate)).identity().bootCounter();
+        for (CrashOutcome fate :
+            List.of(
+                CrashOutcome.ALL_LOST,
+                CrashOutcome.ALL_KEPT,
+                CrashOutcome.BYTES_LOST,
+                CrashOutcome.NAMES_LOST)) {
+          long boot = open(again.afterPowerFailure(fate)).identity().bootCounter();
           assertThat(boot).isGreaterThan(4 + (i == first.size() ? 1 : 0));
         }
         if (j < second.size() && second.get(j) instanceof Operation.Write write) {
           MemoryDisk torn = again.copy();
           torn.redo(write, write.bytes().length() / 2);
-          assertThat(open(torn.powerCut(Fate.ALL_KEPT)).identity().bootCounter())
+          assertThat(open(torn.afterPowerFailure(CrashOutcome.ALL_KEPT)).identity().bootCounter())
               .isGreaterThan(4 + (i == first.size() ? 1 : 0));
         }
         if (j < second.size()) {
@@ -158,20 +163,24 @@ class IdentityFileTest {
     for (int start = 1; start <= 40; start++) {
       Identity now =
           IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, () -> next[0] += 2).identity();
-      assertThat(now.lives()).hasSize(Math.min(start, Identity.LIVES_MAX)).doesNotHaveDuplicates();
+      assertThat(now.incarnations())
+          .hasSize(Math.min(start, Identity.INCARNATIONS_MAX))
+          .doesNotHaveDuplicates();
       if (last != null) {
-        assertThat(now.lifeAt(start - 1L)).isEqualTo(last.lifeAt(start - 1L)).isNotZero();
+        assertThat(now.incarnationAt(start - 1L))
+            .isEqualTo(last.incarnationAt(start - 1L))
+            .isNotZero();
       }
       last = now;
     }
-    assertThat(last.lifeAt(41)).isZero();
-    assertThat(last.lifeAt(8)).isZero();
-    assertThat(last.lifeAt(9)).isNotZero();
+    assertThat(last.incarnationAt(41)).isZero();
+    assertThat(last.incarnationAt(8)).isZero();
+    assertThat(last.incarnationAt(9)).isNotZero();
     disk.bytes("identity.a")[0] ^= 1;
     disk.bytes("identity.b")[1000] ^= 0;
     Identity torn = open(disk).identity();
     assertThat(torn.bootCounter()).isBetween(41L, 42L);
-    assertThat(torn.lifeAt(torn.bootCounter() - 1))
+    assertThat(torn.incarnationAt(torn.bootCounter() - 1))
         .satisfiesAnyOf(
             life -> assertThat(life).isZero(),
             life -> assertThat(torn.bootCounter()).isEqualTo(41));
@@ -184,13 +193,13 @@ class IdentityFileTest {
     for (long member = 1; member <= KnownPeer.MAX; member++) {
       known.add(new KnownPeer(member, 10 * member, 1, 5));
     }
-    open(disk).remember(known);
-    disk = disk.powerCut(Fate.ALL_LOST);
+    open(disk).storeKnownPeers(known);
+    disk = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
     assertThat(open(disk).knownPeers()).isEqualTo(known);
     known.add(new KnownPeer(99, 1, 1, 5));
     IdentityFile file = open(disk);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> file.remember(known))
+        .isThrownBy(() -> file.storeKnownPeers(known))
         .withMessageContaining("limit of 20");
   }
 
@@ -200,7 +209,7 @@ class IdentityFileTest {
     open(disk);
     Bootstrap other = Bootstrap.of(1, List.of(2L));
     for (String slot : List.of("none", "identity.a", "identity.b")) {
-      MemoryDisk after = disk.powerCut(Fate.ALL_LOST);
+      MemoryDisk after = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
       if (!slot.equals("none")) {
         after.bytes(slot)[20] ^= 1;
       }
@@ -219,7 +228,7 @@ class IdentityFileTest {
     file.joined(7);
     assertThatIllegalStateException().isThrownBy(() -> file.joined(8)).withMessageContaining("07");
     for (String slot : List.of("identity.a", "identity.b")) {
-      MemoryDisk after = disk.powerCut(Fate.ALL_LOST);
+      MemoryDisk after = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
       after.bytes(slot)[20] ^= 1;
       assertThat(open(after).bootstrap()).isEqualTo(new Bootstrap(7, List.of()));
     }
@@ -228,7 +237,7 @@ class IdentityFileTest {
   @Test
   void recoveriesFromSameDataFormDifferentClusters() throws IOException {
     MemoryDisk disk = new MemoryDisk();
-    open(disk).remember(List.of(new KnownPeer(3, 30, 1, 5)));
+    open(disk).storeKnownPeers(List.of(new KnownPeer(3, 30, 1, 5)));
     Set<Long> ids = new HashSet<>(Set.of(BOOTSTRAP.id()));
     for (long seed = 1; seed <= 10; seed++) {
       MemoryDisk copy = disk.copy();
@@ -246,16 +255,16 @@ class IdentityFileTest {
   void fencedDirectoryCannotBeReopened() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     IdentityFile file = open(disk);
-    file.retire(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3));
-    MemoryDisk after = disk.powerCut(Fate.ALL_LOST);
+    file.fence(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3));
+    MemoryDisk after = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
     for (String slot : List.of("none", "identity.a", "identity.b")) {
       if (!slot.equals("none")) {
         after.bytes(slot)[20] ^= 1;
       }
-      DataDirectoryException refused = (DataDirectoryException) catchThrowable(() -> open(after));
-      assertThat(refused.problem())
-          .isEqualTo(new Problem.Retired(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3)));
-      assertThat(refused)
+      DataDirectoryException rejected = (DataDirectoryException) catchThrowable(() -> open(after));
+      assertThat(rejected.problem())
+          .isEqualTo(new Problem.Fenced(new FencedDirectory(FencedDirectory.Cause.OLD_COPY, 3)));
+      assertThat(rejected)
           .hasMessageContaining("was permanently fenced by member 3: it is a stale copy");
       if (!slot.equals("none")) {
         after.bytes(slot)[20] ^= 1;
@@ -275,10 +284,10 @@ class IdentityFileTest {
         file.write(0, slot.duplicate());
       }
     }
-    DataDirectoryException refused = (DataDirectoryException) catchThrowable(() -> open(disk));
-    assertThat(refused.problem()).isInstanceOf(Problem.OtherVersion.class);
-    assertThat(refused).hasMessageContaining("identity.a has format " + version);
-    assertThat(refused).hasMessageContaining("was written by " + which + " version of Balsa");
+    DataDirectoryException rejected = (DataDirectoryException) catchThrowable(() -> open(disk));
+    assertThat(rejected.problem()).isInstanceOf(Problem.OtherVersion.class);
+    assertThat(rejected).hasMessageContaining("identity.a has format " + version);
+    assertThat(rejected).hasMessageContaining("was written by " + which + " version of Balsa");
   }
 
   /** A slot that is corrupted after every start never holds the only copy of the latest counter. */
@@ -310,7 +319,8 @@ class IdentityFileTest {
   private static void assertOpens(MemoryDisk disk, long atLeast) throws IOException {
     long boot = open(disk).identity().bootCounter();
     assertThat(boot).isBetween(atLeast + 1, atLeast + 3);
-    assertThat(open(disk.powerCut(Fate.ALL_LOST)).identity().bootCounter()).isGreaterThan(boot);
+    assertThat(open(disk.afterPowerFailure(CrashOutcome.ALL_LOST)).identity().bootCounter())
+        .isGreaterThan(boot);
   }
 
   private static IdentityFile open(MemoryDisk disk) throws IOException {

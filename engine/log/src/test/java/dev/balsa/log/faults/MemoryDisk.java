@@ -92,7 +92,7 @@ public final class MemoryDisk implements Disk {
       unsynced.clear();
     }
 
-    private Inode cut(Fate fate) {
+    private Inode cut(CrashOutcome fate) {
       Content content = durable.copy();
       for (int i = 0; i < unsynced.size(); i++) {
         Unsynced write = unsynced.get(i);
@@ -141,7 +141,7 @@ public final class MemoryDisk implements Disk {
   }
 
   /** Returns the disk as it is after a power failure. */
-  public MemoryDisk powerCut(Fate fate) {
+  public MemoryDisk afterPowerFailure(CrashOutcome fate) {
     MemoryDisk left = new MemoryDisk();
     copyInodes(left, inode -> inode.cut(fate));
     left.names.putAll(durableNames);
@@ -314,13 +314,13 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public long sizeBytes() throws IOException {
-      refuseIfClosed();
+      rejectIfClosed();
       return inode.cached.length;
     }
 
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
-      refuseIfClosed();
+      rejectIfClosed();
       listener.before(new Operation.Read(id, position));
       int length = (int) Math.max(0, Math.min(into.remaining(), inode.cached.length - position));
       if (length > 0) {
@@ -331,7 +331,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void write(long position, ByteBuffer from) throws IOException {
-      refuseIfClosed();
+      rejectIfClosed();
       if (!writable) {
         throw new IOException("file " + id + " is open for reading only");
       }
@@ -344,7 +344,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      refuseIfClosed();
+      rejectIfClosed();
       listener.before(new Operation.Sync(id));
       inode.sync();
     }
@@ -354,7 +354,7 @@ public final class MemoryDisk implements Disk {
       open = false;
     }
 
-    private void refuseIfClosed() throws IOException {
+    private void rejectIfClosed() throws IOException {
       if (!open) {
         throw new IOException("file " + id + " is closed");
       }

@@ -54,7 +54,8 @@ class LogScannerTest {
     for (LogItem item : items(workload.disk)) {
       switch (item) {
         case LogItem.EntryAppended appended -> {
-          assertThat(appended.cuts()).isEqualTo(appended.entry().index() <= state.entries().size());
+          assertThat(appended.truncates())
+              .isEqualTo(appended.entry().index() <= state.entries().size());
           state = state.with(appended.entry());
         }
         case LogItem.HardStateChanged changed -> state = state.with(changed.hardState());
@@ -86,7 +87,7 @@ class LogScannerTest {
     assertThat(items).filteredOn(LogItem.Damage.class::isInstance).hasSize(1);
     assertThat(items.getLast()).isEqualTo(whole.getLast());
     assertThat(items).filteredOn(item -> !(item instanceof LogItem.Damage)).isSubsetOf(whole);
-    assertThat(LogScanner.of(disk).verify().sound()).isFalse();
+    assertThat(LogScanner.of(disk).verify().isIntact()).isFalse();
   }
 
   @Test
@@ -128,10 +129,11 @@ class LogScannerTest {
         }
       }
       LogScanner.Verdict verdict = LogScanner.of(disk).verify();
-      Throwable refusal = catchThrowable(() -> SegmentedLog.open(disk, Workload.SETTINGS).close());
-      assertThat(verdict.sound()).as("round %d: %s", i, verdict).isEqualTo(refusal == null);
-      if (refusal != null) {
-        assertThat(refusal).isInstanceOf(DamagedLogException.class);
+      Throwable rejection =
+          catchThrowable(() -> SegmentedLog.open(disk, Workload.SETTINGS).close());
+      assertThat(verdict.isIntact()).as("round %d: %s", i, verdict).isEqualTo(rejection == null);
+      if (rejection != null) {
+        assertThat(rejection).isInstanceOf(DamagedLogException.class);
       }
     }
   }

@@ -43,7 +43,7 @@ class ConcurrentReadTest {
           threads.submit(() -> {
             while (!done.get()) {
               LogScanner.Verdict verdict = LogScanner.of(directory).verify();
-              assertThat(verdict.sound()).as("%s", verdict).isTrue();
+              assertThat(verdict.isIntact()).as("%s", verdict).isTrue();
             }
             return null;
           });

@@ -7,7 +7,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.testing.Effort;
@@ -33,15 +33,15 @@ public class CrashPointsTest {
 
   public static final Bytes LARGE = Bytes.wrap(new byte[1700]);
 
-  public static final List<Fate> FATES =
+  public static final List<CrashOutcome> FATES =
       List.of(
-          Fate.ALL_LOST,
-          Fate.ALL_KEPT,
-          Fate.NAMES_LOST,
-          Fate.BYTES_LOST,
-          Fate.HEAD_LOST,
-          Fate.END_LOST,
-          Fate.STRIPES);
+          CrashOutcome.ALL_LOST,
+          CrashOutcome.ALL_KEPT,
+          CrashOutcome.NAMES_LOST,
+          CrashOutcome.BYTES_LOST,
+          CrashOutcome.HEAD_LOST,
+          CrashOutcome.END_LOST,
+          CrashOutcome.STRIPES);
 
   private int crashPoints;
 
@@ -72,12 +72,12 @@ public class CrashPointsTest {
     Workload workload = Workload.run(seed, 25, seed < 0);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i <= workload.operations.size(); i++) {
-      for (Fate fate : FATES) {
-        recovers(workload, disk.powerCut(fate), i, "power failure before operation " + i);
+      for (CrashOutcome fate : FATES) {
+        recovers(workload, disk.afterPowerFailure(fate), i, "power failure before operation " + i);
       }
       for (int j = 0; j < 5; j++) {
-        Fate fate = Fate.random(1000 * seed + 5L * i + j);
-        recovers(workload, disk.powerCut(fate), i, "power failure before operation " + i);
+        CrashOutcome fate = CrashOutcome.random(1000 * seed + 5L * i + j);
+        recovers(workload, disk.afterPowerFailure(fate), i, "power failure before operation " + i);
       }
       if (i < workload.operations.size()) {
         disk.redo(workload.operations.get(i));
@@ -95,15 +95,22 @@ public class CrashPointsTest {
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
       if (i % 7 == 0) {
-        Recording first = new Recording(disk.powerCut(Fate.random(i)));
+        Recording first = new Recording(disk.afterPowerFailure(CrashOutcome.random(i)));
         try (SegmentedLog log = SegmentedLog.open(first.disk, Workload.SETTINGS)) {
           assertThat(workload.allowed(State.of(log), i)).isTrue();
         }
         MemoryDisk second = first.before;
         for (int j = 0; j < first.operations.size(); j++) {
-          recovers(workload, second.powerCut(Fate.random(j)), i, "power failure in recovery, " + j);
           recovers(
-              workload, second.powerCut(Fate.NAMES_LOST), i, "power failure in recovery, " + j);
+              workload,
+              second.afterPowerFailure(CrashOutcome.random(j)),
+              i,
+              "power failure in recovery, " + j);
+          recovers(
+              workload,
+              second.afterPowerFailure(CrashOutcome.NAMES_LOST),
+              i,
+              "power failure in recovery, " + j);
           second.redo(first.operations.get(j));
         }
       }
@@ -136,7 +143,7 @@ public class CrashPointsTest {
       throw new AssertionError(when, e);
     }
     // Recovered records, and those acknowledged since, are durable (rule D6).
-    MemoryDisk cut = disk.powerCut(Fate.ALL_LOST);
+    MemoryDisk cut = disk.afterPowerFailure(CrashOutcome.ALL_LOST);
     try (SegmentedLog log = SegmentedLog.open(cut, Workload.SETTINGS)) {
       assertThat(State.of(log)).as(when).isEqualTo(state);
     }
@@ -144,7 +151,7 @@ public class CrashPointsTest {
 
   /** Returns the disk after each predefined power failure outcome. */
   static List<MemoryDisk> cuts(MemoryDisk disk) {
-    return FATES.stream().map(disk::powerCut).toList();
+    return FATES.stream().map(disk::afterPowerFailure).toList();
   }
 
   private static final class Recording {

@@ -43,16 +43,16 @@ public class DamageTest {
       for (int at = 0; at < 4096; at++) {
         int bit = at % 8;
         int position = at;
-        Throwable refusal = openDamaged(disk -> disk.bytes(name)[position] ^= (byte) (1 << bit));
+        Throwable rejection = openDamaged(disk -> disk.bytes(name)[position] ^= (byte) (1 << bit));
         boolean counts = counting.get(at);
         // The first sector after the end could be a batch with a corrupt header, so it may be
         // rejected too.
         if (at < used || at >= used + SECTOR_BYTES) {
-          assertThat(refusal != null)
+          assertThat(rejection != null)
               .as("%s: bit %d of byte %d flipped, %d bytes used", name, bit, at, used)
               .isEqualTo(counts);
         }
-        if (refusal instanceof DamagedLogException damage) {
+        if (rejection instanceof DamagedLogException damage) {
           assertThat(damage.file()).isIn(name, nextName(name));
           assertThat(damage.offset())
               .isBetween(damage.file().equals(name) ? at - 2048L : 0L, (long) at);
@@ -88,9 +88,9 @@ public class DamageTest {
         // is written after the next segment.
         boolean looksTorn = (last || secondLast) && at >= lastBatch(name);
         int from = at;
-        Throwable refusal =
+        Throwable rejection =
             openDamaged(disk -> unwrite(disk.bytes(name), from, SECTOR_BYTES), last && looksTorn);
-        assertThat(refusal == null).as("%s: lost sector at %d", name, at).isEqualTo(looksTorn);
+        assertThat(rejection == null).as("%s: lost sector at %d", name, at).isEqualTo(looksTorn);
       }
     }
   }
@@ -236,7 +236,7 @@ public class DamageTest {
     MemoryDisk disk = workload.disk.copy();
     damage.accept(disk);
     LogScanner.Verdict verdict = LogScanner.of(disk).verify();
-    Throwable refusal =
+    Throwable rejection =
         catchThrowable(() -> {
           try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
             State state = State.of(log);
@@ -246,11 +246,11 @@ public class DamageTest {
             assertThat(verdict.lastIndex()).isEqualTo(log.lastIndex());
           }
         });
-    if (refusal != null) {
-      assertThat(refusal).isInstanceOf(DamagedLogException.class);
+    if (rejection != null) {
+      assertThat(rejection).isInstanceOf(DamagedLogException.class);
     }
-    assertThat(verdict.sound()).as("%s", verdict).isEqualTo(refusal == null);
-    return refusal;
+    assertThat(verdict.isIntact()).as("%s", verdict).isEqualTo(rejection == null);
+    return rejection;
   }
 
   private static void assertThatDeletes(MemoryDisk disk, String name) {
@@ -270,7 +270,7 @@ public class DamageTest {
     SegmentImage image = image(name);
     Sectors sectors = new Sectors(SETTINGS.owner(), SegmentHeader.idOf(name));
     int used = image.content().limit();
-    while (image.isUnreached(sectors, used - Sectors.CONTENT_BYTES)) {
+    while (image.isUnwritten(sectors, used - Sectors.CONTENT_BYTES)) {
       used -= Sectors.CONTENT_BYTES;
     }
     return Sectors.position(used);

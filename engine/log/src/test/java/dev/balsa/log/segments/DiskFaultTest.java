@@ -12,7 +12,7 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import java.io.IOException;
@@ -41,17 +41,17 @@ class DiskFaultTest {
   @ParameterizedTest
   @EnumSource
   void errorAtAnyOperationFailsLogWithoutDataLoss(Done done) throws IOException {
-    anErrorAtEveryOperation(done, false);
+    injectErrorAtEveryOperation(done, false);
   }
 
   /** Injects the errors while snapshots are written and received and segments are deleted. */
   @ParameterizedTest
   @EnumSource
   void errorAtAnyOperationLosesNoSnapshot(Done done) throws IOException {
-    anErrorAtEveryOperation(done, true);
+    injectErrorAtEveryOperation(done, true);
   }
 
-  private static void anErrorAtEveryOperation(Done done, boolean snapshots) throws IOException {
+  private static void injectErrorAtEveryOperation(Done done, boolean snapshots) throws IOException {
     int failures = 0;
     for (int at = 0; ; at++) {
       Workload workload = Workload.on(snapshots ? 3 : 7, snapshots);
@@ -70,8 +70,14 @@ class DiskFaultTest {
       failures++;
       workload.disk.listen(operation -> {});
       assertRecovers(workload, workload.disk.copy(), "restart after operation " + at);
-      assertRecovers(workload, workload.disk.powerCut(Fate.ALL_LOST), "power failure after " + at);
-      assertRecovers(workload, workload.disk.powerCut(Fate.STRIPES), "power failure after " + at);
+      assertRecovers(
+          workload,
+          workload.disk.afterPowerFailure(CrashOutcome.ALL_LOST),
+          "power failure after " + at);
+      assertRecovers(
+          workload,
+          workload.disk.afterPowerFailure(CrashOutcome.STRIPES),
+          "power failure after " + at);
     }
     assertThat(failures).isGreaterThan(60);
   }
@@ -144,7 +150,7 @@ class DiskFaultTest {
    */
   @Test
   void recoversFromFullDiskAtAnyOperation() throws IOException {
-    int refused = 0;
+    int rejected = 0;
     for (int at = 0; at < 400; at++) {
       Workload workload = Workload.on(11, false);
       Full full = new Full(at);
@@ -153,7 +159,7 @@ class DiskFaultTest {
       try {
         log = SegmentedLog.open(workload.disk, Workload.SETTINGS);
       } catch (DiskFullException e) {
-        refused++;
+        rejected++;
         workload.disk.listen(operation -> {});
         assertRecovers(workload, workload.disk.copy(), "restart after " + at);
         continue;
@@ -162,7 +168,7 @@ class DiskFaultTest {
         try {
           workload.step(log);
         } catch (DiskFullException e) {
-          refused++;
+          rejected++;
           assertThat(e).hasMessageContaining("Free some disk space");
           assertThat(workload.allowed(State.of(log).entries())).isTrue();
           assertRecovers(workload, workload.disk.copy(), "restart after " + at);
@@ -175,7 +181,7 @@ class DiskFaultTest {
       log.close();
       assertRecovers(workload, workload.disk.copy(), "restart after " + at);
     }
-    assertThat(refused).isGreaterThan(10);
+    assertThat(rejected).isGreaterThan(10);
   }
 
   private static void assertStopped(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
@@ -194,7 +200,8 @@ class DiskFaultTest {
     }
     // Recovered data survives an immediate power failure, whatever the failed sync left in the
     // cache (rule D6).
-    try (SegmentedLog log = SegmentedLog.open(disk.powerCut(Fate.ALL_LOST), Workload.SETTINGS)) {
+    try (SegmentedLog log =
+        SegmentedLog.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST), Workload.SETTINGS)) {
       assertThat(State.of(log)).as(when).isEqualTo(state);
     }
   }
@@ -266,7 +273,7 @@ class DiskFaultTest {
 
   @Test
   void enforcesMaximumEntrySize() throws IOException {
-    LogSettings settings = Workload.SETTINGS.withSizes(4096, LogSettings.recordBytesMost(4096));
+    LogSettings settings = Workload.SETTINGS.withSizes(4096, LogSettings.recordBytesLimit(4096));
     MemoryDisk disk = new MemoryDisk();
     Entry greatest = entry(1, settings.recordBytesMax());
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {

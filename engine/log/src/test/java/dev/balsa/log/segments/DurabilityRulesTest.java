@@ -12,7 +12,7 @@ import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.listing.LogScanner;
@@ -110,8 +110,13 @@ class DurabilityRulesTest {
       });
       assertThatThrownBy(log::sync).hasMessage("power failure");
     }
-    for (Fate fate : List.of(Fate.ALL_LOST, Fate.HEAD_LOST, Fate.END_LOST, Fate.STRIPES)) {
-      try (SegmentedLog log = SegmentedLog.open(disk.powerCut(fate), SETTINGS)) {
+    for (CrashOutcome fate :
+        List.of(
+            CrashOutcome.ALL_LOST,
+            CrashOutcome.HEAD_LOST,
+            CrashOutcome.END_LOST,
+            CrashOutcome.STRIPES)) {
+      try (SegmentedLog log = SegmentedLog.open(disk.afterPowerFailure(fate), SETTINGS)) {
         assertThat(log.lastIndex()).isLessThan(3);
         assertThat(log.read(1, 1)).containsExactly(command(1, 1, "acknowledged"));
       }
@@ -143,8 +148,8 @@ class DurabilityRulesTest {
     }
     assertThat(writes).as("one for each batch").hasSize(2);
     for (int lost = 0; lost < writes.size(); lost++) {
-      MemoryDisk left = disk.powerCut(without(lost));
-      assertThat(LogScanner.of(left).verify().sound()).as("batch %d is lost", lost).isTrue();
+      MemoryDisk left = disk.afterPowerFailure(without(lost));
+      assertThat(LogScanner.of(left).verify().isIntact()).as("batch %d is lost", lost).isTrue();
       try (SegmentedLog log = SegmentedLog.open(left, SETTINGS)) {
         assertThat(log.lastIndex()).isEqualTo(1 + lost);
       }
@@ -152,8 +157,8 @@ class DurabilityRulesTest {
   }
 
   /** Returns an outcome that loses only the given write. */
-  private static Fate without(int lost) {
-    return new Fate() {
+  private static CrashOutcome without(int lost) {
+    return new CrashOutcome() {
       @Override
       public boolean keeps(int write, int sector, int sectors) {
         return write != lost;
@@ -261,7 +266,8 @@ class DurabilityRulesTest {
     try (SegmentedLog log = SegmentedLog.open(restarted, SETTINGS)) {
       assertThat(log.lastIndex()).isEqualTo(1);
     }
-    try (SegmentedLog log = SegmentedLog.open(restarted.powerCut(Fate.ALL_LOST), SETTINGS)) {
+    try (SegmentedLog log =
+        SegmentedLog.open(restarted.afterPowerFailure(CrashOutcome.ALL_LOST), SETTINGS)) {
       assertThat(log.read(1, 1)).containsExactly(command(1, 1, "only in the cache"));
     }
   }

@@ -10,7 +10,7 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import java.io.IOException;
@@ -172,7 +172,8 @@ class KnownBugsTest {
     }
     MemoryDisk again = new MemoryDisk();
     for (int i = 0; i < operations.size(); i++) {
-      for (MemoryDisk left : List.of(again.copy(), again.powerCut(Fate.ALL_LOST))) {
+      for (MemoryDisk left :
+          List.of(again.copy(), again.afterPowerFailure(CrashOutcome.ALL_LOST))) {
         try (SegmentedLog log = SegmentedLog.open(left, SETTINGS)) {
           assertThat(log.recovered().hardState().term())
               .isBetween(synced.get(i), synced.get(i) + 1);

@@ -52,7 +52,7 @@ final class LogSpeed {
   private static void print(Path directory, int syncs, int entries, int bytes, boolean ahead)
       throws IOException {
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
-        SegmentedLog log = data.openLog(LogSettings.STANDARD);
+        SegmentedLog log = data.openLog(LogSettings.DEFAULT);
         Maker maker = ahead ? new Maker(log.nextSegment()) : null) {
       log.append(new HardState(1, 1), List.of());
       Bytes payload = Bytes.wrap(new byte[bytes]);
@@ -96,14 +96,14 @@ final class LogSpeed {
 
     Maker(NextSegment next) {
       this.next = next;
-      next.leaveToMaker(() -> {});
+      next.delegatePreallocation(() -> {});
       this.thread = Thread.ofPlatform().start(this::run);
     }
 
     private void run() {
       try {
         while (!closed) {
-          if (!next.makePiece()) {
+          if (!next.preallocateChunk()) {
             LockSupport.parkNanos(200_000);
           }
         }

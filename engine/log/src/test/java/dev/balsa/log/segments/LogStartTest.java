@@ -18,7 +18,7 @@ import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
-import dev.balsa.log.faults.Fate;
+import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
 import dev.balsa.log.listing.LogItem;
@@ -104,23 +104,23 @@ class LogStartTest {
   @Test
   void rejectsInvalidStartWithoutChanges() throws IOException {
     try (SegmentedLog log = discarded()) {
-      assertRefused(log, new LogId(50, 1), List.of(), "moves from");
-      assertRefused(log, new LogId(49, 1), List.of(), "moves from");
-      assertRefused(log, new LogId(120, 2), List.of(), "has term 2, but the current term is 1");
+      assertRejected(log, new LogId(50, 1), List.of(), "moves from");
+      assertRejected(log, new LogId(49, 1), List.of(), "moves from");
+      assertRejected(log, new LogId(120, 2), List.of(), "has term 2, but the current term is 1");
       List<Entry> hole = List.of(command(122, 1, "a"));
-      assertRefused(log, new LogId(120, 1), hole, "entry 122 of term 1 follows");
-      assertRefused(log, new LogId(60, 1), List.of(command(60, 1, "a")), "entry 60 of term 1");
-      assertRefused(log, null, List.of(command(50, 1, "a")), "precedes the start of the log");
+      assertRejected(log, new LogId(120, 1), hole, "entry 122 of term 1 follows");
+      assertRejected(log, new LogId(60, 1), List.of(command(60, 1, "a")), "entry 60 of term 1");
+      assertRejected(log, null, List.of(command(50, 1, "a")), "precedes the start of the log");
       assertThat(log.lastIndex()).isEqualTo(100);
       assertThat(log.start()).isEqualTo(new LogId(50, 1));
     }
   }
 
-  private static void assertRefused(
-      SegmentedLog log, LogId start, List<Entry> entries, String why) {
+  private static void assertRejected(
+      SegmentedLog log, LogId start, List<Entry> entries, String reason) {
     assertThatThrownBy(() -> log.append(null, start, entries))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Test
@@ -178,10 +178,10 @@ class LogStartTest {
     try (SegmentedLog log = log(disk, SETTINGS, 400)) {
       take(log, meta(400, 1), content(400, LENGTH));
       start(log, 400, 1);
-      AtomicBoolean refused = new AtomicBoolean();
+      AtomicBoolean rejected = new AtomicBoolean();
       disk.listen(operation -> {
         if (operation instanceof Operation.Create && segments().size() > 5) {
-          refused.set(true);
+          rejected.set(true);
           throw new DiskFullException("no space left on device");
         }
       });
@@ -189,7 +189,7 @@ class LogStartTest {
         log.append(null, List.of(command(index, 1, "y".repeat(1700))));
       }
       log.sync();
-      assertThat(refused).isTrue();
+      assertThat(rejected).isTrue();
       assertThat(log.durableIndex()).isEqualTo(407);
     }
   }
@@ -234,9 +234,9 @@ class LogStartTest {
     missing.delete(name);
     String wanted = SnapshotHeader.fileName(50, 1);
     assertDamaged(missing, wanted, "the log starts after entry 50 of term 1", "there is none");
-    MemoryDisk rotten = disk.copy();
-    rotten.bytes(name)[512 + 512 + 20] ^= 1;
-    assertDamaged(rotten, name, "at byte 650", "this one is corrupt: chunk 2");
+    MemoryDisk corrupt = disk.copy();
+    corrupt.bytes(name)[512 + 512 + 20] ^= 1;
+    assertDamaged(corrupt, name, "at byte 650", "this one is corrupt: chunk 2");
     MemoryDisk early = disk.copy();
     early.delete(name);
     early.put(SnapshotHeader.fileName(meta(49, 1)), snapshotFile(meta(49, 1)));
@@ -255,10 +255,10 @@ class LogStartTest {
     String newer = SnapshotHeader.fileName(meta(60, 1));
     disk.put(older, snapshotFile(meta(50, 1)));
     disk.bytes(newer)[600] ^= 1;
-    assertThat(LogScanner.of(disk).verify().sound()).isTrue();
+    assertThat(LogScanner.of(disk).verify().isIntact()).isTrue();
     assertThat(LogScanner.of(disk).verify().findings())
         .containsExactly(
-            new LogItem.SnapshotUseless(newer, 573, "chunk 1 does not match its checksum"));
+            new LogItem.UnusableSnapshot(newer, 573, "chunk 1 does not match its checksum"));
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       assertThat(log.recovered().snapshot()).isEqualTo(meta(50, 1));
       assertThat(disk.list()).contains(older).doesNotContain(newer);
@@ -309,7 +309,8 @@ class LogStartTest {
           assertThat(state).as("after %s", operation).isIn(old, installed);
           assertThat(state.equals(installed) || !committed).as("after %s", operation).isTrue();
         }
-        try (SegmentedLog log = SegmentedLog.open(one.powerCut(Fate.ALL_LOST), SETTINGS)) {
+        try (SegmentedLog log =
+            SegmentedLog.open(one.afterPowerFailure(CrashOutcome.ALL_LOST), SETTINGS)) {
           assertThat(State.of(log)).as("after %s, twice", operation).isEqualTo(state);
         }
       }
@@ -415,7 +416,7 @@ class LogStartTest {
         .hasMessageContainingAll(texts);
     disk.listen(operation -> {});
     LogScanner.Verdict verdict = LogScanner.of(disk).verify();
-    assertThat(verdict.sound()).isFalse();
+    assertThat(verdict.isIntact()).isFalse();
     assertThat(verdict.findings()).extracting(LogItem::file).contains(file);
   }
 }

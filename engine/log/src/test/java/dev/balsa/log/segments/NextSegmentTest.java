@@ -47,13 +47,13 @@ class NextSegmentTest {
   void logWritesOnlyHeaderIntoPreallocatedSegment() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.leaveToMaker(() -> {});
-      assertThat(next.isWanted()).isFalse();
+      next.delegatePreallocation(() -> {});
+      assertThat(next.needsPreallocation()).isFalse();
       write(log);
-      assertThat(next.isWanted()).isTrue();
-      assertThat(next.makePiece()).isTrue();
-      assertThat(next.isWanted()).isFalse();
-      assertThat(next.makePiece()).isFalse();
+      assertThat(next.needsPreallocation()).isTrue();
+      assertThat(next.preallocateChunk()).isTrue();
+      assertThat(next.needsPreallocation()).isFalse();
+      assertThat(next.preallocateChunk()).isFalse();
       List<Integer> writes = new ArrayList<>();
       disk.listen(operation -> {
         if (operation instanceof Operation.Write write) {
@@ -65,7 +65,7 @@ class NextSegmentTest {
         write(log);
       }
       assertThat(writes).contains(Sectors.SECTOR_BYTES).allMatch(bytes -> bytes < 1500);
-      assertThat(next.isWanted()).as("the one after it").isTrue();
+      assertThat(next.needsPreallocation()).as("the one after it").isTrue();
     }
   }
 
@@ -74,7 +74,7 @@ class NextSegmentTest {
   void preallocationErrorFailsLog() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.leaveToMaker(() -> {});
+      next.delegatePreallocation(() -> {});
       write(log);
       disk.listen(operation -> {
         if (operation instanceof Operation.Sync sync) {
@@ -82,9 +82,9 @@ class NextSegmentTest {
           throw new IOException("input/output error");
         }
       });
-      assertThatThrownBy(next::makePiece).hasMessage("input/output error");
+      assertThatThrownBy(next::preallocateChunk).hasMessage("input/output error");
       disk.listen(operation -> {});
-      assertThat(next.isWanted()).isFalse();
+      assertThat(next.needsPreallocation()).isFalse();
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 5; i++) {
@@ -100,7 +100,7 @@ class NextSegmentTest {
   void logReportsFullDiskAndRetries() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.leaveToMaker(() -> {});
+      next.delegatePreallocation(() -> {});
       write(log);
       disk.listen(operation -> {
         if (operation instanceof Operation.Create) {
@@ -108,12 +108,12 @@ class NextSegmentTest {
         }
       });
       assertThat(log.isFull()).isFalse();
-      assertThat(next.makePiece()).isTrue();
-      assertThat(next.isWanted()).isFalse();
+      assertThat(next.preallocateChunk()).isTrue();
+      assertThat(next.needsPreallocation()).isFalse();
       assertThat(log.isFull()).isTrue();
-      assertThat(log.makeRoom()).isFalse();
+      assertThat(log.tryAllocate()).isFalse();
       disk.listen(operation -> {});
-      assertThat(log.makeRoom()).isTrue();
+      assertThat(log.tryAllocate()).isTrue();
       assertThat(log.isFull()).isFalse();
       write(log);
     }
@@ -125,8 +125,8 @@ class NextSegmentTest {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS.withSizes(12 << 20, 1800))) {
       log.append(new HardState(1, 1), List.of());
       NextSegment next = log.nextSegment();
-      next.leaveToMaker(() -> {});
-      while (!next.isWanted()) {
+      next.delegatePreallocation(() -> {});
+      while (!next.needsPreallocation()) {
         write(log);
       }
       AtomicInteger pieces = new AtomicInteger();
@@ -146,7 +146,7 @@ class NextSegmentTest {
       CompletableFuture<Void> making =
           CompletableFuture.runAsync(() -> {
             try {
-              while (next.makePiece()) {}
+              while (next.preallocateChunk()) {}
             } catch (IOException e) {
               throw new AssertionError(e);
             }
@@ -167,7 +167,7 @@ class NextSegmentTest {
     List<Entry> entries = new ArrayList<>();
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), settings)) {
       NextSegment next = log.nextSegment();
-      next.leaveToMaker(() -> {});
+      next.delegatePreallocation(() -> {});
       log.append(new HardState(1, 1), List.of());
       CompletableFuture<Void> writing =
           CompletableFuture.runAsync(() -> {
@@ -182,7 +182,7 @@ class NextSegmentTest {
             }
           });
       while (!writing.isDone()) {
-        next.makePiece();
+        next.preallocateChunk();
       }
       writing.get();
     }

@@ -28,9 +28,9 @@ class RecentEntriesTest {
       List<Entry> all = recentEntries.all();
       assertThat(all).isEqualTo(log.subList(log.size() - all.size(), log.size()));
       assertThat(Entry.sizeBytes(all)).isLessThanOrEqualTo(bytesMax);
-      assertThat(recentEntries.holds(log.size() + 1)).isFalse();
-      assertThat(recentEntries.holds(log.size() - all.size())).isFalse();
-      assertThat(recentEntries.holds(log.size())).isEqualTo(!all.isEmpty());
+      assertThat(recentEntries.contains(log.size() + 1)).isFalse();
+      assertThat(recentEntries.contains(log.size() - all.size())).isFalse();
+      assertThat(recentEntries.contains(log.size())).isEqualTo(!all.isEmpty());
     }
   }
 

@@ -92,9 +92,9 @@ class ScrubTest {
         disk.bytes(second)[at] ^= 4;
         try (Scrub scrub = log.scrub()) {
           Throwable complaint = catchThrowable(() -> round(scrub, 1000));
-          Throwable refusal =
+          Throwable rejection =
               catchThrowable(() -> SegmentedLog.open(disk.copy(), SETTINGS).close());
-          assertThat(complaint == null).as("byte %d", at).isEqualTo(refusal == null);
+          assertThat(complaint == null).as("byte %d", at).isEqualTo(rejection == null);
           if (complaint != null) {
             found++;
             assertThat(complaint).isInstanceOf(DamagedLogException.class);

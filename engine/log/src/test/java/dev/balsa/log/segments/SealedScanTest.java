@@ -51,12 +51,12 @@ class SealedScanTest {
     for (int at = 0; at < file.length; at += pieceBytes) {
       scan.add(ByteBuffer.wrap(file, at, Math.min(pieceBytes, file.length - at)));
     }
-    return scan.isSound();
+    return scan.isIntact();
   }
 
   private static boolean isSoundAsAWhole(byte[] bytes) {
     SegmentImage file = new SegmentImage(ByteBuffer.wrap(bytes.clone()));
-    if (file.complaint() != null) {
+    if (file.headerError() != null) {
       return false;
     }
     SegmentHeader header = SegmentHeader.decode(file.content());
@@ -99,7 +99,7 @@ class SealedScanTest {
     assertThat(sound).isEmpty();
     SealedScan stopped = new SealedScan(SETTINGS, 1, segment.length);
     stopped.add(ByteBuffer.wrap(segment, 0, segment.length / 2));
-    assertThat(stopped.isSound()).isFalse();
+    assertThat(stopped.isIntact()).isFalse();
   }
 
   @Test
@@ -113,6 +113,6 @@ class SealedScanTest {
   private boolean soundFor(LogSettings settings, long id) {
     SealedScan scan = new SealedScan(settings, id, segment.length);
     scan.add(ByteBuffer.wrap(segment));
-    return scan.isSound();
+    return scan.isIntact();
   }
 }

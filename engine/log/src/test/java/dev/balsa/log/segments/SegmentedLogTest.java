@@ -83,12 +83,12 @@ public class SegmentedLogTest {
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), SMALL)) {
       log.append(new HardState(2, 1), List.of(command(1, 2, "a")));
       log.sync();
-      assertRefused(log, null, command(3, 2, "hole"), "entry 3 follows entry 1");
-      assertRefused(log, null, command(2, 1, "old term"), "term 1 after term 2");
-      assertRefused(log, new HardState(1, 1), command(2, 2, "b"), "term 1 follows term 2");
-      assertRefused(log, new HardState(2, 3), command(2, 2, "b"), "changes from 1 to 3");
-      assertRefused(log, null, command(2, 3, "b"), "has term 3, but the current term is 2");
-      assertRefused(
+      assertRejected(log, null, command(3, 2, "hole"), "entry 3 follows entry 1");
+      assertRejected(log, null, command(2, 1, "old term"), "term 1 after term 2");
+      assertRejected(log, new HardState(1, 1), command(2, 2, "b"), "term 1 follows term 2");
+      assertRejected(log, new HardState(2, 3), command(2, 2, "b"), "changes from 1 to 3");
+      assertRejected(log, null, command(2, 3, "b"), "has term 3, but the current term is 2");
+      assertRejected(
           log,
           null,
           command(2, 2, "x".repeat(1501)),
@@ -123,11 +123,11 @@ public class SegmentedLogTest {
     }
   }
 
-  private static void assertRefused(
-      SegmentedLog log, HardState hardState, Entry entry, String why) {
+  private static void assertRejected(
+      SegmentedLog log, HardState hardState, Entry entry, String reason) {
     assertThatThrownBy(() -> log.append(hardState, List.of(entry)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   public static Entry command(long index, long term, String text) {

@@ -17,9 +17,9 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.Checksum;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.snapshots.ChunkTable;
-import dev.balsa.log.snapshots.SnapshotEnd;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReceiver;
+import dev.balsa.log.snapshots.SnapshotTrailer;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,13 +50,13 @@ class SnapshotFormatTest {
   }
 
   /** Returns the bytes of a file in transfer order. */
-  static byte[] travelling(byte[] file, int tableChunks) {
+  static byte[] inTransferOrder(byte[] file, int tableChunks) {
     int tableBytes = (int) ChunkTable.bytes(tableChunks);
-    int end = file.length - SnapshotEnd.BYTES;
+    int end = file.length - SnapshotTrailer.BYTES;
     int header = SnapshotHeader.BYTES_MIN;
     return ByteBuffer.allocate(file.length)
         .put(file, 0, header)
-        .put(file, end, SnapshotEnd.BYTES)
+        .put(file, end, SnapshotTrailer.BYTES)
         .put(file, end - tableBytes, tableBytes)
         .put(file, header, end - tableBytes - header)
         .array();
@@ -119,12 +119,12 @@ class SnapshotFormatTest {
     int chunks = ByteBuffer.wrap(file).getInt(file.length - 4);
     int tableBytes = (int) ChunkTable.bytes(chunks);
     ByteBuffer table =
-        ByteBuffer.wrap(file, file.length - SnapshotEnd.BYTES - tableBytes, tableBytes).slice();
+        ByteBuffer.wrap(file, file.length - SnapshotTrailer.BYTES - tableBytes, tableBytes).slice();
     table.putInt(0, contentBytes);
     table.putInt(tableBytes - 4, new Checksum(5, 1).of(table, 0, tableBytes - 4));
     assertThatThrownBy(() -> sender.snapshots().openNewest())
         .isInstanceOf(DamagedSnapshotException.class);
-    byte[] sent = travelling(file, chunks);
+    byte[] sent = inTransferOrder(file, chunks);
     SnapshotReceiver arriving = receiver.snapshots().receive(NEW, sent.length);
     assertThatThrownBy(() -> arriving.write(0, ByteBuffer.wrap(sent)))
         .isInstanceOf(DamagedSnapshotException.class);
@@ -132,15 +132,15 @@ class SnapshotFormatTest {
 
   /** The fingerprint count exceeds the limit or does not fit in the file. */
   @ParameterizedTest
-  @ValueSource(ints = {-1, 1, 10_000, LogSettings.SNAPSHOT_FINGERPRINTS_MOST + 1})
+  @ValueSource(ints = {-1, 1, 10_000, LogSettings.SNAPSHOT_FINGERPRINTS_MAX + 1})
   void rejectsInvalidTableLength(int chunks) throws IOException {
     take(sender, NEW, new byte[100]);
     byte[] file = file(senders, NEW);
-    ByteBuffer end = ByteBuffer.wrap(file, file.length - SnapshotEnd.BYTES, 32).slice();
+    ByteBuffer end = ByteBuffer.wrap(file, file.length - SnapshotTrailer.BYTES, 32).slice();
     end.putInt(28, chunks == 1 ? 2 : chunks).putInt(0, new Checksum(5, 1).of(end, 4, 32));
     assertThatThrownBy(() -> sender.snapshots().openNewest())
         .isInstanceOf(DamagedSnapshotException.class);
-    byte[] sent = travelling(file, 1);
+    byte[] sent = inTransferOrder(file, 1);
     SnapshotReceiver arriving = receiver.snapshots().receive(NEW, sent.length);
     assertThatThrownBy(() -> arriving.write(0, ByteBuffer.wrap(sent)))
         .isInstanceOf(DamagedSnapshotException.class);

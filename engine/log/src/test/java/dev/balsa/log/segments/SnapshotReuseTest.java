@@ -16,12 +16,12 @@ import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.disk.Checksum;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
-import dev.balsa.log.snapshots.SnapshotEnd;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotLayout;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotReceiver;
 import dev.balsa.log.snapshots.SnapshotScan;
+import dev.balsa.log.snapshots.SnapshotTrailer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,12 +92,12 @@ class SnapshotReuseTest {
   }
 
   private static void finish(SnapshotReader reader, SnapshotReceiver receiver) throws IOException {
-    while (receiver.isTaking()) {
-      assertThat(receiver.wanted(64)).isEmpty();
-      receiver.takeOwn(1000);
+    while (receiver.isCopying()) {
+      assertThat(receiver.missingRanges(64)).isEmpty();
+      receiver.copyLocalChunks(1000);
     }
     while (!receiver.isComplete()) {
-      for (ByteRange range : receiver.wanted(3)) {
+      for (ByteRange range : receiver.missingRanges(3)) {
         send(reader, receiver, range);
       }
     }
@@ -248,13 +248,13 @@ class SnapshotReuseTest {
       SnapshotReceiver arriving = receiver.snapshots().receive(NEW, reader.sizeBytes());
       send(reader, arriving, new ByteRange(0, reader.outlineBytes()));
       SnapshotLayout layout = reader.scan().layout();
-      long rotten = 0;
+      long corrupt = 0;
       for (int chunk = 0; chunk < chunks; chunk++) {
         file(receivers, OLD)[(int) layout.startOf(chunk) + 40] ^= 1;
-        rotten += layout.startOf(chunk + 1) - layout.startOf(chunk);
+        corrupt += layout.startOf(chunk + 1) - layout.startOf(chunk);
       }
       finish(reader, arriving);
-      assertThat(sentBytes(arriving)).isEqualTo(reader.outlineBytes() + rotten);
+      assertThat(sentBytes(arriving)).isEqualTo(reader.outlineBytes() + corrupt);
       assertCommits(arriving);
     }
   }
@@ -290,7 +290,7 @@ class SnapshotReuseTest {
     take(receiver, OLD, content());
     take(sender, NEW, content());
     byte[] own = file(receivers, OLD);
-    own[own.length - SnapshotEnd.BYTES - 10] ^= 1;
+    own[own.length - SnapshotTrailer.BYTES - 10] ^= 1;
     SnapshotReceiver arrived = exchange(sender, receiver);
     assertThat(arrived.reusedBytes()).isZero();
     assertCommits(arrived);
@@ -303,7 +303,7 @@ class SnapshotReuseTest {
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
       SnapshotReceiver arriving = receiver.snapshots().receive(NEW, reader.sizeBytes());
       send(reader, arriving, new ByteRange(0, reader.outlineBytes()));
-      arriving.takeOwn(1000);
+      arriving.copyLocalChunks(1000);
       take(receiver, OLD, new byte[10]);
       assertThat(receivers.list()).contains(SnapshotHeader.fileName(meta(2, 1)));
       finish(reader, arriving);
@@ -320,7 +320,7 @@ class SnapshotReuseTest {
     try (SnapshotReader reader = sender.snapshots().openNewest()) {
       SnapshotReceiver arriving = receiver.snapshots().receive(NEW, reader.sizeBytes());
       send(reader, arriving, new ByteRange(0, reader.outlineBytes()));
-      arriving.takeOwn(1000);
+      arriving.copyLocalChunks(1000);
       assertThatThrownBy(() -> arriving.write(arriving.position(), ByteBuffer.allocate(1)))
           .isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(arriving::commit).isInstanceOf(IllegalStateException.class);

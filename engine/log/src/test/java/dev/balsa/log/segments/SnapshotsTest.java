@@ -1,7 +1,7 @@
 package dev.balsa.log.segments;
 
 import static dev.balsa.log.segments.SegmentedLogTest.command;
-import static dev.balsa.log.segments.SnapshotFormatTest.travelling;
+import static dev.balsa.log.segments.SnapshotFormatTest.inTransferOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -204,7 +204,7 @@ public class SnapshotsTest {
 
   @Test
   void rejectsSnapshotWithUnexpectedMetadata() throws IOException {
-    byte[] sent = travelling(file(SETTINGS, meta(5, 1), 900), 2);
+    byte[] sent = inTransferOrder(file(SETTINGS, meta(5, 1), 900), 2);
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 2)) {
       SnapshotMeta voters = new SnapshotMeta(5, 1, new Configuration(List.of(1L)));
@@ -213,7 +213,7 @@ public class SnapshotsTest {
             .isInstanceOf(DamagedSnapshotException.class);
       }
       LogSettings elsewhere = SETTINGS.withGroup(4);
-      byte[] group = travelling(file(elsewhere, meta(5, 1), 900), 2);
+      byte[] group = inTransferOrder(file(elsewhere, meta(5, 1), 900), 2);
       assertThatThrownBy(() -> receive(log, meta(5, 1), group))
           .isInstanceOf(DamagedSnapshotException.class)
           .hasMessageContaining("group 4, not 3");
@@ -232,13 +232,13 @@ public class SnapshotsTest {
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, settings, 7)) {
       for (int at = 0; at < sound.length; at++) {
-        byte[] rotten = sound.clone();
-        rotten[at] ^= 16;
-        byte[] sent = travelling(rotten, 3);
+        byte[] corrupt = sound.clone();
+        corrupt[at] ^= 16;
+        byte[] sent = inTransferOrder(corrupt, 3);
         assertThat(catchThrowable(() -> receive(log, meta(5, 1), sent)))
             .as("byte %d", at)
             .isInstanceOf(DamagedSnapshotException.class);
-        disk.put(SnapshotHeader.fileName(meta(5, 1)), rotten);
+        disk.put(SnapshotHeader.fileName(meta(5, 1)), corrupt);
         Snapshots snapshots =
             new Snapshots(
                 disk, settings, SpareSegments.find(disk, List.of(), settings), meta(5, 1));
@@ -282,7 +282,7 @@ public class SnapshotsTest {
   /** A full disk at any write gives a clear error, leaves no file, and does not affect the log. */
   @Test
   void fullDiskAbortsOnlySnapshot() throws IOException {
-    int refused = 0;
+    int rejected = 0;
     for (int at = 0; at < 14; at++) {
       MemoryDisk disk = new MemoryDisk();
       try (SegmentedLog log = log(disk, SETTINGS, 7)) {
@@ -298,7 +298,7 @@ public class SnapshotsTest {
         Throwable thrown = catchThrowable(() -> take(log, meta(5, 1), content(5, 3000)));
         disk.listen(operation -> {});
         if (thrown != null) {
-          refused++;
+          rejected++;
           assertThat(thrown)
               .isInstanceOf(DiskFullException.class)
               .hasMessageContaining("Free some disk space");
@@ -312,7 +312,7 @@ public class SnapshotsTest {
       }
     }
     // File creation, header, two chunks with a fingerprint and six without, table, and trailer.
-    assertThat(refused).isEqualTo(12);
+    assertThat(rejected).isEqualTo(12);
   }
 
   /** B39: a complete snapshot, either the old or the new one, exists at every point. */

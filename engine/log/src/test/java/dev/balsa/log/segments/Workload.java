@@ -56,12 +56,12 @@ public final class Workload {
     try (SegmentedLog log = SegmentedLog.open(workload.disk, SETTINGS)) {
       NextSegment next = log.nextSegment();
       if (seed % 2 == 0) {
-        next.leaveToMaker(() -> {});
+        next.delegatePreallocation(() -> {});
       }
       for (int i = 0; i < syncs; i++) {
         workload.step(log);
         if (seed % 2 == 0 && i % 4 > 0) {
-          next.makePiece();
+          next.preallocateChunk();
         }
       }
     }

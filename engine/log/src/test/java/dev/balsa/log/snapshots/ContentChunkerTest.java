@@ -28,8 +28,8 @@ class ContentChunkerTest {
     int start = 0;
     int at = 0;
     while (at < content.length) {
-      at += chunker.take(content, at, Math.min(content.length, at + pieceBytes));
-      if (chunker.isCut()) {
+      at += chunker.consume(content, at, Math.min(content.length, at + pieceBytes));
+      if (chunker.isAtBoundary()) {
         chunks.add(ByteBuffer.wrap(content, start, at - start).slice());
         start = at;
       }

@@ -11,22 +11,22 @@ import java.util.function.Consumer;
  * reports at most one per minute.
  */
 public final class AcceptErrors extends ChannelInboundHandlerAdapter {
-  private static final long SAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Consumer<Throwable> told;
-  private long saidNanos = System.nanoTime() - SAY_NANOS;
+  private final Consumer<Throwable> callback;
+  private long reportedNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
   /** Creates a handler that reports to the given callback, which must not block. */
-  public AcceptErrors(Consumer<Throwable> told) {
-    this.told = told;
+  public AcceptErrors(Consumer<Throwable> callback) {
+    this.callback = callback;
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     long now = System.nanoTime();
-    if (now - saidNanos >= SAY_NANOS) {
-      saidNanos = now;
-      told.accept(cause);
+    if (now - reportedNanos >= REPORT_INTERVAL_NANOS) {
+      reportedNanos = now;
+      callback.accept(cause);
     }
   }
 }

@@ -4,10 +4,10 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
-import dev.balsa.net.wire.RefusalFrame;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
-import dev.balsa.node.admission.Former;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.ExistingConnection;
+import dev.balsa.node.admission.RejectionReason;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Acceptor {
   private final NetContext net;
   private final LongFunction<LinkCounters> counters;
-  private final Set<Inbound> strangers = new LinkedHashSet<>();
+  private final Set<Inbound> pending = new LinkedHashSet<>();
   private final Map<Long, Inbound> members = new ConcurrentHashMap<>();
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
@@ -97,7 +97,7 @@ final class Acceptor {
     Certificates certificates = net.certificates();
     if (certificates != null) {
       channel.config().setAutoRead(false);
-      certificates.fresh(current ->
+      certificates.refresh(current ->
           net.execute(() -> {
             if (channel.isActive() && !connection.isClosing()) {
               channel.pipeline().addFirst(current.newServerHandler());
@@ -122,50 +122,50 @@ final class Acceptor {
     return new BindException("cannot listen on " + where + ": " + cause);
   }
 
-  void opened(Inbound stranger) {
-    strangers.add(stranger);
+  void opened(Inbound inbound) {
+    pending.add(inbound);
     NetLimits limits = net.limits();
     if (limits.handshakes().handshakesPerAddressMax() < limits.handshakes().handshakesMax()) {
-      InetAddress address = address(stranger);
-      refuseOldest(
-          strangers.stream().filter(each -> Objects.equals(address(each), address)).toList(),
+      InetAddress address = address(inbound);
+      rejectOldest(
+          pending.stream().filter(each -> Objects.equals(address(each), address)).toList(),
           limits.handshakes().handshakesPerAddressMax(),
           "connections from one address");
     }
-    refuseOldest(strangers, limits.handshakes().handshakesMax(), "connections");
+    rejectOldest(pending, limits.handshakes().handshakesMax(), "connections");
   }
 
   /** A legitimate handshake takes one round trip, so the oldest pending one is the most suspect. */
-  private void refuseOldest(Collection<Inbound> waiting, int most, String what) {
+  private void rejectOldest(Collection<Inbound> waiting, int most, String what) {
     if (waiting.size() > most) {
       Inbound oldest = waiting.iterator().next();
-      strangers.remove(oldest);
-      oldest.refuse(
+      pending.remove(oldest);
+      oldest.reject(
           0,
-          new RefusalFrame(
-              RefusalReason.TOO_MANY,
+          new RejectionFrame(
+              RejectionReason.TOO_MANY,
               "more than " + most + " " + what + " have a pending handshake"));
     }
   }
 
-  private static @Nullable InetAddress address(Inbound stranger) {
-    return stranger.connection().remote() instanceof InetSocketAddress remote
+  private static @Nullable InetAddress address(Inbound inbound) {
+    return inbound.connection().remote() instanceof InetSocketAddress remote
         ? remote.getAddress()
         : null;
   }
 
   /** Registers a member's connection, replacing any previous one. */
   LinkCounters established(Inbound inbound, Identity member) {
-    strangers.remove(inbound);
+    pending.remove(inbound);
     Inbound former = members.put(member.memberId(), inbound);
     if (former != null) {
-      former.lose("member " + MemberId.text(member.memberId()) + " has reconnected");
+      former.disconnect("member " + MemberId.text(member.memberId()) + " has reconnected");
     }
     return counters.apply(member.memberId());
   }
 
   void closed(Inbound inbound) {
-    strangers.remove(inbound);
+    pending.remove(inbound);
     Identity member = inbound.member();
     if (member != null) {
       members.remove(member.memberId(), inbound);
@@ -173,24 +173,24 @@ final class Acceptor {
   }
 
   /** Returns the state of a member's existing connection. */
-  Former former(Identity later, long nowNanos) {
+  ExistingConnection former(Identity later, long nowNanos) {
     Inbound inbound = members.get(later.memberId());
     Identity former = inbound == null ? null : inbound.member();
     return inbound == null || former == null
-        ? Former.NONE
-        : new Former(former.bootCounter(), inbound.sign(question(later), nowNanos));
+        ? ExistingConnection.NONE
+        : new ExistingConnection(former.bootCounter(), inbound.sign(probeToken(later), nowNanos));
   }
 
   /** Probes the member's existing connection for liveness, once per incarnation. */
-  void askFormer(Identity later, long nowNanos) {
+  void probePrevious(Identity later, long nowNanos) {
     Inbound inbound = members.get(later.memberId());
     if (inbound != null) {
-      inbound.ask(question(later), nowNanos);
+      inbound.probe(probeToken(later), nowNanos);
     }
   }
 
-  private static long question(Identity later) {
-    return later.lifeAt(later.bootCounter()) | 1;
+  private static long probeToken(Identity later) {
+    return later.incarnationAt(later.bootCounter()) | 1;
   }
 
   /** Closes the connection of a restarted member's previous incarnation. */
@@ -199,7 +199,7 @@ final class Acceptor {
     Identity former = inbound == null ? null : inbound.member();
     if (inbound != null && former != null && former.bootCounter() < member.bootCounter()) {
       members.remove(member.memberId(), inbound);
-      inbound.lose("member " + MemberId.text(member.memberId()) + " has restarted");
+      inbound.disconnect("member " + MemberId.text(member.memberId()) + " has restarted");
     }
   }
 
@@ -214,27 +214,27 @@ final class Acceptor {
     }
   }
 
-  void forgive() {
+  void resetIdleTimers() {
     for (Inbound inbound : members.values()) {
-      inbound.connection().forgive();
+      inbound.connection().resetIdleTimer();
     }
   }
 
   /** Closes the connection of a member that is no longer a peer. */
-  void removed(long member, String why) {
+  void removed(long member, String reason) {
     Inbound inbound = members.remove(member);
     if (inbound != null) {
-      inbound.lose(why);
+      inbound.disconnect(reason);
     }
   }
 
   /** Stops listening and closes all inbound connections. */
   public void stop() {
     listening.forEach(Channel::close);
-    List<Inbound> all = new ArrayList<>(strangers);
+    List<Inbound> all = new ArrayList<>(pending);
     all.addAll(members.values());
     for (Inbound inbound : all) {
-      inbound.lose("this member is shutting down");
+      inbound.disconnect("this member is shutting down");
     }
   }
 }

@@ -23,13 +23,13 @@ final class Backoff {
    * Returns the delay after a failure. It doubles up to a limit and is reduced by up to 50% of
    * random jitter, so that members do not redial simultaneously.
    *
-   * @param refused whether the peer was reached but the handshake was rejected
+   * @param rejected whether the peer was reached but the handshake was rejected
    */
-  public long nextMillis(boolean refused) {
+  public long nextMillis(boolean rejected) {
     long doubled = (long) limits.retries().reconnectMillisMin() << Math.min(failures, 20);
     long wait =
-        refused
-            ? limits.retries().refusedRetryMillis()
+        rejected
+            ? limits.retries().rejectedRetryMillis()
             : Math.min(limits.retries().reconnectMillisMax(), doubled);
     failures++;
     return wait - random.nextLong(wait / 2 + 1);

@@ -6,7 +6,7 @@ import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RefusalFrame;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -47,7 +47,7 @@ final class Connection extends ByteToMessageDecoder {
      * Called for a malformed or unexpected frame. The returned rejection is sent, and the
      * connection is closed.
      */
-    RefusalFrame malformed(Connection connection, WireFormatException cause);
+    RejectionFrame malformed(Connection connection, WireFormatException cause);
 
     /** Called when {@link #isWritable} becomes true. */
     default void writable(Connection connection) {}
@@ -63,7 +63,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Timeout for sending a rejection. */
-  private static final int REFUSAL_MILLIS = 200;
+  private static final int REJECTION_MILLIS = 200;
 
   private final Owner owner;
   private final @Nullable Certificates certificates;
@@ -75,10 +75,10 @@ final class Connection extends ByteToMessageDecoder {
   private @Nullable ChannelHandlerContext context;
   private @Nullable SocketAddress remote;
   private @Nullable String reason;
-  private boolean closedTold;
+  private boolean closeReported;
 
-  private boolean heard;
-  private long heardNanos;
+  private boolean active;
+  private long lastActiveNanos;
   private long writtenBytes;
   private long acceptedBytes;
 
@@ -87,7 +87,7 @@ final class Connection extends ByteToMessageDecoder {
     this.certificates = certificates;
     this.groupId = groupId;
     this.directoryId = directoryId;
-    this.heardNanos = System.nanoTime();
+    this.lastActiveNanos = System.nanoTime();
   }
 
   /**
@@ -103,14 +103,14 @@ final class Connection extends ByteToMessageDecoder {
   public void channelActive(ChannelHandlerContext ctx) {
     context = ctx;
     remote = ctx.channel().remoteAddress();
-    heardNanos = System.nanoTime();
+    lastActiveNanos = System.nanoTime();
     owner.opened(this);
     ctx.fireChannelActive();
   }
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    heard = true;
+    active = true;
     if (reason != null) {
       in.skipBytes(in.readableBytes());
       return;
@@ -137,8 +137,8 @@ final class Connection extends ByteToMessageDecoder {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     super.channelInactive(ctx);
-    if (!closedTold) {
-      closedTold = true;
+    if (!closeReported) {
+      closeReported = true;
       owner.closed(this, reason == null ? "connection closed by peer" : reason);
     }
   }
@@ -265,16 +265,16 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Sends a rejection and closes the connection. Further input is discarded. */
-  void closeAfter(RefusalFrame refusal) {
+  void closeAfter(RejectionFrame rejection) {
     if (reason == null) {
-      reason = refusal.text();
+      reason = rejection.text();
       if (channel().isActive()) {
-        sendNow(FrameType.REFUSED, groupId, refusal.from(directoryId)::encode)
+        sendNow(FrameType.REFUSED, groupId, rejection.from(directoryId)::encode)
             .addListener(ChannelFutureListener.CLOSE);
         // A peer that does not read must not keep the connection open.
         channel()
             .eventLoop()
-            .schedule(() -> channel().close(), REFUSAL_MILLIS, TimeUnit.MILLISECONDS);
+            .schedule(() -> channel().close(), REJECTION_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
   }
@@ -296,25 +296,25 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Resets the idle timer after this process was paused. */
-  void forgive() {
-    heard = true;
+  void resetIdleTimer() {
+    active = true;
   }
 
   /**
    * Returns the idle time in nanoseconds. While output is backed up, write progress also counts as
    * activity, because a ping may be queued behind that output for a long time.
    */
-  long silentNanos(long nowNanos) {
+  long idleNanos(long nowNanos) {
     ChannelOutboundBuffer pending = channel().unsafe().outboundBuffer();
     if (pending != null) {
       long accepted = writtenBytes - pending.totalPendingWriteBytes();
-      heard |= !pending.isWritable() && accepted > acceptedBytes;
+      active |= !pending.isWritable() && accepted > acceptedBytes;
       acceptedBytes = accepted;
     }
-    if (heard) {
-      heard = false;
-      heardNanos = nowNanos;
+    if (active) {
+      active = false;
+      lastActiveNanos = nowNanos;
     }
-    return nowNanos - heardNanos;
+    return nowNanos - lastActiveNanos;
   }
 }

@@ -46,7 +46,7 @@ final class Connector {
     if (certificates == null) {
       connect(to, null, connection, failed);
     } else {
-      certificates.fresh(current -> net.execute(() -> connect(to, current, connection, failed)));
+      certificates.refresh(current -> net.execute(() -> connect(to, current, connection, failed)));
     }
   }
 
@@ -65,7 +65,7 @@ final class Connector {
             .group(net.loops().group())
             .channel(net.loops().channelType())
             .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, net.limits().times().connectMillis())
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, net.limits().timeouts().connectMillis())
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, marks)
             .handler(
                 new ChannelInitializer<>() {

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
  * loop; may be read by any thread.
  */
 final class DialAddress {
-  private InetSocketAddress named;
-  private @Nullable InetSocketAddress other;
+  private InetSocketAddress primary;
+  private @Nullable InetSocketAddress fallback;
   private volatile InetSocketAddress current;
 
   DialAddress(InetSocketAddress named, @Nullable InetSocketAddress other) {
-    this.named = named;
-    this.other = other;
+    this.primary = named;
+    this.fallback = other;
     this.current = named;
   }
 
@@ -25,18 +25,18 @@ final class DialAddress {
 
   /** Updates the addresses and returns whether the primary address changed. */
   boolean move(InetSocketAddress newNamed, @Nullable InetSocketAddress newOther) {
-    other = newOther;
-    if (newNamed.equals(named)) {
+    fallback = newOther;
+    if (newNamed.equals(primary)) {
       return false;
     }
-    named = newNamed;
+    primary = newNamed;
     current = newNamed;
     return true;
   }
 
   /** Switches to the other address after a failed attempt. */
   void failed() {
-    InetSocketAddress next = other;
-    current = next != null && current.equals(named) ? next : named;
+    InetSocketAddress next = fallback;
+    current = next != null && current.equals(primary) ? next : primary;
   }
 }

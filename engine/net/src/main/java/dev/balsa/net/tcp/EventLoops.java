@@ -39,7 +39,7 @@ public record EventLoops(
    * console.
    */
   public static boolean canUseEpoll() {
-    return isNativeCodeWelcome() && Epoll.isAvailable();
+    return isNativeAccessEnabled() && Epoll.isAvailable();
   }
 
   /** Creates an event loop whose thread starts on first use. */
@@ -76,7 +76,7 @@ public record EventLoops(
    * Returns whether native code can be loaded without a warning on standard error, which a library
    * must not cause. Java 21 has neither the restriction nor the method.
    */
-  private static boolean isNativeCodeWelcome() {
+  private static boolean isNativeAccessEnabled() {
     try {
       return (boolean)
           Module.class.getMethod("isNativeAccessEnabled").invoke(NetUtil.class.getModule());

@@ -30,7 +30,7 @@ final class FrameRules {
    * @throws WireFormatException if the frame is unexpected or has a body
    */
   static void noGroup(NetContext net, Frame frame) throws WireFormatException {
-    if (!net.groups().isMany() || frame.body().length != 0) {
+    if (!net.groups().isMultiGroup() || frame.body().length != 0) {
       throw new WireFormatException(
           "a NO_GROUP frame of "
               + frame.body().length

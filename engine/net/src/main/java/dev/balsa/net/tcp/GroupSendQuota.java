@@ -14,13 +14,13 @@ public class GroupSendQuota {
   }
 
   /** Reserves queue capacity for a message. Always succeeds if the queue is empty. */
-  public boolean take(Outgoing message) {
+  public boolean tryAcquire(Outgoing message) {
     Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
-    return waiting.take(message.weight()) || waiting.takeAlone(message.weight());
+    return waiting.tryAcquire(message.weight()) || waiting.tryAcquireIfUnused(message.weight());
   }
 
   /** Releases the capacity of a dequeued message. */
   void release(Outgoing message) {
-    (message.isUrgent() ? urgentBytes : bulkBytes).give(message.weight());
+    (message.isUrgent() ? urgentBytes : bulkBytes).release(message.weight());
   }
 }

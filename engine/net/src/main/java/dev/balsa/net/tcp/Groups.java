@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 final class Groups {
   private final ConcurrentMap<Long, Transport.Receiver> receivers = new ConcurrentHashMap<>();
   private final boolean many;
-  private final int most;
+  private final int groupsMax;
 
   private Groups(boolean many, int most) {
     this.many = many;
-    this.most = most;
+    this.groupsMax = most;
   }
 
   /** Returns a registry for a single-group transport. */
@@ -30,7 +30,7 @@ final class Groups {
   /**
    * Returns whether this is a multi-group transport, which tolerates messages for unknown groups.
    */
-  boolean isMany() {
+  boolean isMultiGroup() {
     return many;
   }
 
@@ -43,11 +43,11 @@ final class Groups {
     if (receivers.containsKey(group)) {
       throw new IllegalStateException("group " + group + " is already served");
     }
-    if (receivers.size() >= most) {
+    if (receivers.size() >= groupsMax) {
       throw new IllegalStateException(
-          most
+          groupsMax
               + " groups are served, and groupsMax is "
-              + most
+              + groupsMax
               + "; close some groups or raise the limit");
     }
     receivers.put(group, receiver);

@@ -11,14 +11,14 @@ import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.net.wire.RefusedException;
+import dev.balsa.net.wire.RejectedException;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
-import dev.balsa.node.admission.Former;
+import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.Hello;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -38,8 +38,8 @@ final class Inbound implements Connection.Owner {
   private @Nullable Identity member;
   private boolean lost;
   private boolean called;
-  private long asked;
-  private long askedNanos;
+  private long probeToken;
+  private long probedNanos;
   private boolean sign;
 
   Inbound(NetContext net, Acceptor acceptor) {
@@ -61,13 +61,14 @@ final class Inbound implements Connection.Owner {
 
   @Override
   public void opened(Connection opened) {
-    int millis = net.limits().times().handshakeMillis();
+    int millis = net.limits().timeouts().handshakeMillis();
     timer.set(
         millis,
         () ->
-            refuse(
+            reject(
                 0,
-                new RefusalFrame(RefusalReason.TIMEOUT, "no handshake within " + millis + " ms")));
+                new RejectionFrame(
+                    RejectionReason.TIMEOUT, "no handshake within " + millis + " ms")));
     acceptor.opened(this);
   }
 
@@ -104,16 +105,16 @@ final class Inbound implements Connection.Owner {
         connection.send(FrameType.PONG, out -> out.writeBytes(frame.body()));
       }
       case REFUSED -> {
-        RefusalFrame refusal = RefusalFrame.decode(frame.body());
-        net.refused(Direction.INBOUND, true, other.memberId(), connection, refusal);
-        net.heardRefusal(refusal);
-        connection.close(refusal.text());
+        RejectionFrame rejection = RejectionFrame.decode(frame.body());
+        net.rejected(Direction.INBOUND, true, other.memberId(), connection, rejection);
+        net.onRejection(rejection);
+        connection.close(rejection.text());
       }
       case PONG -> {
-        if (asked == 0) {
+        if (probeToken == 0) {
           throw new WireFormatException("unsolicited PONG frame");
         }
-        sign |= Arrays.equals(frame.body(), question());
+        sign |= Arrays.equals(frame.body(), probePayload());
       }
       case NO_GROUP -> {
         FrameRules.noGroup(net, frame);
@@ -134,12 +135,12 @@ final class Inbound implements Connection.Owner {
     called = true;
     ByteReader in = new ByteReader("a call", body);
     long caller = in.anyLong("caller");
-    String objection = net.certified(connection).objection(caller);
+    String objection = net.certified(connection).verify(caller);
     if (objection != null) {
-      refuse(0, new RefusalFrame(RefusalReason.WRONG_CERTIFICATE, objection));
+      reject(0, new RejectionFrame(RejectionReason.WRONG_CERTIFICATE, objection));
       return;
     }
-    timer.set(PeerCalls.ANSWER_MILLIS_MAX, () -> connection.close("the call timed out"));
+    timer.set(PeerCalls.REPLY_MILLIS_MAX, () -> connection.close("the call timed out"));
     Bytes request = in.rest();
     if (request.equals(PeerCalls.BOOTSTRAP_ID)) {
       connection.send(FrameType.REPLY, out -> out.writeLong(net.bootstrapId()));
@@ -147,14 +148,15 @@ final class Inbound implements Connection.Owner {
     }
     acceptor
         .calls()
-        .answer(caller, request)
+        .handle(caller, request)
         .whenCompleteAsync(
             (reply, failure) -> {
               if (failure == null) {
                 connection.send(FrameType.REPLY, out -> out.writeBytes(reply.toArray()));
               } else {
                 connection.closeAfter(
-                    new RefusalFrame(RefusalReason.MALFORMED, WireFormatException.text(failure)));
+                    new RejectionFrame(
+                        RejectionReason.MALFORMED, WireFormatException.text(failure)));
               }
             },
             net::execute);
@@ -169,24 +171,24 @@ final class Inbound implements Connection.Owner {
       other = hello.identity();
       claimed = other.memberId();
       admitted = net.admit(hello, connection);
-    } catch (RefusedException e) {
-      refuse(claimed, e.refusal());
+    } catch (RejectedException e) {
+      reject(claimed, e.rejection());
       return;
     }
     timer.cancel();
     member = other;
     connection.establish(net.limits().sizes().frameBytesMax(), acceptor.established(this, other));
     connection.send(FrameType.WELCOME, net.hello(claimed)::encode);
-    net.tell(new NetEvent.Connected(other.memberId(), Direction.INBOUND, connection.remote()));
+    net.report(new NetEvent.Connected(other.memberId(), Direction.INBOUND, connection.remote()));
     if (admitted.restarted()) {
       net.memberRestarted(other);
     }
-    net.memberRuns(claimed);
+    net.memberAlive(claimed);
   }
 
   private void deliver(Identity from, Frame frame, byte[] body) throws WireFormatException {
     Transport.Receiver receiver = net.groups().of(frame.groupId());
-    if (receiver == null && net.groups().isMany()) {
+    if (receiver == null && net.groups().isMultiGroup()) {
       connection.sendNoGroup(frame.groupId());
       return;
     }
@@ -221,66 +223,68 @@ final class Inbound implements Connection.Owner {
    *
    * @param later identifies the member's new incarnation that triggered the probe
    */
-  void ask(long later, long nowNanos) {
-    if (asked != later) {
-      asked = later;
-      askedNanos = nowNanos;
+  void probe(long later, long nowNanos) {
+    if (probeToken != later) {
+      probeToken = later;
+      probedNanos = nowNanos;
       sign = false;
-      connection.send(FrameType.PING, out -> out.writeBytes(question()));
+      connection.send(FrameType.PING, out -> out.writeBytes(probePayload()));
     }
   }
 
   /** Returns the result of the liveness probe. */
-  Former.Sign sign(long later, long nowNanos) {
-    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(2L * net.limits().times().pingMillis());
+  ExistingConnection.Liveness sign(long later, long nowNanos) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(2L * net.limits().timeouts().pingMillis());
     if (connection.isClosing()) {
-      return Former.Sign.MISSING;
+      return ExistingConnection.Liveness.DEAD;
     }
-    if (asked != later) {
-      return Former.Sign.AWAITED;
+    if (probeToken != later) {
+      return ExistingConnection.Liveness.PENDING;
     }
     if (sign) {
-      return Former.Sign.GIVEN;
+      return ExistingConnection.Liveness.ALIVE;
     }
-    return nowNanos - askedNanos < patienceNanos ? Former.Sign.AWAITED : Former.Sign.MISSING;
+    return nowNanos - probedNanos < timeoutNanos
+        ? ExistingConnection.Liveness.PENDING
+        : ExistingConnection.Liveness.DEAD;
   }
 
-  private byte[] question() {
-    return ByteBuffer.allocate(Long.BYTES).putLong(asked).array();
+  private byte[] probePayload() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(probeToken).array();
   }
 
   /** Closes a connection whose handshake failed, and reports the reason on both sides. */
-  void refuse(long claimed, RefusalFrame refusal) {
+  void reject(long claimed, RejectionFrame rejection) {
     if (!connection.isClosing()) {
-      net.refused(Direction.INBOUND, false, claimed, connection, refusal);
-      connection.closeAfter(refusal);
+      net.rejected(Direction.INBOUND, false, claimed, connection, rejection);
+      connection.closeAfter(rejection);
     }
   }
 
   @Override
-  public RefusalFrame malformed(Connection from, WireFormatException cause) {
-    RefusalFrame refusal =
-        new RefusalFrame(RefusalReason.MALFORMED, WireFormatException.text(cause));
+  public RejectionFrame malformed(Connection from, WireFormatException cause) {
+    RejectionFrame rejection =
+        new RejectionFrame(RejectionReason.MALFORMED, WireFormatException.text(cause));
     if (member == null) {
-      net.refused(Direction.INBOUND, false, 0, connection, refusal);
+      net.rejected(Direction.INBOUND, false, 0, connection, rejection);
     }
-    return refusal;
+    return rejection;
   }
 
   @Override
   public void closed(Connection from, String reason) {
     timer.cancel();
     acceptor.closed(this);
-    lose(reason);
+    disconnect(reason);
   }
 
   /** Reports the disconnect, once, and closes the connection. */
-  void lose(String reason) {
+  void disconnect(String reason) {
     Identity other = member;
     if (other != null && !lost) {
       lost = true;
       if (!net.isClosed()) {
-        net.tell(new NetEvent.Disconnected(other.memberId(), Direction.INBOUND, reason));
+        net.report(new NetEvent.Disconnected(other.memberId(), Direction.INBOUND, reason));
         net.disconnected(other.memberId());
       }
     }
@@ -290,8 +294,8 @@ final class Inbound implements Connection.Owner {
   @Override
   public void untrusted(Connection from, String text) {
     if (member == null) {
-      RefusalFrame refusal = new RefusalFrame(RefusalReason.NOT_TRUSTED, text);
-      net.refused(Direction.INBOUND, false, 0, connection, refusal);
+      RejectionFrame rejection = new RejectionFrame(RejectionReason.NOT_TRUSTED, text);
+      net.rejected(Direction.INBOUND, false, 0, connection, rejection);
     }
   }
 
@@ -303,9 +307,9 @@ final class Inbound implements Connection.Owner {
   /** Closes the connection if it is idle. The dialer sends pings, so a live connection never is. */
   void tick(long nowNanos) {
     if (!connection.isClosing()
-        && connection.silentNanos(nowNanos)
-            > TimeUnit.MILLISECONDS.toNanos(net.limits().times().idleMillis())) {
-      connection.close("no data received for " + net.limits().times().idleMillis() + " ms");
+        && connection.idleNanos(nowNanos)
+            > TimeUnit.MILLISECONDS.toNanos(net.limits().timeouts().idleMillis())) {
+      connection.close("no data received for " + net.limits().timeouts().idleMillis() + " ms");
     }
   }
 }

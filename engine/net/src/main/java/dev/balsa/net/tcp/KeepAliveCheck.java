@@ -20,9 +20,10 @@ final class KeepAliveCheck {
     long now = System.nanoTime();
     // After a long process pause, responses may be unread in the kernel, so defer idle detection to
     // a later tick.
-    if (now - lastNanos > TimeUnit.MILLISECONDS.toNanos(2L * net.limits().times().pingMillis())) {
-      peers.values().forEach(Peer::forgive);
-      acceptor.forgive();
+    if (now - lastNanos
+        > TimeUnit.MILLISECONDS.toNanos(2L * net.limits().timeouts().pingMillis())) {
+      peers.values().forEach(Peer::resetIdleTimer);
+      acceptor.resetIdleTimers();
     }
     lastNanos = now;
     peers.values().forEach(peer -> peer.tick(now));

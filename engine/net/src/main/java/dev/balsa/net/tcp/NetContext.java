@@ -11,15 +11,15 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.net.wire.RefusedException;
+import dev.balsa.net.wire.RejectedException;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.Admission;
-import dev.balsa.node.admission.Certified;
-import dev.balsa.node.admission.Former;
+import dev.balsa.node.admission.CertificateCheck;
+import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.Hello;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import io.netty.channel.EventLoop;
 import java.lang.System.Logger.Level;
@@ -71,7 +71,7 @@ final class NetContext {
   }
 
   private Peer peer(long member, InetSocketAddress address) {
-    return new Peer(this, member, new DialAddress(address, admission.otherAddress(member)));
+    return new Peer(this, member, new DialAddress(address, admission.alternateAddress(member)));
   }
 
   /** Sets the acceptor. Called once, before any connection is dialed or accepted. */
@@ -97,77 +97,79 @@ final class NetContext {
   /**
    * Runs the admission check for an inbound handshake and applies the verdict.
    *
-   * @throws RefusedException if the connection is rejected
+   * @throws RejectedException if the connection is rejected
    */
-  Verdict.Admit admit(Hello theirs, Connection from) throws RefusedException {
+  Verdict.Admit admit(Hello theirs, Connection from) throws RejectedException {
     long now = System.nanoTime();
-    Former former = former(theirs, now);
-    return carryOut(theirs, admission.judge(theirs, certified(from), former, now), now);
+    ExistingConnection former = former(theirs, now);
+    return apply(theirs, admission.checkInbound(theirs, certified(from), former, now), now);
   }
 
   /**
    * Runs the admission check for a dialed member's response and applies the verdict.
    *
-   * @throws RefusedException if the connection is rejected
+   * @throws RejectedException if the connection is rejected
    */
-  Verdict.Admit admitAnswer(long dialled, Hello theirs, Connection from) throws RefusedException {
+  Verdict.Admit admitResponse(long dialed, Hello theirs, Connection from) throws RejectedException {
     long now = System.nanoTime();
-    Former former = former(theirs, now);
-    return carryOut(
-        theirs, admission.judgeAnswer(dialled, theirs, certified(from), former, now), now);
+    ExistingConnection former = former(theirs, now);
+    return apply(
+        theirs, admission.checkOutbound(dialed, theirs, certified(from), former, now), now);
   }
 
-  private Former former(Hello theirs, long nowNanos) {
-    return acceptor == null ? Former.NONE : acceptor.former(theirs.identity(), nowNanos);
+  private ExistingConnection former(Hello theirs, long nowNanos) {
+    return acceptor == null
+        ? ExistingConnection.NONE
+        : acceptor.former(theirs.identity(), nowNanos);
   }
 
-  Certified certified(Connection from) {
-    return settings.security().namesMembers()
+  CertificateCheck certified(Connection from) {
+    return settings.security().identifiesMembers()
         ? CertificateNames.certified(settings.cluster(), from.certifiedNames())
-        : Certified.NOT_ASKED;
+        : CertificateCheck.NONE;
   }
 
-  private Verdict.Admit carryOut(Hello theirs, Verdict verdict, long nowNanos)
-      throws RefusedException {
-    keep();
+  private Verdict.Admit apply(Hello theirs, Verdict verdict, long nowNanos)
+      throws RejectedException {
+    reportKnownPeers();
     storeBootstrapId();
     switch (verdict) {
       case Verdict.Admit admit -> {
-        joins(admit.asksToJoin(), theirs);
-        settle(member -> "the member connected with a different data directory");
+        joins(admit.requestsJoin(), theirs);
+        reconcilePeers(member -> "the member connected with a different data directory");
         return admit;
       }
-      case Verdict.AskFormer ask -> {
+      case Verdict.ProbeExisting ask -> {
         if (acceptor != null) {
-          acceptor.askFormer(theirs.identity(), nowNanos);
+          acceptor.probePrevious(theirs.identity(), nowNanos);
         }
-        throw new RefusedException(RefusalReason.FORMER_LIFE, ask.text());
+        throw new RejectedException(RejectionReason.FORMER_LIFE, ask.text());
       }
-      case Verdict.Refuse refuse -> {
-        joins(refuse.asksToJoin(), theirs);
-        throw new RefusedException(refuse.reason(), refuse.text());
+      case Verdict.Reject reject -> {
+        joins(reject.requestsJoin(), theirs);
+        throw new RejectedException(reject.reason(), reject.text());
       }
     }
   }
 
   /** Reports the known peers for storage if they have changed. */
-  private void keep() {
+  private void reportKnownPeers() {
     List<KnownPeer> now = admission.known();
     if (!now.equals(known)) {
       known = now;
-      tell(new NetEvent.Known(now));
+      report(new NetEvent.KnownPeersChanged(now));
     }
   }
 
   /** A member that crashed with entries but without the ID could join a different cluster. */
-  private void storeBootstrapId() throws RefusedException {
+  private void storeBootstrapId() throws RejectedException {
     long joined = admission.bootstrapId();
     if (joined != bootstrapId) {
       try {
         listener.on(new NetEvent.Joined(joined));
       } catch (RuntimeException e) {
-        throw new RefusedException(
-            RefusalReason.NOT_FORMED, "cannot store the cluster ID: " + e.getMessage());
+        throw new RejectedException(
+            RejectionReason.NOT_FORMED, "cannot store the cluster ID: " + e.getMessage());
       }
       bootstrapId = joined;
     }
@@ -175,20 +177,20 @@ final class NetContext {
 
   private void joins(boolean asks, Hello theirs) {
     if (asks) {
-      tell(new NetEvent.JoinRequested(theirs.identity()));
+      report(new NetEvent.JoinRequested(theirs.identity()));
     }
   }
 
   /**
    * Dials new peers, disconnects removed ones, and updates changed addresses.
    *
-   * @param why supplies the reason for disconnecting a member
+   * @param reason supplies the reason for disconnecting a member
    */
-  private void settle(LongFunction<String> why) {
+  private void reconcilePeers(LongFunction<String> reason) {
     Map<Long, InetSocketAddress> wanted = admission.peers();
     for (long member : peers.keySet()) {
       if (!wanted.containsKey(member)) {
-        part(member, why.apply(member));
+        removePeer(member, reason.apply(member));
       }
     }
     wanted.forEach((member, address) -> {
@@ -198,16 +200,16 @@ final class NetContext {
         peers.put(member, added);
         added.dial();
       } else {
-        peer.moved(address, admission.otherAddress(member));
+        peer.moved(address, admission.alternateAddress(member));
       }
     });
   }
 
   /** Applies a change of members or addresses. */
-  public void settle() {
-    keep();
+  public void reconcilePeers() {
+    reportKnownPeers();
     if (!closed) {
-      settle(member -> "member " + member + " is no longer in the cluster");
+      reconcilePeers(member -> "member " + member + " is no longer in the cluster");
     }
   }
 
@@ -216,23 +218,23 @@ final class NetContext {
     for (long member : peers.keySet()) {
       if (admission.isProvisional(member) && !hasConnectionFrom(member)) {
         admission.disconnected(member);
-        part(member, "the provisional peer has disconnected");
+        removePeer(member, "the provisional peer has disconnected");
       }
     }
-    long againNanos = TimeUnit.MILLISECONDS.toNanos(limits().retries().refusedRetryMillis());
+    long againNanos = TimeUnit.MILLISECONDS.toNanos(limits().retries().rejectedRetryMillis());
     admission
         .joinRequests(nowNanos, againNanos)
-        .forEach(each -> tell(new NetEvent.JoinRequested(each)));
+        .forEach(each -> report(new NetEvent.JoinRequested(each)));
   }
 
   /** Closes all connections to a member that is no longer a peer. */
-  private void part(long member, String why) {
+  private void removePeer(long member, String reason) {
     Peer peer = peers.remove(member);
     if (acceptor != null) {
-      acceptor.removed(member, why);
+      acceptor.removed(member, reason);
     }
     if (peer != null) {
-      peer.stop(why);
+      peer.stop(reason);
     }
   }
 
@@ -250,7 +252,7 @@ final class NetContext {
   }
 
   /** Called when a member has connected, which shows that it is running. */
-  void memberRuns(long member) {
+  void memberAlive(long member) {
     Peer peer = peers.get(member);
     if (peer != null) {
       peer.wake();
@@ -277,13 +279,13 @@ final class NetContext {
    * Runs a task on the event loop, or runs the fallback inline if the loop has shut down.
    * Thread-safe.
    */
-  public void execute(Runnable task, Runnable afterTheEnd) {
+  public void execute(Runnable task, Runnable fallback) {
     try {
       loop().execute(task);
     } catch (RejectedExecutionException ended) {
       // Only close() shuts down the loop.
       closed = true;
-      afterTheEnd.run();
+      fallback.run();
     }
   }
 
@@ -351,7 +353,7 @@ final class NetContext {
   }
 
   /** Passes an event to the listener and logs any exception. */
-  void tell(NetEvent event) {
+  void report(NetEvent event) {
     try {
       listener.on(event);
     } catch (RuntimeException e) {
@@ -366,26 +368,27 @@ final class NetContext {
   }
 
   /** Handles a rejection by the remote side. A rejection by a known peer may fence this member. */
-  void heardRefusal(RefusalFrame refusal) {
-    FencedDirectory fencedDirectory = admission.refused(refusal.reason(), refusal.directoryId());
+  void onRejection(RejectionFrame rejection) {
+    FencedDirectory fencedDirectory =
+        admission.rejected(rejection.reason(), rejection.directoryId());
     if (fencedDirectory != null) {
-      tell(new NetEvent.Retired(fencedDirectory, refusal.text()));
+      report(new NetEvent.Fenced(fencedDirectory, rejection.text()));
     }
   }
 
   /** Reports a failed handshake to the listener. */
-  void refused(
+  void rejected(
       NetEvent.Direction direction,
       boolean byPeer,
       long member,
       Connection connection,
-      RefusalFrame refusal) {
-    tell(
-        new NetEvent.Refused(
-            direction, byPeer, member, connection.remote(), refusal.reason(), refusal.text()));
+      RejectionFrame rejection) {
+    report(
+        new NetEvent.Rejected(
+            direction, byPeer, member, connection.remote(), rejection.reason(), rejection.text()));
   }
 
   void failed(String text, Throwable cause) {
-    tell(new NetEvent.Failed(text, cause));
+    report(new NetEvent.Failed(text, cause));
   }
 }

@@ -7,10 +7,10 @@ import dev.balsa.net.PeerConnectionStatus.State;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.net.wire.RefusedException;
+import dev.balsa.net.wire.RejectedException;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -48,10 +48,10 @@ public final class Peer implements Connection.Owner {
   private volatile @Nullable Instant connectedSince;
   private volatile @Nullable String lastError;
   private @Nullable Connection connection;
-  private @Nullable HelloFrame theirs;
-  private boolean unreachableTold;
-  private boolean gone;
-  private boolean refused;
+  private @Nullable HelloFrame remoteHello;
+  private boolean unreachableReported;
+  private boolean stopped;
+  private boolean rejected;
   private long connectedNanos;
 
   Peer(NetContext net, long member, DialAddress address) {
@@ -62,7 +62,7 @@ public final class Peer implements Connection.Owner {
     this.connector = new Connector(net);
     this.timer = new Timer(net.loop());
     this.backoff = new Backoff(net.limits(), new SplittableRandom());
-    long overtakeNanos = TimeUnit.MILLISECONDS.toNanos(net.limits().times().overtakeMillis());
+    long overtakeNanos = TimeUnit.MILLISECONDS.toNanos(net.limits().timeouts().overtakeMillis());
     this.sender = new Sender(overtakeNanos, quota::release);
   }
 
@@ -75,7 +75,7 @@ public final class Peer implements Connection.Owner {
   }
 
   /** Returns the connection status. Thread-safe. */
-  public PeerConnectionStatus link(boolean inbound) {
+  public PeerConnectionStatus status(boolean inbound) {
     return new PeerConnectionStatus(
         member,
         address.current(),
@@ -105,8 +105,8 @@ public final class Peer implements Connection.Owner {
   }
 
   /** Reserves queue capacity for a message, or counts it as dropped. Thread-safe. */
-  public boolean take(Outgoing message) {
-    return quota.take(message, state);
+  public boolean tryReserve(Outgoing message) {
+    return quota.tryAcquire(message, state);
   }
 
   /** Enqueues a message for which capacity was reserved. */
@@ -117,7 +117,7 @@ public final class Peer implements Connection.Owner {
       counters.drop();
       return;
     }
-    HelloFrame other = theirs;
+    HelloFrame other = remoteHello;
     if (now == State.CONNECTED && other != null && message.bytes > other.messageBytesMax()) {
       quota.tooLarge(message.bytes, other.messageBytesMax());
       quota.release(message);
@@ -145,20 +145,20 @@ public final class Peer implements Connection.Owner {
   }
 
   private void overloaded(String text) {
-    net.execute(() -> net.tell(new NetEvent.Overloaded(member, text)));
+    net.execute(() -> net.report(new NetEvent.Overloaded(member, text)));
   }
 
   /** Dials immediately, unless a connection exists or this peer is stopped. */
   public void dial() {
-    if (gone || net.isClosed() || connection != null) {
+    if (stopped || net.isClosed() || connection != null) {
       return;
     }
     timer.cancel();
     state = State.CONNECTING;
-    refused = false;
-    Connection dialled = net.connection(this);
-    connection = dialled;
-    connector.dial(address.current(), dialled, cause -> closed(dialled, cause));
+    rejected = false;
+    Connection dialed = net.connection(this);
+    connection = dialed;
+    connector.dial(address.current(), dialed, cause -> closed(dialed, cause));
   }
 
   /** Skips the backoff because the member is known to be running. */
@@ -171,7 +171,7 @@ public final class Peer implements Connection.Owner {
 
   /** Closes the connection if it belongs to an earlier incarnation of the member. */
   void restarted(long bootCounter) {
-    HelloFrame other = theirs;
+    HelloFrame other = remoteHello;
     if (other != null && other.hello().identity().bootCounter() < bootCounter) {
       close("member " + member + " has restarted");
     }
@@ -187,7 +187,7 @@ public final class Peer implements Connection.Owner {
     if (!address.move(newAddress, newOther)) {
       return;
     }
-    unreachableTold = false;
+    unreachableReported = false;
     backoff.reset();
     Connection stale = connection;
     if (state == State.CONNECTING && stale != null) {
@@ -201,19 +201,19 @@ public final class Peer implements Connection.Owner {
 
   @Override
   public void opened(Connection opened) {
-    if (opened != connection || gone || net.isClosed()) {
+    if (opened != connection || stopped || net.isClosed()) {
       opened.close("no longer needed");
       return;
     }
     opened.send(FrameType.HELLO, net.hello(member)::encode);
-    int millis = net.limits().times().handshakeMillis();
+    int millis = net.limits().timeouts().handshakeMillis();
     timer.set(
         millis,
         () ->
-            refuse(
+            reject(
                 opened,
-                new RefusalFrame(
-                    RefusalReason.TIMEOUT, "no handshake response within " + millis + " ms")));
+                new RejectionFrame(
+                    RejectionReason.TIMEOUT, "no handshake response within " + millis + " ms")));
   }
 
   @Override
@@ -227,7 +227,7 @@ public final class Peer implements Connection.Owner {
         FrameRules.expect(!connected, frame);
         welcome(from, frame);
       }
-      case REFUSED -> refusedByPeer(from, RefusalFrame.decode(frame.body()));
+      case REFUSED -> rejectedByPeer(from, RejectionFrame.decode(frame.body()));
       case PONG -> {
         FrameRules.expect(connected && frame.body().length == 8, frame);
         counters.roundTrip((System.nanoTime() - ByteBuffer.wrap(frame.body()).getLong()) / 1000);
@@ -250,19 +250,19 @@ public final class Peer implements Connection.Owner {
     Verdict.Admit admitted;
     try {
       welcome = HelloFrame.decode(frame.body());
-      admitted = net.admitAnswer(member, welcome.hello(), from);
-    } catch (RefusedException e) {
-      refuse(from, e.refusal());
+      admitted = net.admitResponse(member, welcome.hello(), from);
+    } catch (RejectedException e) {
+      reject(from, e.rejection());
       return;
     }
     timer.cancel();
-    unreachableTold = false;
-    theirs = welcome;
+    unreachableReported = false;
+    remoteHello = welcome;
     connectedNanos = System.nanoTime();
     connectedSince = Instant.now();
     from.establish(HelloFrame.BODY_BYTES_MAX, counters);
     state = State.CONNECTED;
-    net.tell(new NetEvent.Connected(member, Direction.OUTBOUND, from.remote()));
+    net.report(new NetEvent.Connected(member, Direction.OUTBOUND, from.remote()));
     if (admitted.restarted()) {
       net.memberRestarted(welcome.hello().identity());
     }
@@ -270,40 +270,40 @@ public final class Peer implements Connection.Owner {
     drain();
   }
 
-  private void refuse(Connection from, RefusalFrame refusal) {
+  private void reject(Connection from, RejectionFrame rejection) {
     if (from == connection && !from.isClosing()) {
-      refused = !refusal.reason().passes();
-      net.refused(Direction.OUTBOUND, false, member, from, refusal);
-      from.closeAfter(refusal);
+      rejected = !rejection.reason().isTransient();
+      net.rejected(Direction.OUTBOUND, false, member, from, rejection);
+      from.closeAfter(rejection);
     }
   }
 
-  private void refusedByPeer(Connection from, RefusalFrame refusal) {
+  private void rejectedByPeer(Connection from, RejectionFrame rejection) {
     if (state != State.CONNECTED) {
-      refused = !refusal.reason().passes();
-      net.refused(Direction.OUTBOUND, true, member, from, refusal);
-      net.heardRefusal(refusal);
+      rejected = !rejection.reason().isTransient();
+      net.rejected(Direction.OUTBOUND, true, member, from, rejection);
+      net.onRejection(rejection);
     }
-    from.close("member " + member + " closed the connection: " + refusal.text());
+    from.close("member " + member + " closed the connection: " + rejection.text());
   }
 
   @Override
-  public RefusalFrame malformed(Connection from, WireFormatException cause) {
-    RefusalFrame refusal =
-        new RefusalFrame(RefusalReason.MALFORMED, WireFormatException.text(cause));
-    failedHandshake(from, refusal);
-    return refusal;
+  public RejectionFrame malformed(Connection from, WireFormatException cause) {
+    RejectionFrame rejection =
+        new RejectionFrame(RejectionReason.MALFORMED, WireFormatException.text(cause));
+    failedHandshake(from, rejection);
+    return rejection;
   }
 
   @Override
   public void untrusted(Connection from, String text) {
-    failedHandshake(from, new RefusalFrame(RefusalReason.NOT_TRUSTED, text));
+    failedHandshake(from, new RejectionFrame(RejectionReason.NOT_TRUSTED, text));
   }
 
-  private void failedHandshake(Connection from, RefusalFrame refusal) {
+  private void failedHandshake(Connection from, RejectionFrame rejection) {
     if (from == connection && state != State.CONNECTED) {
-      refused = true;
-      net.refused(Direction.OUTBOUND, false, member, from, refusal);
+      rejected = true;
+      net.rejected(Direction.OUTBOUND, false, member, from, rejection);
     }
   }
 
@@ -322,15 +322,15 @@ public final class Peer implements Connection.Owner {
     timer.cancel();
     boolean wasConnected = state == State.CONNECTED;
     connection = null;
-    theirs = null;
+    remoteHello = null;
     connectedSince = null;
     lastError = reason;
-    if (gone || net.isClosed()) {
+    if (stopped || net.isClosed()) {
       state = State.CLOSED;
       empty();
       return;
     }
-    state = refused ? State.REFUSED : State.WAITING;
+    state = rejected ? State.REFUSED : State.WAITING;
     empty();
     if (wasConnected) {
       // Reset the backoff only after a stable connection, to avoid a tight reconnect loop.
@@ -338,17 +338,17 @@ public final class Peer implements Connection.Owner {
           > TimeUnit.MILLISECONDS.toNanos(net.limits().retries().reconnectMillisMax())) {
         backoff.reset();
       }
-      net.tell(new NetEvent.Disconnected(member, Direction.OUTBOUND, reason));
+      net.report(new NetEvent.Disconnected(member, Direction.OUTBOUND, reason));
       net.disconnected(member);
-    } else if (!refused && !unreachableTold) {
-      unreachableTold = true;
-      InetSocketAddress dialled = address.current();
-      net.tell(new NetEvent.Unreachable(member, dialled, reason));
+    } else if (!rejected && !unreachableReported) {
+      unreachableReported = true;
+      InetSocketAddress dialed = address.current();
+      net.report(new NetEvent.Unreachable(member, dialed, reason));
     }
     if (!wasConnected) {
       address.failed();
     }
-    timer.set(backoff.nextMillis(refused), this::dial);
+    timer.set(backoff.nextMillis(rejected), this::dial);
   }
 
   private void empty() {
@@ -367,13 +367,13 @@ public final class Peer implements Connection.Owner {
     if (current == null || state != State.CONNECTED || current.isClosing()) {
       return;
     }
-    if (current.silentNanos(nowNanos)
-        > TimeUnit.MILLISECONDS.toNanos(net.limits().times().idleMillis())) {
+    if (current.idleNanos(nowNanos)
+        > TimeUnit.MILLISECONDS.toNanos(net.limits().timeouts().idleMillis())) {
       close(
           "no data received from member "
               + member
               + " for "
-              + net.limits().times().idleMillis()
+              + net.limits().timeouts().idleMillis()
               + " ms");
       return;
     }
@@ -382,9 +382,9 @@ public final class Peer implements Connection.Owner {
   }
 
   /** Resets the idle timer after this process was paused. */
-  void forgive() {
+  void resetIdleTimer() {
     if (connection != null) {
-      connection.forgive();
+      connection.resetIdleTimer();
     }
   }
 
@@ -395,8 +395,8 @@ public final class Peer implements Connection.Owner {
   }
 
   /** Stops permanently, because the transport is closing or the member is no longer a peer. */
-  public void stop(String why) {
-    gone = true;
+  public void stop(String reason) {
+    stopped = true;
     timer.cancel();
     Connection current = connection;
     if (current == null) {
@@ -404,10 +404,10 @@ public final class Peer implements Connection.Owner {
       empty();
     } else {
       boolean wasConnected = state == State.CONNECTED;
-      current.close(why);
-      closed(current, why);
+      current.close(reason);
+      closed(current, reason);
       if (wasConnected && !net.isClosed()) {
-        net.tell(new NetEvent.Disconnected(member, Direction.OUTBOUND, why));
+        net.report(new NetEvent.Disconnected(member, Direction.OUTBOUND, reason));
         net.disconnected(member);
       }
     }

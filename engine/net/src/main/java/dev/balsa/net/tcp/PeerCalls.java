@@ -6,7 +6,7 @@ import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RefusalFrame;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,7 +30,7 @@ public record PeerCalls(Security security, long caller) {
   public static final int REQUEST_BYTES_MAX = HelloFrame.BODY_BYTES_MAX - Long.BYTES;
 
   /** How long a member keeps a call's connection open, in milliseconds. */
-  public static final int ANSWER_MILLIS_MAX = 30_000;
+  public static final int REPLY_MILLIS_MAX = 30_000;
 
   /** A built-in request to which every transport responds with its 8-byte bootstrap ID. */
   public static final Bytes BOOTSTRAP_ID = Bytes.utf8("id?");
@@ -46,7 +46,7 @@ public record PeerCalls(Security security, long caller) {
      * @param caller the claimed member number; verified only if certificates identify members
      * @return a reply of at most 64 KiB; if the future fails, its message is sent to the caller
      */
-    CompletableFuture<Bytes> answer(long caller, Bytes request);
+    CompletableFuture<Bytes> handle(long caller, Bytes request);
   }
 
   /**
@@ -70,7 +70,7 @@ public record PeerCalls(Security security, long caller) {
       buffer.readBytes(socket.getOutputStream(), buffer.readableBytes());
       Frame reply = Frame.readFrom(socket.getInputStream(), REPLY_BYTES_MAX);
       if (reply.type() != FrameType.REPLY) {
-        throw new IOException(RefusalFrame.decode(reply.body()).text());
+        throw new IOException(RejectionFrame.decode(reply.body()).text());
       }
       return Bytes.wrap(reply.body());
     } catch (WireFormatException malformed) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class SendQuota {
   private final long member;
   private final LinkCounters counters;
-  private final Consumer<String> overloadedNow;
+  private final Consumer<String> onOverload;
   private final Quota urgentBytes;
   private final Quota bulkBytes;
   private volatile boolean overloaded;
@@ -26,11 +26,11 @@ final class SendQuota {
     this.counters = counters;
     this.urgentBytes = new Quota(limits.sizes().urgentBytesMax());
     this.bulkBytes = new Quota(limits.sizes().bulkBytesMax());
-    this.overloadedNow = overloadedNow;
+    this.onOverload = overloadedNow;
   }
 
   /** Reserves queue capacity for a message, or counts it as dropped. */
-  boolean take(Outgoing message, State state) {
+  boolean tryAcquire(Outgoing message, State state) {
     boolean reachable =
         state == State.CONNECTED || (state == State.CONNECTING && message.isUrgent());
     if (reachable && fits(message)) {
@@ -43,7 +43,7 @@ final class SendQuota {
   private boolean fits(Outgoing message) {
     Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
     GroupSendQuota groupQuota = message.groupQuota;
-    if (groupQuota != null && !groupQuota.take(message)) {
+    if (groupQuota != null && !groupQuota.tryAcquire(message)) {
       lastDrop =
           "messages of group "
               + message.groupId()
@@ -52,7 +52,7 @@ final class SendQuota {
               + " exceed the group's queue share";
       return false;
     }
-    if (waiting.take(message.weight())) {
+    if (waiting.tryAcquire(message.weight())) {
       return true;
     }
     if (groupQuota != null) {
@@ -66,10 +66,10 @@ final class SendQuota {
               + " for member "
               + member
               + " are dropped: more than "
-              + waiting.most()
+              + waiting.limit()
               + " bytes are queued";
       lastDrop = text;
-      overloadedNow.accept(text);
+      onOverload.accept(text);
     }
     return false;
   }
@@ -93,13 +93,13 @@ final class SendQuota {
       groupQuota.release(message);
     }
     Quota waiting = message.isUrgent() ? urgentBytes : bulkBytes;
-    if (waiting.give(message.weight()) == 0) {
+    if (waiting.release(message.weight()) == 0) {
       overloaded = false;
     }
   }
 
   long waitingBytes() {
-    return urgentBytes.taken() + bulkBytes.taken();
+    return urgentBytes.used() + bulkBytes.used();
   }
 
   /** Returns why a message was last dropped because of its size or a full queue, or null. */

@@ -54,7 +54,7 @@ public final class TcpTransport implements Transport {
   private final Admission admission;
   private volatile @Nullable Running running;
   private volatile boolean closed;
-  private volatile Set<Long> cutOff = Set.of();
+  private volatile Set<Long> partitionFrom = Set.of();
 
   /** The state that exists only between start and close. */
   private record Running(NetContext net, Acceptor acceptor, InetSocketAddress address) {}
@@ -113,7 +113,7 @@ public final class TcpTransport implements Transport {
   @Override
   public synchronized void start(Receiver receiver) {
     checkNew();
-    groups.add(settings.groupId(), uncut(receiver));
+    groups.add(settings.groupId(), filterPartitioned(receiver));
     open();
   }
 
@@ -142,11 +142,11 @@ public final class TcpTransport implements Transport {
       }
       loops
           .group()
-          .shutdownGracefully(0, settings.limits().times().closeMillis(), TimeUnit.MILLISECONDS);
+          .shutdownGracefully(0, settings.limits().timeouts().closeMillis(), TimeUnit.MILLISECONDS);
       throw new UncheckedIOException(e.getMessage(), e);
     }
     KeepAliveCheck keepAlive = new KeepAliveCheck(net, peers, acceptor);
-    int ping = settings.limits().times().pingMillis();
+    int ping = settings.limits().timeouts().pingMillis();
     net.loop().execute(() -> peers.values().forEach(Peer::dial));
     net.loop().scheduleWithFixedDelay(keepAlive::tick, ping, ping, TimeUnit.MILLISECONDS);
   }
@@ -162,11 +162,11 @@ public final class TcpTransport implements Transport {
     int readTimeoutMillis =
         Math.max(
             Certificates.DEFAULT_READ_TIMEOUT_MILLIS,
-            settings.limits().times().handshakeMillis() * 2 / 5);
+            settings.limits().timeouts().handshakeMillis() * 2 / 5);
     try {
       return Certificates.load(
           tls.files(),
-          tls.namesMembers() ? own : null,
+          tls.identifiesMembers() ? own : null,
           new Certificates.Watcher() {
             @Override
             public void loaded(String text) {
@@ -174,8 +174,8 @@ public final class TcpTransport implements Transport {
             }
 
             @Override
-            public void kept(String text) {
-              listener.on(new NetEvent.CertificatesKept(text));
+            public void reloadFailed(String text) {
+              listener.on(new NetEvent.CertificateReloadFailed(text));
             }
           },
           readTimeoutMillis);
@@ -201,7 +201,7 @@ public final class TcpTransport implements Transport {
     if (closed) {
       throw new IllegalStateException("the transport is closed; create a new one");
     }
-    groups.add(group, uncut(receiver));
+    groups.add(group, filterPartitioned(receiver));
   }
 
   /** Stops serving a group, and notifies the other members. */
@@ -219,11 +219,11 @@ public final class TcpTransport implements Transport {
   }
 
   /** Wraps a receiver to drop messages from partitioned members. */
-  private Receiver uncut(Receiver receiver) {
+  private Receiver filterPartitioned(Receiver receiver) {
     return new Receiver() {
       @Override
       public void received(long from, PeerMessage message) {
-        if (!cutOff.contains(from)) {
+        if (!partitionFrom.contains(from)) {
           receiver.received(from, message);
         }
       }
@@ -241,8 +241,8 @@ public final class TcpTransport implements Transport {
    *
    * @param members the unreachable members; an empty set heals the partition
    */
-  public void cutOff(Set<Long> members) {
-    cutOff = Set.copyOf(members);
+  public void partitionFrom(Set<Long> members) {
+    partitionFrom = Set.copyOf(members);
   }
 
   /**
@@ -294,7 +294,7 @@ public final class TcpTransport implements Transport {
       now.net()
           .execute(() -> {
             change.run();
-            now.net().settle();
+            now.net().reconcilePeers();
           });
     }
   }
@@ -321,7 +321,7 @@ public final class TcpTransport implements Transport {
       checkAddressee(to, consensus.message());
     }
     Peer peer = now.net().peers().get(to);
-    if (peer == null || cutOff.contains(to)) {
+    if (peer == null || partitionFrom.contains(to)) {
       return;
     }
     long bytes = MessageCodec.measure(message);
@@ -330,7 +330,7 @@ public final class TcpTransport implements Transport {
       return;
     }
     Outgoing outgoing = new Outgoing(peer, group, groupQuota, message, (int) bytes);
-    if (!closed && peer.take(outgoing) && outbox.push(outgoing)) {
+    if (!closed && peer.tryReserve(outgoing) && outbox.push(outgoing)) {
       now.net().execute(this::drain, outbox::deliver);
     }
   }
@@ -425,7 +425,7 @@ public final class TcpTransport implements Transport {
       now.net()
           .peers()
           .forEach((member, peer) ->
-              links.put(member, peer.link(now.acceptor().hasConnectionFrom(member))));
+              links.put(member, peer.status(now.acceptor().hasConnectionFrom(member))));
     }
     return Collections.unmodifiableMap(links);
   }
@@ -455,7 +455,7 @@ public final class TcpTransport implements Transport {
       drain();
       net.peers().values().forEach(peer -> peer.stop("this member is shutting down"));
     });
-    int millis = settings.limits().times().closeMillis();
+    int millis = settings.limits().timeouts().closeMillis();
     var terminated = net.loops().group().shutdownGracefully(0, millis, TimeUnit.MILLISECONDS);
     if (!net.loop().inEventLoop()) {
       terminated.awaitUninterruptibly(millis, TimeUnit.MILLISECONDS);

@@ -10,7 +10,7 @@ import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
 /** A trust manager that also requires a client certificate to have an allowed name. */
-record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X509TrustManager {
+record AllowedNames(X509TrustManager cas, TlsRules rules) implements X509TrustManager {
   /** Subject alternative name types (RFC 5280, §4.2.1.6). */
   private static final Integer DNS_NAME = 2;
 
@@ -19,7 +19,7 @@ record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X50
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    authorities.checkClientTrusted(chain, authType);
+    cas.checkClientTrusted(chain, authType);
     String name = CertificateNames.commonName(chain[0]);
     if (!rules.commonNames().isEmpty() && !rules.commonNames().contains(name)) {
       throw new CertificateException(
@@ -56,11 +56,11 @@ record AllowedNames(X509TrustManager authorities, TlsRules rules) implements X50
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    authorities.checkServerTrusted(chain, authType);
+    cas.checkServerTrusted(chain, authType);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.getAcceptedIssuers();
+    return cas.getAcceptedIssuers();
   }
 }

@@ -90,13 +90,13 @@ final class CertificateContents {
    * @param name the name required in the local certificate, or null for any
    * @param clock supplies the time at which certificates must be valid
    */
-  CurrentCertificates use(@Nullable String name, InstantSource clock)
+  CurrentCertificates load(@Nullable String name, InstantSource clock)
       throws CertificateFilesException {
     List<X509Certificate> chain = Pem.certificates(files.certificate(), certificate);
     X509Certificate own = chain.getFirst();
-    String untimely = untimely(own, clock.instant());
-    if (!untimely.isEmpty()) {
-      throw new CertificateFilesException(untimely, null);
+    String validityError = validityError(own, clock.instant());
+    if (!validityError.isEmpty()) {
+      throw new CertificateFilesException(validityError, null);
     }
     PrivateKey secret = Pem.key(files.key(), key, own.getPublicKey());
     checkPair(own, secret);
@@ -110,16 +110,12 @@ final class CertificateContents {
           null);
     }
     Path trustedFile = files.trusted();
-    List<X509Certificate> authorities =
+    List<X509Certificate> cas =
         trustedFile == null || trusted == null ? List.of() : Pem.certificates(trustedFile, trusted);
     try {
       CurrentCertificates current =
           new CurrentCertificates(
-              chain,
-              authorities,
-              TlsSockets.keyManager(secret, chain),
-              trust(authorities, clock),
-              files.rules());
+              chain, cas, TlsSockets.keyManager(secret, chain), trust(cas, clock), files.rules());
       // Reports unsupported protocols and cipher suites now, not in every handshake.
       current.newSocket().close();
       return current;
@@ -144,7 +140,7 @@ final class CertificateContents {
    * Returns why the local certificate is invalid at the given time, or an empty string if it is
    * valid.
    */
-  String untimely(X509Certificate own, Instant now) {
+  String validityError(X509Certificate own, Instant now) {
     Instant from = own.getNotBefore().toInstant();
     Instant until = own.getNotAfter().toInstant();
     return now.isBefore(from) || now.isAfter(until)
@@ -194,23 +190,23 @@ final class CertificateContents {
     }
   }
 
-  private TrustManager trust(List<X509Certificate> authorities, InstantSource clock)
+  private TrustManager trust(List<X509Certificate> cas, InstantSource clock)
       throws GeneralSecurityException, CertificateFilesException {
     TlsRules rules = files.rules();
-    if (authorities.isEmpty() && rules.peerName() == TlsRules.PeerName.UNCHECKED) {
+    if (cas.isEmpty() && rules.peerName() == TlsRules.PeerName.UNCHECKED) {
       return InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0];
     }
     Path lists = files.revoked();
     ChainVerifier verifier =
         new ChainVerifier(
-            authorities.isEmpty() ? systemAuthorities() : authorities,
+            cas.isEmpty() ? systemCas() : cas,
             lists == null || revoked == null ? null : Pem.revoked(lists, revoked),
             rules.revocation(),
             clock);
     return rules.restrictsNames() ? new AllowedNames(verifier, rules) : verifier;
   }
 
-  private static List<X509Certificate> systemAuthorities() throws GeneralSecurityException {
+  private static List<X509Certificate> systemCas() throws GeneralSecurityException {
     TrustManagerFactory system = TrustManagerFactory.getInstance("PKIX");
     system.init((KeyStore) null);
     return List.of(((X509TrustManager) system.getTrustManagers()[0]).getAcceptedIssuers());

@@ -1,6 +1,6 @@
 package dev.balsa.net.tls;
 
-import dev.balsa.node.admission.Certified;
+import dev.balsa.node.admission.CertificateCheck;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
@@ -37,7 +37,7 @@ public final class CertificateNames {
    *
    * @param names the URIs in the certificate, or null if the peer presented none
    */
-  public static Certified certified(String cluster, @Nullable Set<String> names) {
+  public static CertificateCheck certified(String cluster, @Nullable Set<String> names) {
     return number -> {
       String name = member(cluster, number);
       return names != null && names.contains(name)

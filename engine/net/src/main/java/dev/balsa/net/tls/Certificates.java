@@ -31,7 +31,7 @@ public final class Certificates implements AutoCloseable {
      * Called when new files cannot be used and the previous ones remain in use, or when the current
      * certificate is outside its validity period. Called once per change.
      */
-    void kept(String text);
+    void reloadFailed(String text);
   }
 
   /** Default time that a handshake waits for the files to be read, in milliseconds. */
@@ -43,7 +43,7 @@ public final class Certificates implements AutoCloseable {
   private final int readTimeoutMillis;
   private final InstantSource clock;
   private final ExecutorService reader;
-  private final AtomicBoolean hangs = new AtomicBoolean();
+  private final AtomicBoolean hung = new AtomicBoolean();
   private volatile CurrentCertificates current;
 
   /** Whether the revocation list file differs from the list in use, which may lack revocations. */
@@ -53,7 +53,7 @@ public final class Certificates implements AutoCloseable {
   private @Nullable CompletableFuture<@Nullable Void> next;
 
   private CertificateContents contents;
-  private String complaint = "";
+  private String lastError = "";
 
   private Certificates(
       TlsFiles files,
@@ -89,7 +89,7 @@ public final class Certificates implements AutoCloseable {
     return load(files, name, watcher, DEFAULT_READ_TIMEOUT_MILLIS);
   }
 
-  /** Like {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #fresh}. */
+  /** Like {@link #load(TlsFiles, String, Watcher)}, with the given timeout for {@link #refresh}. */
   public static Certificates load(
       TlsFiles files, @Nullable String name, Watcher watcher, int readTimeoutMillis)
       throws CertificateFilesException {
@@ -105,7 +105,7 @@ public final class Certificates implements AutoCloseable {
       InstantSource clock)
       throws CertificateFilesException {
     CertificateContents contents = CertificateContents.read(files);
-    CurrentCertificates current = contents.use(name, clock);
+    CurrentCertificates current = contents.load(name, clock);
     return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
   }
 
@@ -121,18 +121,18 @@ public final class Certificates implements AutoCloseable {
    *
    * @param then called once, on any thread; must not block
    */
-  public void fresh(Consumer<CurrentCertificates> then) {
-    if (hangs.get()) {
+  public void refresh(Consumer<CurrentCertificates> then) {
+    if (hung.get()) {
       then.accept(forHandshake(true));
       return;
     }
     try {
-      nextLook()
+      nextReload()
           .copy()
           .orTimeout(readTimeoutMillis, TimeUnit.MILLISECONDS)
           .whenComplete((read, late) -> {
-            if (late != null && hangs.compareAndSet(false, true)) {
-              watcher.kept(
+            if (late != null && hung.compareAndSet(false, true)) {
+              watcher.reloadFailed(
                   "the certificate files could not be read within "
                       + readTimeoutMillis
                       + " ms; "
@@ -158,26 +158,26 @@ public final class Certificates implements AutoCloseable {
   }
 
   /** Schedules a reload, which is shared by all connections that arrive before it starts. */
-  private synchronized CompletableFuture<@Nullable Void> nextLook() {
+  private synchronized CompletableFuture<@Nullable Void> nextReload() {
     CompletableFuture<@Nullable Void> shared = next;
     if (shared == null) {
-      CompletableFuture<@Nullable Void> look = new CompletableFuture<>();
-      reader.execute(() -> look(look));
-      next = look;
-      return look;
+      CompletableFuture<@Nullable Void> reload = new CompletableFuture<>();
+      reader.execute(() -> reload(reload));
+      next = reload;
+      return reload;
     }
     return shared;
   }
 
-  private void look(CompletableFuture<@Nullable Void> look) {
+  private void reload(CompletableFuture<@Nullable Void> reload) {
     synchronized (this) {
       next = null;
     }
     try {
       reread();
     } finally {
-      hangs.set(false);
-      look.complete(null);
+      hung.set(false);
+      reload.complete(null);
     }
   }
 
@@ -185,17 +185,17 @@ public final class Certificates implements AutoCloseable {
     try {
       CertificateContents now = CertificateContents.read(files);
       if (!now.isSameAs(contents)) {
-        current = now.use(name, clock);
+        current = now.load(name, clock);
         contents = now;
         watcher.loaded(
             "loaded new certificates; the local certificate is valid until "
                 + current.own().getNotAfter().toInstant());
       }
       revocationListStale = false;
-      complain(contents.untimely(current.own(), clock.instant()));
+      reportError(contents.validityError(current.own(), clock.instant()));
     } catch (CertificateFilesException e) {
       revocationListStale = !contents.hasCurrentRevocationList();
-      complain(
+      reportError(
           e.getMessage()
               + (revocationListStale
                   ? "; new connections are rejected until the revocation list can be loaded"
@@ -203,11 +203,11 @@ public final class Certificates implements AutoCloseable {
     }
   }
 
-  private void complain(String text) {
-    if (!text.isEmpty() && !text.equals(complaint)) {
-      watcher.kept(text);
+  private void reportError(String text) {
+    if (!text.isEmpty() && !text.equals(lastError)) {
+      watcher.reloadFailed(text);
     }
-    complaint = text;
+    lastError = text;
   }
 
   /**
@@ -215,7 +215,7 @@ public final class Certificates implements AutoCloseable {
    * caller that polls sees renewed certificates even if there is no handshake.
    */
   public CurrentCertificates poll() {
-    fresh(unused -> {});
+    refresh(unused -> {});
     return current;
   }
 

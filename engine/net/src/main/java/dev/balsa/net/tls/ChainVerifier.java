@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param revoked the revocation lists, or null to skip the revocation check
  */
 record ChainVerifier(
-    List<X509Certificate> authorities,
+    List<X509Certificate> cas,
     @Nullable List<X509CRL> revoked,
     TlsRules.Revocation revocation,
     InstantSource clock)
@@ -64,7 +64,7 @@ record ChainVerifier(
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.toArray(X509Certificate[]::new);
+    return cas.toArray(X509Certificate[]::new);
   }
 
   private void verify(List<X509Certificate> presented, String usage, String usageName)
@@ -72,7 +72,7 @@ record ChainVerifier(
     Instant now = clock.instant();
     X509Certificate leaf = presented.getFirst();
     leaf.checkValidity(Date.from(now));
-    List<X509Certificate> path = authorities.contains(leaf) ? List.of(leaf) : path(presented, now);
+    List<X509Certificate> path = cas.contains(leaf) ? List.of(leaf) : path(presented, now);
     for (X509Certificate each : path) {
       List<String> usages = each.getExtendedKeyUsage();
       if (usages != null && !usages.contains(usage) && !usages.contains(ANY_USAGE)) {
@@ -91,7 +91,7 @@ record ChainVerifier(
       throws CertificateException {
     // Filtering first lets a renewed CA certificate take over from an expired one in the same file.
     Set<TrustAnchor> anchors =
-        authorities.stream()
+        cas.stream()
             .filter(each -> isValid(each, now) && mayIssue(each))
             .map(each -> new TrustAnchor(each, null))
             .collect(Collectors.toSet());
@@ -118,7 +118,7 @@ record ChainVerifier(
     } catch (CertPathBuilderException noPath) {
       // The builder does not report why it found no path; the validator does.
       List<X509Certificate> below =
-          presented.stream().takeWhile(each -> !authorities.contains(each)).toList();
+          presented.stream().takeWhile(each -> !cas.contains(each)).toList();
       try {
         CertPathValidator.getInstance("PKIX")
             .validate(CertificateFactory.getInstance("X.509").generateCertPath(below), parameters);
@@ -164,7 +164,7 @@ record ChainVerifier(
       throws CertificateException {
     for (X509Certificate issued : presented) {
       List<X509Certificate> issuers =
-          Stream.concat(authorities.stream(), presented.stream())
+          Stream.concat(cas.stream(), presented.stream())
               .filter(
                   each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
               .toList();

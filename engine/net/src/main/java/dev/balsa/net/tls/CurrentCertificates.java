@@ -27,20 +27,20 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class CurrentCertificates {
   private final List<X509Certificate> chain;
-  private final List<X509Certificate> authorities;
+  private final List<X509Certificate> cas;
   private final KeyManager keys;
   private final TrustManager trust;
   private final TlsRules rules;
 
-  /** Clients must present a certificate if there are {@code authorities}. */
+  /** Clients must present a certificate if there are {@code cas}. */
   CurrentCertificates(
       List<X509Certificate> chain,
-      List<X509Certificate> authorities,
+      List<X509Certificate> cas,
       KeyManager keys,
       TrustManager trust,
       TlsRules rules) {
     this.chain = List.copyOf(chain);
-    this.authorities = List.copyOf(authorities);
+    this.cas = List.copyOf(cas);
     this.keys = keys;
     this.trust = trust;
     this.rules = rules;
@@ -57,8 +57,8 @@ public final class CurrentCertificates {
   }
 
   /** Returns the certificates in the trusted CA file, or an empty list if there is no such file. */
-  public List<X509Certificate> authorities() {
-    return authorities;
+  public List<X509Certificate> cas() {
+    return cas;
   }
 
   /** Returns a handler for an accepted connection. The handler rejects renegotiation. */
@@ -102,7 +102,7 @@ public final class CurrentCertificates {
 
   /** Returns a copy that rejects every peer certificate with the given reason. */
   CurrentCertificates rejecting(String reason) {
-    return new CurrentCertificates(chain, authorities, keys, new RejectAll(reason), rules);
+    return new CurrentCertificates(chain, cas, keys, new RejectAll(reason), rules);
   }
 
   private SSLContext newContext() {
@@ -124,7 +124,7 @@ public final class CurrentCertificates {
                 rules.enabledSuites(),
                 IdentityCipherSuiteFilter.INSTANCE,
                 null,
-                client || authorities.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE,
+                client || cas.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE,
                 rules.protocols().toArray(String[]::new),
                 false)
             .newEngine(ByteBufAllocator.DEFAULT)

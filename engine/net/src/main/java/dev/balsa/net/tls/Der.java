@@ -59,7 +59,7 @@ final class Der {
     return of(0x31, parts);
   }
 
-  static byte[] yes() {
+  static byte[] booleanTrue() {
     return of(0x01, new byte[] {(byte) 0xff});
   }
 

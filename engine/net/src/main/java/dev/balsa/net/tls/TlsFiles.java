@@ -53,7 +53,7 @@ public record TlsFiles(
       @Nullable Path trusted,
       @Nullable Path revoked,
       boolean allowTls12) {
-    this(certificate, key, trusted, revoked, TlsRules.standard(allowTls12));
+    this(certificate, key, trusted, revoked, TlsRules.defaults(allowTls12));
   }
 
   /**
@@ -61,11 +61,11 @@ public record TlsFiles(
    *
    * @throws CertificateFilesException if a trusted CA file cannot be read
    */
-  public boolean sharesAuthorityWith(TlsFiles other) throws CertificateFilesException {
-    return !Collections.disjoint(authorityKeys(), other.authorityKeys());
+  public boolean sharesCaWith(TlsFiles other) throws CertificateFilesException {
+    return !Collections.disjoint(caKeys(), other.caKeys());
   }
 
-  private List<PublicKey> authorityKeys() throws CertificateFilesException {
+  private List<PublicKey> caKeys() throws CertificateFilesException {
     return trusted == null
         ? List.of()
         : Pem.certificates(trusted, CertificateContents.bytes(trusted)).stream()

@@ -58,7 +58,7 @@ public record TlsRules(
     hosts = List.copyOf(hosts);
   }
 
-  static TlsRules standard(boolean allowTls12) {
+  static TlsRules defaults(boolean allowTls12) {
     return new TlsRules(
         allowTls12 ? List.of(TLS_1_3, TLS_1_2) : List.of(TLS_1_3),
         List.of(),

@@ -88,6 +88,6 @@ public final class TlsSockets {
    * @throws CertificateFilesException if the files cannot be used
    */
   public static SSLSocket forMember(TlsFiles files) throws IOException {
-    return CertificateContents.read(files).use(null, InstantSource.system()).newSocket();
+    return CertificateContents.read(files).load(null, InstantSource.system()).newSocket();
   }
 }

@@ -6,7 +6,7 @@ public enum FrameType {
   HELLO(1),
   /** Accepts a {@link #HELLO}. Also contains a {@link HelloFrame}. */
   WELCOME(2),
-  /** The last frame on a connection, containing a {@link RefusalFrame} with the reason. */
+  /** The last frame on a connection, containing a {@link RejectionFrame} with the reason. */
   REFUSED(3),
   /** A liveness probe, containing 8 arbitrary bytes. */
   PING(4),

@@ -8,7 +8,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.admission.Hello;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,15 +42,15 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     out.writeLong(identity.directoryId());
     out.writeLong(identity.bootCounter());
     out.writeLong(identity.bootstrapId());
-    out.writeShort(identity.lives().size());
-    identity.lives().forEach(out::writeLong);
+    out.writeShort(identity.incarnations().size());
+    identity.incarnations().forEach(out::writeLong);
     out.writeInt(frameBytesMax);
     out.writeInt(messageBytesMax);
     out.writeLong(hello.founder());
     out.writeShort(hello.known().size());
     for (KnownPeer peer : hello.known()) {
       out.writeLong(peer.memberId()).writeLong(peer.directoryId());
-      out.writeLong(peer.bootCounter()).writeLong(peer.life());
+      out.writeLong(peer.bootCounter()).writeLong(peer.incarnation());
     }
     out.writeBoolean(hello.named());
     byte[] text = hello.address().getBytes(StandardCharsets.UTF_8);
@@ -61,9 +61,9 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   /**
    * Decodes a handshake. The version is checked first, because the rest of the layout may differ.
    *
-   * @throws RefusedException if the protocol version does not match
+   * @throws RejectedException if the protocol version does not match
    */
-  public static HelloFrame decode(byte[] body) throws WireFormatException, RefusedException {
+  public static HelloFrame decode(byte[] body) throws WireFormatException, RejectedException {
     try {
       return read(new ByteReader("a handshake", Bytes.wrap(body)));
     } catch (IllegalArgumentException e) {
@@ -71,11 +71,11 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     }
   }
 
-  private static HelloFrame read(ByteReader in) throws RefusedException {
+  private static HelloFrame read(ByteReader in) throws RejectedException {
     int version = in.unsignedShort("protocol version");
     if (version != VERSION) {
-      throw new RefusedException(
-          RefusalReason.PROTOCOL_VERSION,
+      throw new RejectedException(
+          RejectionReason.PROTOCOL_VERSION,
           "protocol version expected "
               + VERSION
               + ", got "
@@ -90,7 +90,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     long bootCounter = in.count("boot counter");
     long bootstrapId = in.anyLong("bootstrap id");
     Identity identity =
-        new Identity(clusterId, memberId, directoryId, bootCounter, lives(in), bootstrapId);
+        new Identity(clusterId, memberId, directoryId, bootCounter, incarnations(in), bootstrapId);
     int frameBytesMax = in.size("frameBytesMax");
     int messageBytesMax = in.size("messageBytesMax");
     long founder = in.count("founder");
@@ -98,15 +98,14 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     boolean named = in.bool("named by a configuration");
     Hello hello = new Hello(identity, groupId, peerId, named, address(in), founder, known);
     in.end();
-    if (frameBytesMax < NetLimits.FRAME_BYTES_LEAST
-        || messageBytesMax < NetLimits.FRAME_BYTES_LEAST) {
+    if (frameBytesMax < NetLimits.FRAME_BYTES_MIN || messageBytesMax < NetLimits.FRAME_BYTES_MIN) {
       throw new MalformedBytesException(
           "frameBytesMax "
               + frameBytesMax
               + " and messageBytesMax "
               + messageBytesMax
               + " of a handshake must both be at least "
-              + NetLimits.FRAME_BYTES_LEAST);
+              + NetLimits.FRAME_BYTES_MIN);
     }
     return new HelloFrame(hello, frameBytesMax, messageBytesMax);
   }
@@ -141,16 +140,16 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     return known;
   }
 
-  private static List<Long> lives(ByteReader in) {
+  private static List<Long> incarnations(ByteReader in) {
     int count = in.unsignedShort("number of incarnations");
-    if (count > Identity.LIVES_MAX) {
+    if (count > Identity.INCARNATIONS_MAX) {
       throw new MalformedBytesException(
-          "a handshake with " + count + " incarnations; at most " + Identity.LIVES_MAX);
+          "a handshake with " + count + " incarnations; at most " + Identity.INCARNATIONS_MAX);
     }
-    List<Long> lives = new ArrayList<>(count);
+    List<Long> incarnations = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      lives.add(in.anyLong("incarnation"));
+      incarnations.add(in.anyLong("incarnation"));
     }
-    return lives;
+    return incarnations;
   }
 }

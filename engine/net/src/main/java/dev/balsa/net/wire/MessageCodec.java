@@ -22,7 +22,7 @@ import dev.balsa.node.PeerMessage.ForwardedReadResponse;
 import dev.balsa.node.PeerMessage.Quiesce;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
-import dev.balsa.node.PeerMessage.SnapshotWanted;
+import dev.balsa.node.PeerMessage.SnapshotRequest;
 import dev.balsa.node.PeerMessage.StateDiffers;
 import dev.balsa.node.PeerMessage.StateHashes;
 import io.netty.buffer.ByteBuf;
@@ -92,7 +92,7 @@ public final class MessageCodec {
       case StateHashes m -> 1 + StateHashCodec.measure(m);
       case StateDiffers m -> 1 + StateHashCodec.measure(m);
       case Quiesce m -> 1 + 2 * 8;
-      case SnapshotWanted m -> 1 + 8;
+      case SnapshotRequest m -> 1 + 8;
     };
   }
 
@@ -129,7 +129,7 @@ public final class MessageCodec {
       case ForwardedProposalResponse m -> {
         out.writeByte(FORWARDED_PROPOSAL_RESPONSE);
         out.writeLong(m.id());
-        out.writeByte(RefusalCodec.number(m.refusal()));
+        out.writeByte(RejectionCodec.number(m.rejection()));
         out.writeLong(m.firstIndex());
         out.writeLong(m.term());
         out.writeLong(m.leader());
@@ -142,7 +142,7 @@ public final class MessageCodec {
       case ForwardedReadResponse m -> {
         out.writeByte(FORWARDED_READ_RESPONSE);
         out.writeLong(m.id());
-        out.writeByte(RefusalCodec.number(m.refusal()));
+        out.writeByte(RejectionCodec.number(m.rejection()));
         out.writeLong(m.readIndex());
         out.writeLong(m.leader());
       }
@@ -167,7 +167,7 @@ public final class MessageCodec {
         out.writeLong(m.term());
         out.writeLong(m.index());
       }
-      case SnapshotWanted m -> {
+      case SnapshotRequest m -> {
         out.writeByte(SNAPSHOT_WANTED);
         out.writeLong(m.afterIndex());
       }
@@ -270,20 +270,20 @@ public final class MessageCodec {
       case FORWARDED_PROPOSAL_RESPONSE ->
           new ForwardedProposalResponse(
               in.anyLong("id"),
-              RefusalCodec.read(in),
+              RejectionCodec.read(in),
               in.count("firstIndex"),
               in.count("term"),
               in.count("leader"));
       case FORWARDED_READ -> new ForwardedRead(in.anyLong("id"), in.bool("byLease"));
       case FORWARDED_READ_RESPONSE ->
           new ForwardedReadResponse(
-              in.anyLong("id"), RefusalCodec.read(in), in.count("readIndex"), in.count("leader"));
+              in.anyLong("id"), RejectionCodec.read(in), in.count("readIndex"), in.count("leader"));
       case SNAPSHOT_CHUNK -> SnapshotCodec.chunk(in);
       case SNAPSHOT_CHUNK_RESPONSE -> SnapshotCodec.response(in);
       case STATE_HASHES -> StateHashCodec.hashes(in);
       case STATE_DIFFERS -> StateHashCodec.differs(in);
       case QUIESCE -> new Quiesce(in.count("term"), in.count("index"));
-      case SNAPSHOT_WANTED -> new SnapshotWanted(in.count("afterIndex"));
+      case SNAPSHOT_WANTED -> new SnapshotRequest(in.count("afterIndex"));
       default -> new Consensus(consensus(kind, in));
     };
   }

@@ -35,7 +35,7 @@ final class StateHashCodec {
 
   static void encode(StateDiffers message, ByteBuf out) {
     Divergence divergence = message.divergence();
-    Long agreed = divergence.agreed();
+    Long agreed = divergence.majorityHash();
     out.writeLong(divergence.equalIndex());
     out.writeLong(divergence.index());
     out.writeBoolean(agreed != null);

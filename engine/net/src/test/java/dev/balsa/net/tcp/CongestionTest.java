@@ -33,7 +33,7 @@ class CongestionTest {
             new NetLimits.Sizes(64 << 10, 8 << 20, BULK_MAX, URGENT_MAX),
             Members.idleTimeout(overtakeMillis, idleMillis),
             new NetLimits.Retries(10, 100, 100),
-            NetLimits.STANDARD.handshakes());
+            NetLimits.DEFAULT.handshakes());
     return members.settings(1).withLimits(limits);
   }
 

@@ -18,7 +18,7 @@ class CutOffTest {
       one.awaitConnected(2);
       one.awaitConnected(3);
       two.awaitConnected(1);
-      one.transport().cutOff(Set.of(2L));
+      one.transport().partitionFrom(Set.of(2L));
       one.send(2, Members.heartbeat(1, 2, 1));
       one.send(3, Members.heartbeat(1, 3, 1));
       three.awaitMessages(1);
@@ -26,7 +26,7 @@ class CutOffTest {
       two.send(1, Members.heartbeat(2, 1, 1));
       one.await("a frame that is not passed on", node -> node.link(2).framesIn() > frames);
 
-      one.transport().cutOff(Set.of());
+      one.transport().partitionFrom(Set.of());
       one.send(2, Members.heartbeat(1, 2, 2));
       two.send(1, Members.heartbeat(2, 1, 2));
       one.awaitMessages(1);

@@ -9,10 +9,10 @@ import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.MessageCodecTest;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.net.wire.RefusedException;
+import dev.balsa.net.wire.RejectedException;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.lang.management.ManagementFactory;
@@ -32,17 +32,17 @@ class FuzzTest {
       (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final SplittableRandom random = new SplittableRandom(20261121);
   private int accepted;
-  private int refused;
+  private int rejected;
 
   private interface Decoding {
-    void run(byte[] input) throws WireFormatException, RefusedException;
+    void run(byte[] input) throws WireFormatException, RejectedException;
   }
 
   @Test
   void messages() {
     RandomMessages messages = new RandomMessages(5);
     for (int i = 0; i < ROUNDS; i++) {
-      byte[] input = spoil(MessageCodecTest.encode(messages.next()));
+      byte[] input = mutate(MessageCodecTest.encode(messages.next()));
       decode(input, MessageCodec::decode);
     }
     assertBothHappened();
@@ -53,7 +53,7 @@ class FuzzTest {
     RandomMessages messages = new RandomMessages(6);
     CRC32C crc = new CRC32C();
     for (int i = 0; i < ROUNDS; i++) {
-      byte[] input = spoil(frame(MessageCodecTest.encode(messages.next()), crc));
+      byte[] input = mutate(frame(MessageCodecTest.encode(messages.next()), crc));
       decode(
           input,
           bytes -> {
@@ -72,10 +72,10 @@ class FuzzTest {
     for (int i = 0; i < ROUNDS; i++) {
       ByteBuf out = Unpooled.buffer();
       RawPeer.namedHello(Members.identity(1, 1), 2, "a:1").encode(out);
-      decode(spoil(bytes(out)), HelloFrame::decode);
-      ByteBuf refusal = Unpooled.buffer();
-      new RefusalFrame(RefusalReason.WRONG_CLUSTER, "expected one, got two").encode(refusal);
-      decode(spoil(bytes(refusal)), RefusalFrame::decode);
+      decode(mutate(bytes(out)), HelloFrame::decode);
+      ByteBuf rejection = Unpooled.buffer();
+      new RejectionFrame(RejectionReason.WRONG_CLUSTER, "expected one, got two").encode(rejection);
+      decode(mutate(bytes(rejection)), RejectionFrame::decode);
     }
     assertBothHappened();
   }
@@ -109,8 +109,8 @@ class FuzzTest {
     try {
       decoding.run(input);
       accepted++;
-    } catch (WireFormatException | RefusedException declared) {
-      refused++;
+    } catch (WireFormatException | RejectedException declared) {
+      rejected++;
     }
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
     assertThat(allocated)
@@ -120,7 +120,7 @@ class FuzzTest {
 
   private void assertBothHappened() {
     assertThat(accepted).isGreaterThan(ROUNDS / 50);
-    assertThat(refused).isGreaterThan(ROUNDS / 50);
+    assertThat(rejected).isGreaterThan(ROUNDS / 50);
   }
 
   private static byte[] frame(byte[] body, CRC32C crc) {
@@ -143,7 +143,7 @@ class FuzzTest {
    * Returns the input unchanged, truncated, extended, with flipped bits, with a large number, or
    * fully random.
    */
-  private byte[] spoil(byte[] good) {
+  private byte[] mutate(byte[] good) {
     return switch (random.nextInt(6)) {
       case 0 -> good;
       case 1 -> Arrays.copyOf(good, random.nextInt(good.length));

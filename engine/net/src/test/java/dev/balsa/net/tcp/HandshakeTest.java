@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.NetEvent.Direction;
-import dev.balsa.net.NetEvent.Refused;
+import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
@@ -12,8 +12,8 @@ import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.net.wire.RejectionFrame;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -27,14 +27,14 @@ class HandshakeTest {
   private final Members members = new Members(3);
 
   /** Asserts that the accepting node rejected the dialing node and that both reported it. */
-  private static void assertRefused(
-      Node dialling, Node accepting, RefusalReason reason, String text) {
-    Refused there = accepting.awaitRefusal(Direction.INBOUND, false, reason);
-    Refused here = dialling.awaitRefusal(Direction.OUTBOUND, true, reason);
+  private static void assertRejected(
+      Node dialing, Node accepting, RejectionReason reason, String text) {
+    Rejected there = accepting.awaitRejection(Direction.INBOUND, false, reason);
+    Rejected here = dialing.awaitRejection(Direction.OUTBOUND, true, reason);
     assertThat(there.text()).isEqualTo(text);
     assertThat(here.text()).isEqualTo(text);
     assertThat(here.member()).isPositive();
-    assertThat(dialling.messages()).isEmpty();
+    assertThat(dialing.messages()).isEmpty();
     assertThat(accepting.messages()).isEmpty();
   }
 
@@ -43,16 +43,16 @@ class HandshakeTest {
     Identity stranger = new Identity(0xfeed, 2, 0xd02, 1);
     try (Node one = members.node(1).start();
         Node two = new Node(members.settings(stranger)).start()) {
-      assertRefused(
+      assertRejected(
           one,
           two,
-          RefusalReason.WRONG_CLUSTER,
+          RejectionReason.WRONG_CLUSTER,
           "expected cluster id 000000000000feed, got 00000000000ba15a; member 1 belongs to another"
               + " cluster; check its peer addresses and its data directory");
-      assertRefused(
+      assertRejected(
           two,
           one,
-          RefusalReason.WRONG_CLUSTER,
+          RejectionReason.WRONG_CLUSTER,
           "expected cluster id 00000000000ba15a, got 000000000000feed; member 2 belongs to another"
               + " cluster; check its peer addresses and its data directory");
       one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REFUSED);
@@ -75,10 +75,10 @@ class HandshakeTest {
             List.of());
     try (Node one = members.node(1).start();
         Node two = new Node(other).start()) {
-      assertRefused(
+      assertRejected(
           one,
           two,
-          RefusalReason.WRONG_GROUP,
+          RejectionReason.WRONG_GROUP,
           "expected group id 7, got 0; configure the same group on all members");
     }
   }
@@ -90,10 +90,10 @@ class HandshakeTest {
             .withLimits(Members.QUICK);
     try (Node one = new Node(wrong).start();
         Node three = members.node(3).start()) {
-      assertRefused(
+      assertRejected(
           one,
           three,
-          RefusalReason.WRONG_MEMBER,
+          RejectionReason.WRONG_MEMBER,
           "expected member id 2, got 3; member 1 uses the address of member 3 for member 2;"
               + " correct its peer addresses");
     }
@@ -106,10 +106,10 @@ class HandshakeTest {
             .withLimits(Members.QUICK);
     try (Node one = members.node(1).start();
         Node three = new Node(alone).start()) {
-      assertRefused(
+      assertRejected(
           one,
           three,
-          RefusalReason.UNKNOWN_MEMBER,
+          RejectionReason.UNKNOWN_MEMBER,
           "expected a member of [2], got 1; member 3 has no address for it; add it to the cluster"
               + " first");
     }
@@ -121,10 +121,10 @@ class HandshakeTest {
         NetSettings.of(Members.identity(1, 1), members.address(1), Map.of(2L, members.address(1)))
             .withLimits(Members.QUICK);
     try (Node one = new Node(loop).start()) {
-      assertRefused(
+      assertRejected(
           one,
           one,
-          RefusalReason.ITSELF,
+          RejectionReason.ITSELF,
           "member 1 connected to itself; one of its peer addresses is its own address");
     }
   }
@@ -139,10 +139,10 @@ class HandshakeTest {
             .withLimits(Members.QUICK);
     try (Node one = members.node(1).start();
         Node other = new Node(twin).start()) {
-      assertRefused(
+      assertRejected(
           other,
           one,
-          RefusalReason.SAME_MEMBER,
+          RejectionReason.SAME_MEMBER,
           "two processes are running as member 1: expected data directory id 0000000000000d01, got"
               + " 0000000000000abc; stop one of them");
     }
@@ -157,18 +157,19 @@ class HandshakeTest {
       }
       Identity wiped = new Identity(Members.CLUSTER, 2, 0xabc, 1);
       try (Node two = new Node(members.settings(wiped)).start()) {
-        assertRefused(
+        assertRejected(
             two,
             one,
-            RefusalReason.DIRECTORY_CHANGED,
+            RejectionReason.DIRECTORY_CHANGED,
             "expected data directory id of member 2 0000000000000d02, got 0000000000000abc; its"
                 + " data directory was replaced; a member with an emptied directory must join as"
                 + " a new member");
-        Refused dialled =
-            one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.DIRECTORY_CHANGED);
+        Rejected dialed =
+            one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.DIRECTORY_CHANGED);
         assertThat(
-                two.awaitRefusal(Direction.INBOUND, true, RefusalReason.DIRECTORY_CHANGED).text())
-            .isEqualTo(dialled.text());
+                two.awaitRejection(Direction.INBOUND, true, RejectionReason.DIRECTORY_CHANGED)
+                    .text())
+            .isEqualTo(dialed.text());
       }
     }
   }
@@ -181,10 +182,10 @@ class HandshakeTest {
         two.awaitConnected(1);
       }
       try (Node two = new Node(members.settings(Members.identity(2, 7))).start()) {
-        assertRefused(
+        assertRejected(
             two,
             one,
-            RefusalReason.BOOT_COUNTER_BACK,
+            RejectionReason.BOOT_COUNTER_BACK,
             "expected boot counter of member 2 of at least 8, got 7; its data directory was"
                 + " restored from an older copy, which may have lost votes; it must join as a new"
                 + " member");
@@ -197,12 +198,13 @@ class HandshakeTest {
     try (Node one = members.node(1).start();
         RawPeer two = RawPeer.dial(members.address(1))) {
       two.send(FrameType.HELLO, out -> out.writeShort(9).writeBytes(new byte[500]));
-      RefusalFrame refusal = two.refusal();
-      assertThat(refusal.reason()).isEqualTo(RefusalReason.PROTOCOL_VERSION);
-      assertThat(refusal.text())
+      RejectionFrame rejection = two.rejection();
+      assertThat(rejection.reason()).isEqualTo(RejectionReason.PROTOCOL_VERSION);
+      assertThat(rejection.text())
           .startsWith("protocol version expected " + HelloFrame.VERSION + ", got 9;");
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.PROTOCOL_VERSION).text())
-          .isEqualTo(refusal.text());
+      assertThat(
+              one.awaitRejection(Direction.INBOUND, false, RejectionReason.PROTOCOL_VERSION).text())
+          .isEqualTo(rejection.text());
     }
   }
 
@@ -212,8 +214,8 @@ class HandshakeTest {
         members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
     try (Node one = new Node(hasty).start();
         RawPeer silent = RawPeer.dial(members.address(1))) {
-      assertThat(silent.refusal().text()).isEqualTo("no handshake within 100 ms");
-      one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TIMEOUT);
+      assertThat(silent.rejection().text()).isEqualTo("no handshake within 100 ms");
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.TIMEOUT);
     }
   }
 
@@ -225,8 +227,8 @@ class HandshakeTest {
         Node one = new Node(hasty).start();
         RawPeer silent = RawPeer.accept(server)) {
       silent.expect(FrameType.HELLO);
-      assertThat(silent.refusal().text()).isEqualTo("no handshake response within 100 ms");
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.TIMEOUT).member())
+      assertThat(silent.rejection().text()).isEqualTo("no handshake response within 100 ms");
+      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.TIMEOUT).member())
           .isEqualTo(2);
       RawPeer.accept(server).close();
     }
@@ -237,18 +239,18 @@ class HandshakeTest {
     try (ServerSocket server = RawPeer.listen(members.address(2));
         Node one = members.node(1).start()) {
       try (RawPeer three = RawPeer.welcome(server, Members.identity(3, 1), 1)) {
-        assertThat(three.refusal().text())
+        assertThat(three.rejection().text())
             .isEqualTo(
                 "expected member 2 at localhost/"
                     + address(2)
                     + ", got member 3; correct the peer addresses");
       }
-      one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.WRONG_MEMBER);
+      one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.WRONG_MEMBER);
       Identity stranger = new Identity(0xfeed, 2, 0xd02, 1);
       try (RawPeer two = RawPeer.welcome(server, stranger, 1)) {
-        assertThat(two.refusal().reason()).isEqualTo(RefusalReason.WRONG_CLUSTER);
+        assertThat(two.rejection().reason()).isEqualTo(RejectionReason.WRONG_CLUSTER);
       }
-      one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.WRONG_CLUSTER);
+      one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.WRONG_CLUSTER);
       try (RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
         one.awaitConnected(2);
         one.send(2, Members.heartbeat(1, 2, 4));
@@ -269,8 +271,9 @@ class HandshakeTest {
         RawPeer two = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       one.awaitEvent("connected 2 INBOUND");
       two.send(
-          FrameType.REFUSED, new RefusalFrame(RefusalReason.BOOT_COUNTER_BACK, "a\nb")::encode);
-      assertThat(one.awaitRefusal(Direction.INBOUND, true, RefusalReason.BOOT_COUNTER_BACK).text())
+          FrameType.REFUSED, new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
+      assertThat(
+              one.awaitRejection(Direction.INBOUND, true, RejectionReason.BOOT_COUNTER_BACK).text())
           .isEqualTo("a?b");
       one.awaitEvent("disconnected 2 INBOUND: a?b");
       two.awaitEnd();
@@ -299,7 +302,7 @@ class HandshakeTest {
       }
       try (RawPeer late = RawPeer.dial(members.address(1))) {
         late.send(FrameType.HELLO, RawPeer.hello(Members.identity(2, 1), 1)::encode);
-        assertThat(late.refusal().reason()).isEqualTo(RefusalReason.BOOT_COUNTER_BACK);
+        assertThat(late.rejection().reason()).isEqualTo(RejectionReason.BOOT_COUNTER_BACK);
       }
     }
   }
@@ -309,12 +312,13 @@ class HandshakeTest {
     while (true) {
       RawPeer peer = RawPeer.dial(members.address(1));
       peer.send(FrameType.HELLO, RawPeer.hello(as, 1)::encode);
-      Frame answer = peer.read();
-      if (answer != null && answer.type() == FrameType.WELCOME) {
+      Frame response = peer.read();
+      if (response != null && response.type() == FrameType.WELCOME) {
         return peer;
       }
-      assertThat(answer).isNotNull();
-      assertThat(RefusalFrame.decode(answer.body()).reason()).isEqualTo(RefusalReason.FORMER_LIFE);
+      assertThat(response).isNotNull();
+      assertThat(RejectionFrame.decode(response.body()).reason())
+          .isEqualTo(RejectionReason.FORMER_LIFE);
       peer.awaitEnd();
       peer.close();
     }

@@ -54,7 +54,7 @@ class HungDiskTest {
       node =
           RaftNode.start(
               Members.nodeSettings(id, id),
-              SegmentedLog.open(disk, LogSettings.STANDARD.withSizes(4 << 20, 2 << 20)),
+              SegmentedLog.open(disk, LogSettings.DEFAULT.withSizes(4 << 20, 2 << 20)),
               TcpTransport.of(members.settings(id), NetListener.NONE),
               this::apply,
               this);

@@ -9,7 +9,7 @@ import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.util.List;
@@ -45,11 +45,11 @@ class IdentityTest {
     one.await("both ends", node -> !node.link(2).inbound());
   }
 
-  private void assertRetired(Node one, Identity as, RefusalReason reason, String cause) {
+  private void assertFenced(Node one, Identity as, RejectionReason reason, String cause) {
     try (Node two = node(as, knowsOne()).start()) {
-      two.awaitRefusal(Direction.OUTBOUND, true, reason);
+      two.awaitRejection(Direction.OUTBOUND, true, reason);
       two.awaitEvent("retired " + cause + " by 1");
-      one.awaitRefusal(Direction.INBOUND, false, reason);
+      one.awaitRejection(Direction.INBOUND, false, reason);
       assertThat(two.transport().isConnected(1)).isFalse();
     }
   }
@@ -59,10 +59,10 @@ class IdentityTest {
     try (Node one = members.node(1).start()) {
       meet(one, two(7));
       Identity wiped = new Identity(Members.CLUSTER, 2, 0xabc, 1, List.of(9L));
-      assertRetired(one, wiped, RefusalReason.DIRECTORY_CHANGED, "DIRECTORY_CHANGED");
+      assertFenced(one, wiped, RejectionReason.DIRECTORY_CHANGED, "DIRECTORY_CHANGED");
       try (Node two = node(wiped, List.of()).start()) {
-        two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.DIRECTORY_CHANGED);
-        two.awaitRefusal(Direction.INBOUND, true, RefusalReason.DIRECTORY_CHANGED);
+        two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.DIRECTORY_CHANGED);
+        two.awaitRejection(Direction.INBOUND, true, RejectionReason.DIRECTORY_CHANGED);
         assertThat(two.count("retired"))
             .as("a member without known peers cannot be fenced")
             .isZero();
@@ -76,7 +76,7 @@ class IdentityTest {
         new Identity(Members.CLUSTER, MemberId.successor(2, () -> 5L << 16), 0xabc, 1, List.of(9L));
     try (Node one = members.node(1).start();
         Node two = node(successor, List.of()).start()) {
-      two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.UNKNOWN_MEMBER);
+      two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
       one.awaitEvent("joinRequested 2~00000005");
       assertThat(one.transport().isConnected(successor.memberId())).isFalse();
     }
@@ -97,12 +97,12 @@ class IdentityTest {
       List<KnownPeer> knowing = List.of(Members.identity(own, 1).knownPeer());
       try (Node one = new Node(settings).start();
           Node two = node(two(7), knowing).start()) {
-        assertThat(two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.PLACE_TAKEN).text())
+        assertThat(two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.PLACE_TAKEN).text())
             .isEqualTo(
                 "expected member 2~00000005, which has replaced the original data directory, got"
                     + " 2; start it with --rejoin (rejoining() in the library) and an"
                     + " empty directory, or add it as a new member");
-        one.awaitRefusal(Direction.INBOUND, false, RefusalReason.PLACE_TAKEN);
+        one.awaitRejection(Direction.INBOUND, false, RejectionReason.PLACE_TAKEN);
         assertThat(two.count("retired")).isZero();
         assertThat(one.count("joinRequested")).isZero();
       }
@@ -113,7 +113,7 @@ class IdentityTest {
   void rejectsStaleCopy() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
-      assertRetired(one, two(99, 11), RefusalReason.BOOT_COUNTER_BACK, "OLD_COPY");
+      assertFenced(one, two(99, 11), RejectionReason.BOOT_COUNTER_BACK, "OLD_COPY");
     }
   }
 
@@ -121,7 +121,7 @@ class IdentityTest {
   void rejectsStaleCopyWithSameBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
-      assertRetired(one, two(98, 99, 11), RefusalReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(one, two(98, 99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
     }
   }
 
@@ -129,7 +129,7 @@ class IdentityTest {
   void rejectsStaleCopyWithHigherBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
-      assertRetired(one, two(96, 97, 98, 99, 11), RefusalReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(one, two(96, 97, 98, 99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
       meet(one, two(44, 33, 22, 11));
     }
   }
@@ -148,8 +148,8 @@ class IdentityTest {
       one.awaitConnected(2);
       two.awaitConnected(1);
       try (Node second = new Node(copy).start()) {
-        second.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.FORMER_LIFE);
-        second.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.SECOND_LIFE);
+        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.FORMER_LIFE);
+        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.SECOND_LIFE);
         second.awaitEvent("retired SECOND_LIFE by 1");
       }
       one.send(2, Members.heartbeat(1, 2, 1));
@@ -192,7 +192,7 @@ class IdentityTest {
       assertThat(remembered).containsExactly(new KnownPeer(2, 0xd02, 2, 22));
     }
     try (Node one = node(Members.identity(1, 2), remembered).start()) {
-      assertRetired(one, two(99, 11), RefusalReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(one, two(99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
       assertThat(one.count("met")).isZero();
     }
   }
@@ -224,15 +224,15 @@ class IdentityTest {
     List<KnownPeer> remembered = List.of(new KnownPeer(2, 0xbeef, 9, 1));
     try (Node one = node(imposter, remembered).start();
         Node two = node(two(22, 11), knowsOne()).start()) {
-      two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.DIRECTORY_CHANGED);
-      one.awaitRefusal(Direction.INBOUND, false, RefusalReason.DIRECTORY_CHANGED);
+      two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.DIRECTORY_CHANGED);
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.DIRECTORY_CHANGED);
       assertThat(two.count("retired")).isZero();
       assertThat(two.transport().isConnected(1)).isFalse();
     }
     Identity elsewhere = new Identity(0xfeed, 1, 0xd01, 1, List.of(5L));
     try (Node one = node(elsewhere, remembered).start();
         Node two = node(two(22, 11), knowsOne()).start()) {
-      two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_CLUSTER);
+      two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.WRONG_CLUSTER);
       assertThat(two.count("retired")).isZero();
       assertThat(one.member()).isEqualTo(1);
     }

@@ -9,8 +9,8 @@ import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
-import dev.balsa.net.wire.RefusalFrame;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.net.wire.RejectionFrame;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -38,7 +38,7 @@ class MalformedFrameTest {
   }
 
   @AfterEach
-  void theOtherConnectionHasNotSuffered() {
+  void assertOtherConnectionIsUnaffected() {
     three.send(1, Members.heartbeat(3, 1, 77));
     one.await(
         "the message of member 3", node -> node.messages().contains(Members.heartbeat(3, 1, 77)));
@@ -56,27 +56,27 @@ class MalformedFrameTest {
    * Asserts that sending the bytes after the handshake closes the connection with this text on both
    * sides.
    */
-  private void refusedAfterHandshake(byte[] bytes, String text) throws IOException {
+  private void rejectedAfterHandshake(byte[] bytes, String text) throws IOException {
     try (RawPeer two = two()) {
       two.sendBytes(bytes);
-      assertRefusal(two, text);
+      assertRejection(two, text);
     }
   }
 
-  private void refusedAfterHandshake(
+  private void rejectedAfterHandshake(
       FrameType type, long groupId, Consumer<ByteBuf> body, String text) throws IOException {
     try (RawPeer two = two()) {
       two.send(type, groupId, body);
-      assertRefusal(two, text);
+      assertRejection(two, text);
     }
   }
 
-  private void assertRefusal(RawPeer two, String text) throws IOException {
-    RefusalFrame refusal = two.refusal();
-    assertThat(refusal.reason()).isEqualTo(RefusalReason.MALFORMED);
-    assertThat(refusal.text()).contains(text);
+  private void assertRejection(RawPeer two, String text) throws IOException {
+    RejectionFrame rejection = two.rejection();
+    assertThat(rejection.reason()).isEqualTo(RejectionReason.MALFORMED);
+    assertThat(rejection.text()).contains(text);
     two.awaitEnd();
-    one.awaitEvent("disconnected 2 INBOUND: " + refusal.text());
+    one.awaitEvent("disconnected 2 INBOUND: " + rejection.text());
   }
 
   private static byte[] header(FrameType type, int length) {
@@ -91,7 +91,7 @@ class MalformedFrameTest {
 
   @Test
   void rejectsOversizedFrameFromHeader() throws IOException {
-    refusedAfterHandshake(
+    rejectedAfterHandshake(
         header(FrameType.MESSAGE, 1 << 30),
         "a MESSAGE frame declares 1073741824 bytes; at most 65536 are accepted");
   }
@@ -100,28 +100,28 @@ class MalformedFrameTest {
   void rejectsChecksumMismatch() throws IOException {
     byte[] bytes = new byte[Frame.HEADER_BYTES + 4];
     System.arraycopy(header(FrameType.MESSAGE, 4), 0, bytes, 0, Frame.HEADER_BYTES);
-    refusedAfterHandshake(bytes, "its header has 00000000");
+    rejectedAfterHandshake(bytes, "its header has 00000000");
   }
 
   @Test
   void rejectsUnknownVersionAndType() throws IOException {
     byte[] version = header(FrameType.MESSAGE, 0);
     version[4] = 2;
-    refusedAfterHandshake(version, "frame version 2; this member supports version 1");
+    rejectedAfterHandshake(version, "frame version 2; this member supports version 1");
     byte[] type = header(FrameType.MESSAGE, 0);
     type[5] = 99;
-    refusedAfterHandshake(type, "frame type 99 is unknown; this version supports 1 to 10");
+    rejectedAfterHandshake(type, "frame type 99 is unknown; this version supports 1 to 10");
   }
 
   @Test
   void rejectsUnknownMessageKind() throws IOException {
-    refusedAfterHandshake(
+    rejectedAfterHandshake(
         FrameType.MESSAGE, 0, out -> out.writeByte(50), "message kind 50 is unknown");
   }
 
   @Test
   void rejectsMessageForAnotherGroup() throws IOException {
-    refusedAfterHandshake(
+    rejectedAfterHandshake(
         FrameType.MESSAGE,
         5,
         out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out),
@@ -130,7 +130,7 @@ class MalformedFrameTest {
 
   @Test
   void rejectsMessageWithForgedSender() throws IOException {
-    refusedAfterHandshake(
+    rejectedAfterHandshake(
         FrameType.MESSAGE,
         0,
         out -> MessageCodec.encode(Members.heartbeat(3, 1, 1), out),
@@ -140,7 +140,7 @@ class MalformedFrameTest {
 
   @Test
   void rejectsOutOfOrderFragment() throws IOException {
-    refusedAfterHandshake(
+    rejectedAfterHandshake(
         FrameType.FRAGMENT,
         0,
         out -> out.writeInt(100).writeInt(50).writeByte(1),
@@ -149,8 +149,8 @@ class MalformedFrameTest {
 
   @Test
   void rejectsUnexpectedFrames() throws IOException {
-    refusedAfterHandshake(FrameType.WELCOME, 0, out -> {}, "a WELCOME frame after the handshake");
-    refusedAfterHandshake(
+    rejectedAfterHandshake(FrameType.WELCOME, 0, out -> {}, "a WELCOME frame after the handshake");
+    rejectedAfterHandshake(
         FrameType.PING, 0, out -> out.writeInt(1), "a PING of 4 bytes; it must have 8");
   }
 
@@ -158,9 +158,9 @@ class MalformedFrameTest {
   void rejectsMessageBeforeHandshake() throws IOException {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
       stranger.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
-      assertThat(stranger.refusal().text())
+      assertThat(stranger.rejection().text())
           .isEqualTo("the first frame is MESSAGE; it must be HELLO");
-      one.awaitRefusal(Direction.INBOUND, false, RefusalReason.MALFORMED);
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED);
       assertThat(one.messages()).isEmpty();
     }
   }
@@ -169,7 +169,7 @@ class MalformedFrameTest {
   void rejectsLargeFrameBeforeHandshake() throws IOException {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
       stranger.sendBytes(header(FrameType.HELLO, HelloFrame.BODY_BYTES_MAX + 1));
-      assertThat(stranger.refusal().text())
+      assertThat(stranger.rejection().text())
           .isEqualTo("a HELLO frame declares 2049 bytes; at most 2048 are accepted");
     }
   }
@@ -196,9 +196,9 @@ class MalformedFrameTest {
         strangers.add(RawPeer.dial(members.address(2)));
       }
       for (int i = 0; i < 2; i++) {
-        RefusalFrame refusal = strangers.get(i).refusal();
-        assertThat(refusal.reason()).isEqualTo(RefusalReason.TOO_MANY);
-        assertThat(refusal.text()).isEqualTo("more than 2 connections have a pending handshake");
+        RejectionFrame rejection = strangers.get(i).rejection();
+        assertThat(rejection.reason()).isEqualTo(RejectionReason.TOO_MANY);
+        assertThat(rejection.text()).isEqualTo("more than 2 connections have a pending handshake");
       }
       two.awaitEvent("refused", 2);
       // A running member would reconnect and replace this connection.

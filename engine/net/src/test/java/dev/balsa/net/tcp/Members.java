@@ -26,7 +26,7 @@ import java.util.TreeMap;
 public final class Members {
   public static final long CLUSTER = 0xba15aL;
 
-  /** The maximum that {@link NetLimits.Times} accepts for most timeouts. */
+  /** The maximum that {@link NetLimits.Timeouts} accepts for most timeouts. */
   static final int MINUTE_MILLIS = 60_000;
 
   static final int ELECTION_TIMEOUT_MILLIS = 5_000;
@@ -36,38 +36,38 @@ public final class Members {
   /** Frequent pings and retries, and timeouts that a paused JVM does not reach. */
   static final NetLimits QUICK =
       new NetLimits(
-          NetLimits.STANDARD.sizes(),
+          NetLimits.DEFAULT.sizes(),
           times(10, 50),
           new NetLimits.Retries(10, 100, 50),
-          NetLimits.STANDARD.handshakes());
+          NetLimits.DEFAULT.handshakes());
 
   /** Returns times with every timeout at its maximum. */
-  public static NetLimits.Times times(int overtakeMillis, int pingMillis) {
-    return new NetLimits.Times(
+  public static NetLimits.Timeouts times(int overtakeMillis, int pingMillis) {
+    return new NetLimits.Timeouts(
         overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, pingMillis, IDLE_MILLIS, MINUTE_MILLIS);
   }
 
   /** Returns times with the given idle timeout. */
-  static NetLimits.Times idleTimeout(int overtakeMillis, int idleMillis) {
-    return new NetLimits.Times(
+  static NetLimits.Timeouts idleTimeout(int overtakeMillis, int idleMillis) {
+    return new NetLimits.Timeouts(
         overtakeMillis, MINUTE_MILLIS, MINUTE_MILLIS, 50, idleMillis, MINUTE_MILLIS);
   }
 
   /** Returns times with the given handshake timeout. */
-  static NetLimits.Times handshakeTimeout(int millis) {
-    return new NetLimits.Times(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
+  static NetLimits.Timeouts handshakeTimeout(int millis) {
+    return new NetLimits.Timeouts(10, MINUTE_MILLIS, millis, 50, IDLE_MILLIS, MINUTE_MILLIS);
   }
 
-  static NetLimits quick(NetLimits.Times times) {
+  static NetLimits quick(NetLimits.Timeouts times) {
     return new NetLimits(QUICK.sizes(), times, QUICK.retries(), QUICK.handshakes());
   }
 
   static NetLimits quick(NetLimits.Retries retries) {
-    return new NetLimits(QUICK.sizes(), QUICK.times(), retries, QUICK.handshakes());
+    return new NetLimits(QUICK.sizes(), QUICK.timeouts(), retries, QUICK.handshakes());
   }
 
   static NetLimits quick(NetLimits.Handshakes handshakes) {
-    return new NetLimits(QUICK.sizes(), QUICK.times(), QUICK.retries(), handshakes);
+    return new NetLimits(QUICK.sizes(), QUICK.timeouts(), QUICK.retries(), handshakes);
   }
 
   private final Map<Long, InetSocketAddress> addresses = new TreeMap<>();
@@ -116,8 +116,8 @@ public final class Members {
   /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */
   public static NodeSettings nodeSettings(long member, long seed) {
     return NodeSettings.of(member, new Configuration(List.of(1L, 2L, 3L)), seed)
-        .withConsensus(Settings.STANDARD.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
-        .withLimits(NodeLimits.STANDARD.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
+        .withConsensus(Settings.DEFAULT.withTimes(ELECTION_TIMEOUT_MILLIS, 100))
+        .withLimits(NodeLimits.DEFAULT.withTimeouts(2 * MINUTE_MILLIS, 2 * MINUTE_MILLIS));
   }
 
   public Node node(long member) {

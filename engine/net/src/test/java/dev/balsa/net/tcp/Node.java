@@ -10,7 +10,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.Await;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
   private final List<Received> received = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private List<KnownPeer> known = List.of();
-  private final List<NetEvent.Refused> refusals = new ArrayList<>();
+  private final List<NetEvent.Rejected> rejections = new ArrayList<>();
 
   Node(NetSettings settings) {
     this(settings, InetAddress::getByName);
@@ -75,24 +75,24 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
       case NetEvent.Connected made -> event("connected " + made.member() + " " + made.direction());
       case NetEvent.Disconnected lost ->
           event("disconnected " + lost.member() + " " + lost.direction() + ": " + lost.text());
-      case NetEvent.Refused refused -> {
-        refusals.add(refused);
-        event("refused " + refused);
+      case NetEvent.Rejected rejected -> {
+        rejections.add(rejected);
+        event("refused " + rejected);
       }
       case NetEvent.Unreachable silent ->
           event("unreachable " + silent.member() + ": " + silent.text());
       case NetEvent.Overloaded slow -> event("overloaded " + slow.member() + ": " + slow.text());
-      case NetEvent.Known(List<KnownPeer> members) -> {
+      case NetEvent.KnownPeersChanged(List<KnownPeer> members) -> {
         members.stream().filter(each -> !known.contains(each)).forEach(met -> event("met " + met));
         known = members;
       }
       case NetEvent.Joined joined -> {}
-      case NetEvent.Retired(FencedDirectory fencedDirectory, String text) ->
+      case NetEvent.Fenced(FencedDirectory fencedDirectory, String text) ->
           event("retired " + fencedDirectory.cause() + " by " + fencedDirectory.by());
       case NetEvent.JoinRequested(Identity successor) ->
           event("joinRequested " + MemberId.text(successor.memberId()));
       case NetEvent.CertificatesLoaded(String text) -> event("certificates loaded " + text);
-      case NetEvent.CertificatesKept(String text) -> event("certificates kept " + text);
+      case NetEvent.CertificateReloadFailed(String text) -> event("certificates kept " + text);
       case NetEvent.Failed(String text, Throwable cause) -> event("failed " + text + ": " + cause);
     }
   }
@@ -155,15 +155,15 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
   }
 
   /** Waits for and returns the first matching rejection. */
-  NetEvent.Refused awaitRefusal(
-      NetEvent.Direction direction, boolean byPeer, RefusalReason reason) {
-    Predicate<NetEvent.Refused> wanted =
+  NetEvent.Rejected awaitRejection(
+      NetEvent.Direction direction, boolean byPeer, RejectionReason reason) {
+    Predicate<NetEvent.Rejected> wanted =
         r -> r.direction() == direction && r.byPeer() == byPeer && r.reason() == reason;
     await(
         direction + " rejection " + reason + " by peer " + byPeer,
-        node -> node.refusals.stream().anyMatch(wanted));
+        node -> node.rejections.stream().anyMatch(wanted));
     synchronized (this) {
-      return refusals.stream().filter(wanted).findFirst().orElseThrow();
+      return rejections.stream().filter(wanted).findFirst().orElseThrow();
     }
   }
 

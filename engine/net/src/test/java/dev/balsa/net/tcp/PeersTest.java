@@ -8,7 +8,7 @@ import dev.balsa.core.Configuration.Address;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -41,7 +41,7 @@ class PeersTest {
         Node two = node(2, 1).start();
         Node three = node(3, 1).start()) {
       one.awaitConnected(2);
-      three.awaitRefusal(NetEvent.Direction.OUTBOUND, true, RefusalReason.UNKNOWN_MEMBER);
+      three.awaitRejection(NetEvent.Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
       one.send(3, Members.heartbeat(1, 3, 1));
       one.transport().peers(only(1, 2, 3));
       three.awaitConnected(1);
@@ -68,7 +68,7 @@ class PeersTest {
       one.awaitEvent("disconnected 3 OUTBOUND: member 3 is no longer in the cluster");
       one.awaitEvent("disconnected 3 INBOUND: member 3 is no longer in the cluster");
       one.awaitEvent("receiver lost 3", 2);
-      three.awaitRefusal(NetEvent.Direction.OUTBOUND, true, RefusalReason.UNKNOWN_MEMBER);
+      three.awaitRejection(NetEvent.Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
       assertThat(one.transport().isConnected(3)).isFalse();
       assertThat(one.transport().status()).containsOnlyKeys(2L);
       one.send(3, Members.heartbeat(1, 3, 1));

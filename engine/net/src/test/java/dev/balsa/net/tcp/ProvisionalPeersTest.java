@@ -10,7 +10,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.node.admission.Admission;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -140,7 +140,7 @@ class ProvisionalPeersTest {
     for (List<Long> voters : List.of(List.of(1L, FIRST), List.of(1L, 3L), List.of(1L, 2L, 3L))) {
       try (Node three = three(2).start();
           Node two = returned(FIRST, voters.toArray(Long[]::new)).start()) {
-        two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.UNKNOWN_MEMBER);
+        two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.UNKNOWN_MEMBER);
         three.awaitEvent("joinRequested 2~00000005");
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L);
       }
@@ -153,7 +153,7 @@ class ProvisionalPeersTest {
     try (Node three = node(later, Map.of(2L, members.address(2))).start();
         RawPeer first = RawPeer.dial(members.address(3))) {
       first.send(FrameType.HELLO, RawPeer.namedHello(identity(FIRST), 3)::encode);
-      assertThat(first.refusal().reason()).isEqualTo(RefusalReason.UNKNOWN_MEMBER);
+      assertThat(first.rejection().reason()).isEqualTo(RejectionReason.UNKNOWN_MEMBER);
       three.awaitEvent("joinRequested 2~00000005");
       assertThat(three.transport().status()).containsOnlyKeys(2L);
     }
@@ -174,7 +174,7 @@ class ProvisionalPeersTest {
       try (other) {
         other.start();
         other.awaitConnected(3);
-        three.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_MEMBER);
+        three.awaitRejection(Direction.OUTBOUND, true, RejectionReason.WRONG_MEMBER);
         two.send(3, Members.heartbeat(2, 3, 1));
         three.send(2, Members.heartbeat(3, 2, 1));
         three.awaitMessages(1);
@@ -258,7 +258,7 @@ class ProvisionalPeersTest {
     try (Node three = three(2).start()) {
       for (String address : List.of("", "nowhere", "host:port")) {
         try (RawPeer four = knock(4, address)) {
-          assertThat(four.refusal().reason()).isEqualTo(RefusalReason.UNKNOWN_MEMBER);
+          assertThat(four.rejection().reason()).isEqualTo(RejectionReason.UNKNOWN_MEMBER);
         }
       }
       assertThat(three.transport().status()).containsOnlyKeys(1L, 2L);
@@ -279,7 +279,7 @@ class ProvisionalPeersTest {
       }
       try (RawPeer oneMore = knock(9, text(4));
           RawPeer cameBack = provisional(FIRST)) {
-        assertThat(oneMore.refusal().reason()).isEqualTo(RefusalReason.UNKNOWN_MEMBER);
+        assertThat(oneMore.rejection().reason()).isEqualTo(RejectionReason.UNKNOWN_MEMBER);
         assertThat(cameBack).isNotNull();
       }
       newcomers.remove(0).close();

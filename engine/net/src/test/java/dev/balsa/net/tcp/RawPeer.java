@@ -4,7 +4,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RefusalFrame;
+import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.node.admission.Hello;
 import dev.balsa.testing.Await;
 import io.netty.buffer.ByteBuf;
@@ -131,10 +131,10 @@ public final class RawPeer implements Closeable {
   }
 
   /** Returns the rejection that closes the connection, skipping earlier frames. */
-  public RefusalFrame refusal() throws IOException {
+  public RejectionFrame rejection() throws IOException {
     for (Frame frame = read(); frame != null; frame = read()) {
       if (frame.type() == FrameType.REFUSED) {
-        return RefusalFrame.decode(frame.body());
+        return RejectionFrame.decode(frame.body());
       }
     }
     throw new AssertionError("the connection closed without a rejection");

@@ -109,7 +109,7 @@ class StressTest {
       one.close();
       assertThat(System.nanoTime() - start)
           .as("neither close ran into its timeout")
-          .isLessThan(TimeUnit.MILLISECONDS.toNanos(Members.QUICK.times().closeMillis()));
+          .isLessThan(TimeUnit.MILLISECONDS.toNanos(Members.QUICK.timeouts().closeMillis()));
       for (Thread sender : senders) {
         sender.join();
       }
@@ -131,9 +131,9 @@ class StressTest {
       GroupSendQuota closing =
           new GroupSendQuota(Members.QUICK, 100) {
             @Override
-            public boolean take(Outgoing message) {
+            public boolean tryAcquire(Outgoing message) {
               one.transport().close();
-              return super.take(message);
+              return super.tryAcquire(message);
             }
           };
       one.transport().send(1, closing, 2, Members.bulk(1, 2, 1, 200));

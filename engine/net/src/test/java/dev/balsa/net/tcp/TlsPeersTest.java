@@ -3,15 +3,15 @@ package dev.balsa.net.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.net.Authority;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
+import dev.balsa.net.TestCa;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -32,16 +32,16 @@ class TlsPeersTest {
   private static final String TLS_1_2 = "TLSv1.2";
 
   private final Members members = new Members(2);
-  @TempDir Path folder;
-  private Authority authority;
+  @TempDir Path directory;
+  private TestCa ca;
 
   @BeforeEach
-  void makeAuthority() {
-    authority = new Authority(folder);
+  void makeCa() {
+    ca = new TestCa(directory);
   }
 
   private NetSettings settings(TlsFiles files) {
-    return members.settings(1, files, Authority.CLUSTER);
+    return members.settings(1, files, TestCa.CLUSTER);
   }
 
   private Node one(TlsFiles files) {
@@ -49,8 +49,7 @@ class TlsPeersTest {
   }
 
   private Node hasty() {
-    return new Node(
-            settings(authority.member(1)).withLimits(Members.quick(Members.handshakeTimeout(100))))
+    return new Node(settings(ca.member(1)).withLimits(Members.quick(Members.handshakeTimeout(100))))
         .start();
   }
 
@@ -59,7 +58,7 @@ class TlsPeersTest {
     InetSocketAddress address = members.address(1);
     return secured(
         (SSLSocket)
-            TlsSockets.of(authority.file("ca.crt"), files.certificate(), files.key())
+            TlsSockets.of(ca.file("ca.crt"), files.certificate(), files.key())
                 .createSocket(address.getAddress(), address.getPort()));
   }
 
@@ -69,7 +68,7 @@ class TlsPeersTest {
     Socket plain = server.accept();
     SSLSocket socket =
         (SSLSocket)
-            TlsSockets.of(authority.file("ca.crt"), files.certificate(), files.key())
+            TlsSockets.of(ca.file("ca.crt"), files.certificate(), files.key())
                 .createSocket(plain, "member", plain.getPort(), true);
     socket.setUseClientMode(false);
     return secured(socket);
@@ -96,13 +95,13 @@ class TlsPeersTest {
 
   @Test
   void rejectsInboundTls12() throws Exception {
-    try (Node one = one(authority.member(1));
-        SSLSocket old = dial(authority.member(2))) {
+    try (Node one = one(ca.member(1));
+        SSLSocket old = dial(ca.member(2))) {
       only12(old);
       assertThatThrownBy(old::startHandshake)
           .isInstanceOf(SSLHandshakeException.class)
           .hasMessageContaining("protocol_version");
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("no common TLS version (")
           .contains(TLS_1_2)
           .endsWith("TLS 1.3 is required unless 1.2 is enabled with --tls-min-version");
@@ -112,20 +111,20 @@ class TlsPeersTest {
   @Test
   void rejectsOutboundTls12() throws Exception {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = one(authority.member(1));
-        SSLSocket old = accept(server, authority.member(2))) {
+        Node one = one(ca.member(1));
+        SSLSocket old = accept(server, ca.member(2))) {
       only12(old);
       assertThatThrownBy(old::startHandshake).isInstanceOf(SSLException.class);
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("no common TLS version (");
     }
   }
 
   @Test
   void acceptsBothVersionsIfTls12IsAllowed() throws Exception {
-    try (Node one = one(allowing12(authority.member(1)));
-        SSLSocket old = dial(authority.member(2));
-        SSLSocket now = dial(authority.member(2))) {
+    try (Node one = one(allowing12(ca.member(1)));
+        SSLSocket old = dial(ca.member(2));
+        SSLSocket now = dial(ca.member(2))) {
       only12(old);
       old.startHandshake();
       assertThat(old.getSession().getProtocol()).isEqualTo(TLS_1_2);
@@ -137,10 +136,10 @@ class TlsPeersTest {
 
   @Test
   void rejectsExpiredClientCertificate() throws Exception {
-    try (Node one = one(authority.member(1));
-        SSLSocket late = dial(authority.files(authority.expired(2)))) {
+    try (Node one = one(ca.member(1));
+        SSLSocket late = dial(ca.files(ca.expired(2)))) {
       assertThatThrownBy(() -> handshakeAndRead(late)).isInstanceOf(IOException.class);
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("the remote certificate has expired (")
           .endsWith("; renew it");
     }
@@ -149,10 +148,10 @@ class TlsPeersTest {
   @Test
   void rejectsExpiredServerCertificate() throws Exception {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = one(authority.member(1));
-        SSLSocket late = accept(server, authority.files(authority.expired(2)))) {
+        Node one = one(ca.member(1));
+        SSLSocket late = accept(server, ca.files(ca.expired(2)))) {
       assertThatThrownBy(() -> handshakeAndRead(late)).isInstanceOf(IOException.class);
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("the remote certificate has expired (")
           .endsWith("; renew it");
     }
@@ -160,20 +159,20 @@ class TlsPeersTest {
 
   @Test
   void remoteAlertReportsExpiredLocalCertificate() {
-    SSLException refused = new SSLHandshakeException("Received fatal alert: certificate_unknown");
-    assertThat(TlsFailure.text(refused, authority.expired(2).certificate()))
+    SSLException rejected = new SSLHandshakeException("Received fatal alert: certificate_unknown");
+    assertThat(TlsFailure.text(rejected, ca.expired(2).certificate()))
         .startsWith("the remote side rejected the local certificate, which is valid only from ")
         .endsWith("; renew it or check the clock");
-    assertThat(TlsFailure.text(refused, authority.issue(2).certificate()))
+    assertThat(TlsFailure.text(rejected, ca.issue(2).certificate()))
         .startsWith("the remote side rejected the local certificate or TLS settings (");
-    assertThat(TlsFailure.text(refused, null)).contains("certificate_unknown");
+    assertThat(TlsFailure.text(rejected, null)).contains("certificate_unknown");
   }
 
   @Test
   void timesOutIfTlsNeverStarts() throws IOException {
     try (Node one = hasty();
         RawPeer silent = RawPeer.dial(members.address(1))) {
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TIMEOUT).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.TIMEOUT).text())
           .isEqualTo("no handshake within 100 ms");
       silent.awaitEnd();
     }
@@ -185,7 +184,7 @@ class TlsPeersTest {
         RawPeer slow = RawPeer.dial(members.address(1))) {
       // The header of a 512-byte handshake record, and its first byte.
       slow.sendBytes(new byte[] {0x16, 3, 1, 2, 0, 1});
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TIMEOUT).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.TIMEOUT).text())
           .isEqualTo("no handshake within 100 ms");
       slow.awaitEnd();
     }
@@ -194,12 +193,12 @@ class TlsPeersTest {
   @Test
   void limitsPendingHandshakesPerAddress() throws IOException {
     NetSettings few =
-        settings(authority.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(10, 2)));
+        settings(ca.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(10, 2)));
     try (Node one = new Node(few).start();
         RawPeer first = RawPeer.dial(members.address(1));
         RawPeer second = RawPeer.dial(members.address(1));
         RawPeer third = RawPeer.dial(members.address(1))) {
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TOO_MANY).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.TOO_MANY).text())
           .isEqualTo("more than 2 connections from one address have a pending handshake");
       first.awaitEnd();
       assertThat(second).isNotSameAs(third);

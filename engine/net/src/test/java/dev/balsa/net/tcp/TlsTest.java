@@ -3,18 +3,18 @@ package dev.balsa.net.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.net.Authority;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
+import dev.balsa.net.TestCa;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.CertificateNames;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
-import dev.balsa.net.tls.TrialAuthority;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,16 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class TlsTest {
   private final Members members = new Members(3);
-  @TempDir Path folder;
-  private Authority authority;
+  @TempDir Path directory;
+  private TestCa ca;
 
   @BeforeEach
-  void makeAuthority() {
-    authority = new Authority(folder);
+  void makeCa() {
+    ca = new TestCa(directory);
   }
 
   private NetSettings settings(long member, TlsFiles files) {
-    return members.settings(member, files, Authority.CLUSTER);
+    return members.settings(member, files, TestCa.CLUSTER);
   }
 
   private static TlsFiles revoking(TlsFiles files, Path revoked) {
@@ -58,8 +58,8 @@ class TlsTest {
 
   @Test
   void membersExchangeMessagesOverTls() {
-    try (Node one = node(1, authority.member(1));
-        Node two = node(2, authority.member(2))) {
+    try (Node one = node(1, ca.member(1));
+        Node two = node(2, ca.member(2))) {
       one.awaitConnected(2);
       two.awaitConnected(1);
       one.send(2, Members.heartbeat(1, 2, 1));
@@ -75,7 +75,7 @@ class TlsTest {
 
   @Test
   void startFailsWithAnotherMembersCertificate() {
-    NetSettings asTwo = members.settings(2, authority.member(3), Authority.CLUSTER);
+    NetSettings asTwo = members.settings(2, ca.member(3), TestCa.CLUSTER);
     assertThatThrownBy(() -> new Node(asTwo).start())
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("is issued for [balsa://my%20lab/member/3]")
@@ -86,20 +86,26 @@ class TlsTest {
   /** The peer has a valid certificate, but for a member of another cluster. */
   @Test
   void certificateMustMatchHandshakeIdentity() {
-    TrialAuthority.Issued both =
-        authority.trial().issue("2", "balsa://other/member/2", List.of("localhost"));
-    TlsFiles files = authority.files(both);
+    SelfSignedCa.Issued both =
+        ca.selfSigned().issue("2", "balsa://other/member/2", List.of("localhost"));
+    TlsFiles files = ca.files(both);
     NetSettings otherCluster = members.settings(2, files, "other");
-    try (Node one = node(1, authority.member(1));
+    try (Node one = node(1, ca.member(1));
         Node two = new Node(otherCluster).start()) {
       String text =
           "expected a certificate for balsa://my%20lab/member/2, got "
               + "[balsa://other/member/2]; issue a certificate for member 2 of cluster my lab";
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.WRONG_CERTIFICATE).text())
+      assertThat(
+              one.awaitRejection(Direction.INBOUND, false, RejectionReason.WRONG_CERTIFICATE)
+                  .text())
           .isEqualTo(text);
-      assertThat(two.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_CERTIFICATE).text())
+      assertThat(
+              two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.WRONG_CERTIFICATE)
+                  .text())
           .isEqualTo(text);
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, true, RefusalReason.WRONG_CERTIFICATE).text())
+      assertThat(
+              one.awaitRejection(Direction.OUTBOUND, true, RejectionReason.WRONG_CERTIFICATE)
+                  .text())
           .contains("expected a certificate for balsa://other/member/1");
       assertThat(one.transport().isConnected(2)).isFalse();
     }
@@ -107,19 +113,19 @@ class TlsTest {
 
   @Test
   void rejectsUntrustedCa() throws IOException {
-    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
-    Authority other = new Authority(elsewhere);
+    Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+    TestCa other = new TestCa(elsewhere);
     TlsFiles foreign = other.member(2);
-    TlsFiles files = TlsFiles.of(foreign.certificate(), foreign.key(), authority.file("ca.crt"));
-    try (Node one = node(1, authority.member(1));
+    TlsFiles files = TlsFiles.of(foreign.certificate(), foreign.key(), ca.file("ca.crt"));
+    try (Node one = node(1, ca.member(1));
         Node two = node(2, files)) {
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .isEqualTo(
               "the remote certificate is not signed by a trusted CA; compare the "
                   + "trusted CA files");
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .contains("is not signed by a trusted CA");
-      assertThat(two.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(two.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("the remote side rejected the local certificate or TLS settings (");
       assertThat(one.transport().isConnected(2)).isFalse();
     }
@@ -127,14 +133,14 @@ class TlsTest {
 
   @Test
   void expiredCertificateFailsStartButKeepsConnections() {
-    TlsFiles good = authority.member(2);
+    TlsFiles good = ca.member(2);
     String name = good.certificate().getFileName().toString().replace(".crt", "");
-    try (Node one = node(1, authority.member(1));
+    try (Node one = node(1, ca.member(1));
         Node two = node(2, good)) {
       one.awaitConnected(2);
       two.awaitConnected(1);
-      TrialAuthority.Issued expired = authority.expired(2);
-      authority.replace(name, expired);
+      SelfSignedCa.Issued expired = ca.expired(2);
+      ca.replace(name, expired);
       two.transport().peers(Map.of(1L, members.address(1)));
       assertThat(two.link(1).state()).isEqualTo(PeerConnectionStatus.State.CONNECTED);
     }
@@ -145,11 +151,11 @@ class TlsTest {
 
   @Test
   void bothSidesReportTlsMismatch() {
-    try (Node one = node(1, authority.member(1));
+    try (Node one = node(1, ca.member(1));
         Node two = members.node(2).start()) {
-      assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .isEqualTo("the remote side does not use TLS; enable TLS on both sides or on neither");
-      assertThat(two.awaitRefusal(Direction.INBOUND, false, RefusalReason.MALFORMED).text())
+      assertThat(two.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED).text())
           .isEqualTo(
               "the remote side uses TLS, but this member does not; enable TLS on all "
                   + "members or on none");
@@ -159,15 +165,15 @@ class TlsTest {
 
   @Test
   void reloadsCertificatesWithoutDisconnecting() {
-    TlsFiles files = authority.member(2);
+    TlsFiles files = ca.member(2);
     String name = files.certificate().getFileName().toString().replace(".crt", "");
-    try (Node one = node(1, authority.member(1));
+    try (Node one = node(1, ca.member(1));
         Node two = node(2, files)) {
       one.awaitConnected(2);
       two.awaitConnected(1);
-      TrialAuthority.Issued renewed = authority.issue(2);
-      authority.replace(name, renewed);
-      try (Node three = node(3, authority.member(3))) {
+      SelfSignedCa.Issued renewed = ca.issue(2);
+      ca.replace(name, renewed);
+      try (Node three = node(3, ca.member(3))) {
         three.awaitConnected(2);
         two.awaitEvent(
             "certificates loaded loaded new certificates; the local certificate is valid until");
@@ -182,14 +188,14 @@ class TlsTest {
 
   @Test
   void failedReloadKeepsOldCertificatesAndIsReportedOnce() throws IOException {
-    TlsFiles files = authority.member(2);
+    TlsFiles files = ca.member(2);
     try (Node two = node(2, files)) {
       replace(files.key(), "nonsense");
-      try (Node one = node(1, authority.member(1))) {
+      try (Node one = node(1, ca.member(1))) {
         one.awaitConnected(2);
         two.awaitConnected(1);
       }
-      try (Node three = node(3, authority.member(3))) {
+      try (Node three = node(3, ca.member(3))) {
         three.awaitConnected(2);
         two.awaitConnected(3);
       }
@@ -204,29 +210,29 @@ class TlsTest {
 
   @Test
   void rejectsRevokedCertificate() throws IOException {
-    TrialAuthority.Issued stolen = authority.issue(2);
+    SelfSignedCa.Issued stolen = ca.issue(2);
     Instant now = Instant.now();
-    Path list = authority.file("revoked.pem");
+    Path list = ca.file("revoked.pem");
     Files.writeString(
-        list, authority.trial().revoke(List.of(), now.minusSeconds(60), now.plusSeconds(3600)));
-    try (Node one = node(1, revoking(authority.member(1), list))) {
-      try (Node two = node(2, authority.files(stolen))) {
+        list, ca.selfSigned().revoke(List.of(), now.minusSeconds(60), now.plusSeconds(3600)));
+    try (Node one = node(1, revoking(ca.member(1), list))) {
+      try (Node two = node(2, ca.files(stolen))) {
         two.awaitConnected(1);
         one.awaitConnected(2);
       }
       replace(
           list,
-          authority
-              .trial()
+          ca.selfSigned()
               .revoke(List.of(stolen.certificate()), now.minusSeconds(30), now.plusSeconds(3600)));
-      try (Node two = node(2, authority.files(stolen))) {
-        assertThat(one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED).text())
+      try (Node two = node(2, ca.files(stolen))) {
+        assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
             .startsWith("the remote certificate was revoked on ");
-        assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
+        assertThat(
+                one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
             .startsWith("the remote certificate was revoked on ");
         assertThat(two.transport().isConnected(1)).isFalse();
       }
-      try (Node two = node(2, authority.member(2))) {
+      try (Node two = node(2, ca.member(2))) {
         two.awaitConnected(1);
         one.awaitConnected(2);
       }
@@ -235,13 +241,13 @@ class TlsTest {
 
   @Test
   void expiredRevocationListFailsEveryHandshake() throws IOException {
-    Path list = authority.file("revoked.pem");
+    Path list = ca.file("revoked.pem");
     Instant now = Instant.now();
     Files.writeString(
-        list, authority.trial().revoke(List.of(), now.minusSeconds(7200), now.minusSeconds(3600)));
-    try (Node one = node(1, revoking(authority.member(1), list));
-        Node two = node(2, authority.member(2))) {
-      assertThat(one.awaitRefusal(Direction.OUTBOUND, false, RefusalReason.NOT_TRUSTED).text())
+        list, ca.selfSigned().revoke(List.of(), now.minusSeconds(7200), now.minusSeconds(3600)));
+    try (Node one = node(1, revoking(ca.member(1), list));
+        Node two = node(2, ca.member(2))) {
+      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
           .startsWith("the revocation list does not cover");
       assertThat(two.transport().isConnected(1)).isFalse();
     }
@@ -250,17 +256,17 @@ class TlsTest {
   @Test
   void failedTlsHandshakeReleasesPendingSlot() throws IOException {
     NetSettings few =
-        settings(1, authority.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(2, 2)));
+        settings(1, ca.member(1)).withLimits(Members.quick(new NetLimits.Handshakes(2, 2)));
     try (Node one = new Node(few).start();
         RawPeer first = RawPeer.dial(members.address(1));
         RawPeer second = RawPeer.dial(members.address(1));
         RawPeer third = RawPeer.dial(members.address(1))) {
-      one.awaitRefusal(Direction.INBOUND, false, RefusalReason.TOO_MANY);
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.TOO_MANY);
       first.awaitEnd();
       second.sendBytes(new byte[100]);
-      one.awaitRefusal(Direction.INBOUND, false, RefusalReason.NOT_TRUSTED);
+      one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED);
       second.awaitEnd();
-      try (Node two = node(2, authority.member(2))) {
+      try (Node two = node(2, ca.member(2))) {
         two.awaitConnected(1);
       }
       assertThat(third).isNotNull();
@@ -269,39 +275,35 @@ class TlsTest {
 
   @Test
   void rejectsInvalidFilesAtStartup() throws IOException {
-    TlsFiles good = authority.member(1);
-    TlsFiles other = authority.member(1);
-    refused(
-        TlsFiles.of(authority.file("none"), good.key(), authority.file("ca.crt")),
-        ": no such file");
-    refused(
-        TlsFiles.of(good.certificate(), other.key(), authority.file("ca.crt")),
+    TlsFiles good = ca.member(1);
+    TlsFiles other = ca.member(1);
+    rejected(TlsFiles.of(ca.file("none"), good.key(), ca.file("ca.crt")), ": no such file");
+    rejected(
+        TlsFiles.of(good.certificate(), other.key(), ca.file("ca.crt")),
         other.key() + " does not match the certificate " + good.certificate());
-    refused(
-        TlsFiles.of(good.key(), good.key(), authority.file("ca.crt")),
+    rejected(
+        TlsFiles.of(good.key(), good.key(), ca.file("ca.crt")),
         good.key() + " contains no certificate");
-    refused(
-        TlsFiles.of(good.certificate(), good.certificate(), authority.file("ca.crt")),
+    rejected(
+        TlsFiles.of(good.certificate(), good.certificate(), ca.file("ca.crt")),
         good.certificate() + " contains no private key");
-    refused(
+    rejected(
         TlsFiles.of(good.certificate(), good.key(), good.key()),
         good.key() + " contains no certificate");
-    refused(
+    rejected(
         revoking(good, good.certificate()), good.certificate() + " contains no revocation list");
-    Path old = authority.file("old.key");
+    Path old = ca.file("old.key");
     Files.writeString(
         old, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
-    refused(
-        TlsFiles.of(good.certificate(), old, authority.file("ca.crt")),
-        "openssl pkcs8 -topk8 -nocrypt");
-    Path huge = authority.file("huge");
+    rejected(
+        TlsFiles.of(good.certificate(), old, ca.file("ca.crt")), "openssl pkcs8 -topk8 -nocrypt");
+    Path huge = ca.file("huge");
     Files.write(huge, new byte[TlsFiles.FILE_BYTES_MAX + 1]);
-    refused(
-        TlsFiles.of(huge, good.key(), authority.file("ca.crt")),
-        huge + " is larger than 1048576 bytes");
+    rejected(
+        TlsFiles.of(huge, good.key(), ca.file("ca.crt")), huge + " is larger than 1048576 bytes");
   }
 
-  private void refused(TlsFiles files, String text) {
+  private void rejected(TlsFiles files, String text) {
     assertThatThrownBy(() -> node(1, files))
         .isInstanceOf(UncheckedIOException.class)
         .hasCauseInstanceOf(CertificateFilesException.class)
@@ -310,8 +312,8 @@ class TlsTest {
 
   @Test
   void keyFilesAreOwnerOnly() throws IOException {
-    TlsFiles files = authority.member(1);
-    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    TlsFiles files = ca.member(1);
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.key())))
           .isEqualTo("rw-------");
     }
@@ -331,11 +333,9 @@ class TlsTest {
     try (Node node = new Node(unsafe).start()) {
       assertThat(node.transport().boundAddress().getPort()).isPositive();
     }
-    Security tls = new Security.Tls(authority.member(1));
+    Security tls = new Security.Tls(ca.member(1));
     try (Node node =
-        new Node(
-                NetSettings.of(
-                    Members.identity(1, 1), everywhere, Map.of(), tls, Authority.CLUSTER))
+        new Node(NetSettings.of(Members.identity(1, 1), everywhere, Map.of(), tls, TestCa.CLUSTER))
             .start()) {
       assertThat(node.transport().boundAddress().getPort()).isPositive();
     }
@@ -343,19 +343,19 @@ class TlsTest {
     try (Node node = new Node(NetSettings.of(Members.identity(1, 1), here, Map.of())).start()) {
       assertThat(node.transport().boundAddress().getPort()).isPositive();
     }
-    TlsFiles oneSided = new TlsFiles(folder, folder, null, null, false);
+    TlsFiles oneSided = new TlsFiles(directory, directory, null, null, false);
     assertThatThrownBy(() -> members.settings(1, oneSided, "c"))
         .hasMessageContaining("specify a trusted CA file");
-    assertThatThrownBy(() -> members.settings(1, authority.member(1), ""))
+    assertThatThrownBy(() -> members.settings(1, ca.member(1), ""))
         .hasMessageContaining("requires the cluster name");
-    assertThatThrownBy(() -> new TlsFiles(folder, folder, null, folder, false))
+    assertThatThrownBy(() -> new TlsFiles(directory, directory, null, directory, false))
         .hasMessageContaining("requires the CA that issued it");
   }
 
   @Test
   void selfSignedCaSupportsDatesAfter2050() {
     Instant far = Instant.parse("2060-01-02T03:04:05Z");
-    TrialAuthority old = TrialAuthority.create("old", Instant.now().minus(Duration.ofDays(1)), far);
+    SelfSignedCa old = SelfSignedCa.create("old", Instant.now().minus(Duration.ofDays(1)), far);
     assertThat(old.certificate().getNotAfter().toInstant()).isEqualTo(far);
     assertThat(old.issue("a", "", List.of("localhost", "127.0.0.1", "::1")).certificate())
         .satisfies(issued -> assertThat(issued.getExtendedKeyUsage()).hasSize(2))

@@ -30,10 +30,10 @@ final class TransportBench {
     Members members = new Members(2);
     NetLimits limits =
         new NetLimits(
-            NetLimits.STANDARD.sizes(),
-            new NetLimits.Times(60_000, 1000, 5000, 500, 3000, 2000),
-            NetLimits.STANDARD.retries(),
-            NetLimits.STANDARD.handshakes());
+            NetLimits.DEFAULT.sizes(),
+            new NetLimits.Timeouts(60_000, 1000, 5000, 500, 3000, 2000),
+            NetLimits.DEFAULT.retries(),
+            NetLimits.DEFAULT.handshakes());
     TcpTransport one = TcpTransport.of(members.settings(1).withLimits(limits));
     TcpTransport two = TcpTransport.of(members.settings(2).withLimits(limits));
     Semaphore window = new Semaphore(outstanding);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class CertificateNamesTest {
   private static String objection(String cluster, long certified, long claimed) {
     Set<String> names = Set.of(CertificateNames.member(cluster, certified));
-    return CertificateNames.certified("c", names).objection(claimed);
+    return CertificateNames.certified("c", names).verify(claimed);
   }
 
   @Test

@@ -15,12 +15,12 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate with arbitrary dates and extensions, which {@link TrialAuthority} cannot issue. */
+/** A certificate with arbitrary dates and extensions, which {@link SelfSignedCa} cannot issue. */
 record TestCertificate(
     X509Certificate certificate, KeyPair keys, @Nullable TestCertificate issuer) {
-  static final byte[] CA = extension("2.5.29.19", Der.sequence(Der.yes()));
+  static final byte[] CA = extension("2.5.29.19", Der.sequence(Der.booleanTrue()));
   static final byte[] CA_WITHOUT_INTERMEDIATES =
-      extension("2.5.29.19", Der.sequence(Der.yes(), Der.integer(BigInteger.ZERO)));
+      extension("2.5.29.19", Der.sequence(Der.booleanTrue(), Der.integer(BigInteger.ZERO)));
   static final byte[] KEY_ENCIPHERMENT = extension("2.5.29.15", Der.flags(0b0011_0000));
   static final byte[] CODE_SIGNING =
       extension("2.5.29.37", Der.sequence(Der.oid("1.3.6.1.5.5.7.3.3")));

@@ -37,7 +37,7 @@ class VerificationTest {
         public void loaded(String text) {}
 
         @Override
-        public void kept(String text) {}
+        public void reloadFailed(String text) {}
       };
 
   private final Instant start = Instant.now();
@@ -45,14 +45,14 @@ class VerificationTest {
   private final Instant past = start.minusSeconds(3600);
   private volatile Instant now = start;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private TestCertificate root;
   private Path trusted;
 
   @BeforeEach
   void createRoot() throws Exception {
     root = issue(null, "root", tomorrow, CA);
-    trusted = Files.writeString(folder.resolve("ca.crt"), root.pem());
+    trusted = Files.writeString(directory.resolve("ca.crt"), root.pem());
   }
 
   @Test
@@ -90,7 +90,7 @@ class VerificationTest {
     assertThat(verdicts(leaf)).containsOnly(ACCEPTED);
 
     CurrentCertificates server = load(good());
-    SSLContext client = client(leaf.write(folder, trusted, rules(TlsRules.TLS_1_3)));
+    SSLContext client = client(leaf.write(directory, trusted, rules(TlsRules.TLS_1_3)));
     now = start.plusSeconds(7200);
     assertThat(handshake(handler(client), server.newServerHandler())).contains("has expired");
   }
@@ -132,7 +132,7 @@ class VerificationTest {
             List.of(),
             TlsRules.Revocation.NOT_LISTED);
     CurrentCertificates both =
-        load(issue(root, "good", tomorrow, HOST).write(folder, trusted, named));
+        load(issue(root, "good", tomorrow, HOST).write(directory, trusted, named));
     assertThat(handshake(both.newClientHandler("member", 1), both.newServerHandler()))
         .isEqualTo(ACCEPTED);
     assertThat(handshake(both.newClientHandler("other", 1), both.newServerHandler()))
@@ -144,9 +144,9 @@ class VerificationTest {
   void clientCannotResumeSessionAfterRootExpires(String protocol) throws Exception {
     TestCertificate brief = trust(issue(null, "brief", start.plusSeconds(3600), CA));
     CurrentCertificates server =
-        load(issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(protocol)));
+        load(issue(root, "good", tomorrow, HOST).write(directory, trusted, rules(protocol)));
     SSLContext client =
-        client(issue(brief, "leaf", tomorrow, HOST).write(folder, trusted, rules(protocol)));
+        client(issue(brief, "leaf", tomorrow, HOST).write(directory, trusted, rules(protocol)));
     client.getClientSessionContext().setSessionTimeout(0);
     assertThat(handshake(handler(client), server.newServerHandler())).isEqualTo(ACCEPTED);
 
@@ -157,7 +157,7 @@ class VerificationTest {
   @Test
   void clientCannotRenegotiate() throws Exception {
     TlsFiles files =
-        issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(TlsRules.TLS_1_2));
+        issue(root, "good", tomorrow, HOST).write(directory, trusted, rules(TlsRules.TLS_1_2));
     SslHandler client = handler(client(files));
     try (Link link = new Link(client, load(files).newServerHandler())) {
       assertThat(link.exchange()).isEqualTo(ACCEPTED);
@@ -170,7 +170,7 @@ class VerificationTest {
   @Test
   void neverUsesStaleRevocationList() throws Exception {
     TlsFiles files = withRevocationList();
-    Path list = folder.resolve("crl");
+    Path list = directory.resolve("crl");
     String valid = Files.readString(list);
     try (Certificates server =
         Certificates.load(files, null, SILENT, (int) Await.TIMEOUT.toMillis())) {
@@ -189,7 +189,7 @@ class VerificationTest {
   @SystemTest
   void handshakesAreRejectedWhileReadingTheRevocationListHangs() throws Exception {
     TlsFiles files = withRevocationList();
-    Path list = folder.resolve("crl");
+    Path list = directory.resolve("crl");
     byte[] valid = Files.readAllBytes(list);
     try (Certificates server = Certificates.load(files, null, SILENT, 50)) {
       Files.delete(list);
@@ -206,26 +206,26 @@ class VerificationTest {
   private TlsFiles withRevocationList() throws Exception {
     Path list =
         Files.writeString(
-            folder.resolve("crl"),
-            TrialAuthority.create("other", past, tomorrow).revoke(List.of(), past, tomorrow));
+            directory.resolve("crl"),
+            SelfSignedCa.create("other", past, tomorrow).revoke(List.of(), past, tomorrow));
     TlsFiles good = good();
     return new TlsFiles(good.certificate(), good.key(), trusted, list, good.rules());
   }
 
   private String connect(Certificates server) throws Exception {
     CompletableFuture<CurrentCertificates> fresh = new CompletableFuture<>();
-    server.fresh(fresh::complete);
+    server.refresh(fresh::complete);
     return handshake(handler(client(good())), Await.result(fresh).newServerHandler());
   }
 
-  private TestCertificate trust(TestCertificate authority) throws Exception {
-    Files.writeString(trusted, Files.readString(trusted) + authority.pem());
-    return authority;
+  private TestCertificate trust(TestCertificate ca) throws Exception {
+    Files.writeString(trusted, Files.readString(trusted) + ca.pem());
+    return ca;
   }
 
   /** Presents a certificate to a listener, to a member that dials, and to Balsa's own client. */
   private List<String> verdicts(TestCertificate leaf) throws Exception {
-    CurrentCertificates subject = load(leaf.write(folder, trusted, rules(TlsRules.TLS_1_3)));
+    CurrentCertificates subject = load(leaf.write(directory, trusted, rules(TlsRules.TLS_1_3)));
     TlsFiles good = good();
     CurrentCertificates verifier = load(good);
     return List.of(
@@ -235,7 +235,7 @@ class VerificationTest {
   }
 
   private TlsFiles good() throws Exception {
-    return issue(root, "good", tomorrow, HOST).write(folder, trusted, rules(TlsRules.TLS_1_3));
+    return issue(root, "good", tomorrow, HOST).write(directory, trusted, rules(TlsRules.TLS_1_3));
   }
 
   private static TlsRules rules(String protocol) {

@@ -82,19 +82,19 @@ class FrameTest {
   @Test
   void errorsIncludeExpectedAndActualValues() {
     byte[] good = frame(FrameType.MESSAGE, 1, "some body");
-    refused(
+    rejected(
         "GET / HTTP".getBytes(java.nio.charset.StandardCharsets.UTF_8),
         "byte 0 of a frame is 47, not 42");
-    refused(with(good, 4, 9), "frame version 9; this member supports version 1");
-    refused(with(good, 5, 11), "frame type 11 is unknown; this version supports 1 to 10");
-    refused(with(good, 5, 0), "frame type 0 is unknown");
-    refused(with(good, 7, 1), "frame flags are 1; this version supports only 0");
-    refused(with(good, 26, 0), "the CRC32C of a MESSAGE frame of 9 bytes is ");
+    rejected(with(good, 4, 9), "frame version 9; this member supports version 1");
+    rejected(with(good, 5, 11), "frame type 11 is unknown; this version supports 1 to 10");
+    rejected(with(good, 5, 0), "frame type 0 is unknown");
+    rejected(with(good, 7, 1), "frame flags are 1; this version supports only 0");
+    rejected(with(good, 26, 0), "the CRC32C of a MESSAGE frame of 9 bytes is ");
   }
 
   @Test
   void rejectsWrongMagicEarly() {
-    refused(new byte[] {0x42, 0x4d}, "byte 1 of a frame is 4d, not 4c");
+    rejected(new byte[] {0x42, 0x4d}, "byte 1 of a frame is 4d, not 4c");
   }
 
   @Test
@@ -114,7 +114,7 @@ class FrameTest {
     return changed;
   }
 
-  private void refused(byte[] bytes, String text) {
+  private void rejected(byte[] bytes, String text) {
     assertThatThrownBy(() -> read(bytes, 1000))
         .isInstanceOf(WireFormatException.class)
         .hasMessageStartingWith(text);

@@ -8,7 +8,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Message;
 import dev.balsa.core.Message.AppendEntries;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.net.RandomMessages;
 import dev.balsa.node.PeerMessage;
 import io.netty.buffer.ByteBuf;
@@ -118,14 +118,14 @@ public class MessageCodecTest {
                 + "01"
                 + "00000001"
                 + "41");
-    assertThat(encode(new PeerMessage.ForwardedReadResponse(-1, Refusal.OVERLOADED, 0, 2)))
+    assertThat(encode(new PeerMessage.ForwardedReadResponse(-1, Rejection.OVERLOADED, 0, 2)))
         .asHexString()
         .isEqualTo("23" + "FFFFFFFFFFFFFFFF" + "04" + "0000000000000000" + "0000000000000002");
   }
 
   @Test
   void reportsMalformedMessages() {
-    refused(
+    rejected(
         "05"
             + "0000000000000001"
             + "0000000000000002"
@@ -141,43 +141,43 @@ public class MessageCodecTest {
             + "00000001"
             + "07",
         "unsupported configuration format version 7; expected 1");
-    refused("", "a message of 0 bytes is truncated in message kind, at byte 0");
-    refused("63", "message kind 99 is unknown to this version");
-    refused("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
-    refused(
+    rejected("", "a message of 0 bytes is truncated in message kind, at byte 0");
+    rejected("63", "message kind 99 is unknown to this version");
+    rejected("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
+    rejected(
         "22" + "0000000000000001" + "00" + "00",
         "a message of 11 bytes has 1 trailing bytes, at byte 10");
-    refused("04" + "0000000000000000", "from is 0; member IDs must be positive");
-    refused(
+    rejected("04" + "0000000000000000", "from is 0; member IDs must be positive");
+    rejected(
         "04" + "0000000000000001" + "0000000000000002" + "FFFFFFFFFFFFFFFF",
         "term is -1; it cannot be negative");
-    refused(
+    rejected(
         "04" + "0000000000000001" + "0000000000000002" + "0000000000000001" + "02",
         "granted is 2; it must be 0 or 1");
-    refused(
+    rejected(
         "20" + "0000000000000001" + "7FFFFFFF" + "00000000",
         "commands declares 2147483647 elements of at least 4 bytes; 4 bytes remain");
-    refused(
+    rejected(
         "20" + "0000000000000001" + "FFFFFFFF",
         "commands is 4294967295; the maximum is 2147483647");
-    refused("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
-    refused("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
-    refused(
+    rejected("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
+    rejected("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
+    rejected(
         "27" + "0000000000000002".repeat(2) + "01" + "0000000000000007" + "00000000",
         "invalid divergence: equalIndex 2, index 2, hashes {}");
     String append = "05" + "0000000000000001".repeat(3);
-    refused(
+    rejected(
         append + "7FFFFFFFFFFFFFFF" + "0000000000000001".repeat(4) + "00000001" + "00".repeat(13),
         "prevLogIndex 9223372036854775807 leaves no index for 1 entries");
-    refused(
+    rejected(
         append + "0000000000000001".repeat(5) + "00000001" + "0000000000000001" + "63" + "00000000",
         "entry kind 99 is not supported by this version");
-    refused(
+    rejected(
         append + "0000000000000001" + "0000000000000000".repeat(4) + "00000000",
         "invalid previous entry: term 0 at index 1 in term 1");
   }
 
-  private static void refused(String hex, String text) {
+  private static void rejected(String hex, String text) {
     assertThatThrownBy(() -> MessageCodec.decode(java.util.HexFormat.of().parseHex(hex)))
         .isInstanceOf(WireFormatException.class)
         .hasMessage(text);

@@ -1,13 +1,13 @@
 package dev.balsa.node.admission;
 
-import static dev.balsa.node.admission.RefusalReason.ITSELF;
-import static dev.balsa.node.admission.RefusalReason.PLACE_TAKEN;
-import static dev.balsa.node.admission.RefusalReason.SAME_MEMBER;
-import static dev.balsa.node.admission.RefusalReason.UNKNOWN_MEMBER;
-import static dev.balsa.node.admission.RefusalReason.WRONG_CERTIFICATE;
-import static dev.balsa.node.admission.RefusalReason.WRONG_CLUSTER;
-import static dev.balsa.node.admission.RefusalReason.WRONG_GROUP;
-import static dev.balsa.node.admission.RefusalReason.WRONG_MEMBER;
+import static dev.balsa.node.admission.RejectionReason.ITSELF;
+import static dev.balsa.node.admission.RejectionReason.PLACE_TAKEN;
+import static dev.balsa.node.admission.RejectionReason.SAME_MEMBER;
+import static dev.balsa.node.admission.RejectionReason.UNKNOWN_MEMBER;
+import static dev.balsa.node.admission.RejectionReason.WRONG_CERTIFICATE;
+import static dev.balsa.node.admission.RejectionReason.WRONG_CLUSTER;
+import static dev.balsa.node.admission.RejectionReason.WRONG_GROUP;
+import static dev.balsa.node.admission.RejectionReason.WRONG_MEMBER;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.FencedDirectory;
@@ -15,7 +15,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.admission.Verdict.Admit;
-import dev.balsa.node.admission.Verdict.Refuse;
+import dev.balsa.node.admission.Verdict.Reject;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class Admission {
   private final ProvisionalPeers provisional;
   private final Formation formation;
   private Map<Long, InetSocketAddress> members = Map.of();
-  private Map<Long, InetSocketAddress> told = Map.of();
+  private Map<Long, InetSocketAddress> configuredAddresses = Map.of();
 
   /**
    * Creates an instance with the state available at startup.
@@ -50,18 +50,18 @@ public final class Admission {
    * @param groupId the Raft group, which must be the same on all members
    * @param members the addresses of the other members
    * @param known the peers recorded in the data directory
-   * @param places the maximum number of peers that the data directory can record
+   * @param capacity the maximum number of peers that the data directory can record
    */
   public Admission(
       Identity own,
       long groupId,
       Map<Long, InetSocketAddress> members,
       List<KnownPeer> known,
-      int places) {
+      int capacity) {
     this.own = own;
     this.groupId = groupId;
     this.configured = new ConfiguredPeers(own.memberId());
-    this.known = new KnownPeers(known, places);
+    this.known = new KnownPeers(known, capacity);
     this.provisional = new ProvisionalPeers();
     addresses(members);
     this.formation = new Formation(own, this.members.size() + 1, this.known);
@@ -70,7 +70,7 @@ public final class Admission {
   /** Returns the first message to send on a connection to the given peer. */
   public Hello hello(long member) {
     return new Hello(
-        own.in(bootstrapId()),
+        own.withBootstrapId(bootstrapId()),
         groupId,
         member,
         configured.include(member),
@@ -85,27 +85,28 @@ public final class Admission {
    * @param certified checks the peer's certificate
    * @param former the existing connection from the same member
    */
-  public Verdict judge(Hello theirs, Certified certified, Former former, long nowNanos) {
+  public Verdict checkInbound(
+      Hello theirs, CertificateCheck certified, ExistingConnection former, long nowNanos) {
     Identity other = theirs.identity();
-    Refuse refuse = checkCluster(theirs, certified);
-    if (refuse != null) {
-      return refuse;
+    Reject reject = checkCluster(theirs, certified);
+    if (reject != null) {
+      return reject;
     }
-    boolean asksToJoin = provisional.memberBeside(other.memberId()) != null;
+    boolean requestsJoin = provisional.replacedMember(other.memberId()) != null;
     InetSocketAddress address = provisional.address(theirs, own.memberId());
-    refuse = checkMember(theirs, asksToJoin, address != null);
-    if (refuse != null) {
-      return refuse;
+    reject = checkMember(theirs, requestsJoin, address != null);
+    if (reject != null) {
+      return reject;
     }
-    Verdict objection = known.objection(other, former);
+    Verdict objection = known.check(other, former);
     if (objection != null) {
       return objection;
     }
     // Check for a changed data directory first, because an emptied one may have a newer member
     // list.
-    refuse = formation.check(theirs, nowNanos);
-    if (refuse != null) {
-      return refuse;
+    reject = formation.check(theirs, nowNanos);
+    if (reject != null) {
+      return reject;
     }
     boolean restarted = known.hasRestarted(other);
     known.remember(other);
@@ -113,35 +114,39 @@ public final class Admission {
     if (address != null) {
       provisional.admit(other, address, nowNanos);
     }
-    return new Admit(restarted, asksToJoin);
+    return new Admit(restarted, requestsJoin);
   }
 
-  /** Like {@link #judge}, but for an outbound connection. */
-  public Verdict judgeAnswer(
-      long dialled, Hello theirs, Certified certified, Former former, long nowNanos) {
-    long answers = theirs.identity().memberId();
-    if (answers != dialled && theirs.peerId() == own.memberId()) {
-      return new Refuse(
+  /** Like {@link #checkInbound}, but for an outbound connection. */
+  public Verdict checkOutbound(
+      long dialed,
+      Hello theirs,
+      CertificateCheck certified,
+      ExistingConnection former,
+      long nowNanos) {
+    long responder = theirs.identity().memberId();
+    if (responder != dialed && theirs.peerId() == own.memberId()) {
+      return new Reject(
           WRONG_MEMBER,
           "expected member "
-              + dialled
+              + dialed
               + " at "
-              + peers().get(dialled)
+              + peers().get(dialed)
               + ", got member "
-              + answers
+              + responder
               + "; correct the peer addresses");
     }
-    return judge(theirs, certified, former, nowNanos);
+    return checkInbound(theirs, certified, former, nowNanos);
   }
 
-  private @Nullable Refuse checkCluster(Hello theirs, Certified certified) {
+  private @Nullable Reject checkCluster(Hello theirs, CertificateCheck certified) {
     Identity other = theirs.identity();
-    String objection = certified.objection(MemberId.number(other.memberId()));
+    String objection = certified.verify(MemberId.number(other.memberId()));
     if (objection != null) {
-      return new Refuse(WRONG_CERTIFICATE, objection);
+      return new Reject(WRONG_CERTIFICATE, objection);
     }
     if (other.clusterId() != own.clusterId()) {
-      return Refuse.of(
+      return Reject.of(
           WRONG_CLUSTER,
           "cluster id",
           hex(own.clusterId()),
@@ -151,7 +156,7 @@ public final class Admission {
               + " belongs to another cluster; check its peer addresses and its data directory");
     }
     if (theirs.groupId() != groupId) {
-      return Refuse.of(
+      return Reject.of(
           WRONG_GROUP,
           "group id",
           groupId,
@@ -161,13 +166,13 @@ public final class Admission {
     return null;
   }
 
-  private @Nullable Refuse checkMember(Hello theirs, boolean asksToJoin, boolean isProvisional) {
+  private @Nullable Reject checkMember(Hello theirs, boolean requestsJoin, boolean isProvisional) {
     long other = theirs.identity().memberId();
     if (MemberId.isSameNumber(other, own.memberId())) {
-      return itself(theirs.identity());
+      return rejectOwnId(theirs.identity());
     }
-    if (asksToJoin && !isProvisional) {
-      return new Refuse(
+    if (requestsJoin && !isProvisional) {
+      return new Reject(
           UNKNOWN_MEMBER,
           "expected member "
               + MemberId.number(other)
@@ -178,7 +183,7 @@ public final class Admission {
           true);
     }
     boolean isPeer = isProvisional || members.containsKey(other) || provisional.contains(other);
-    Refuse taken = isPeer ? null : checkPlace(other);
+    Reject taken = isPeer ? null : checkNotReplaced(other);
     if (taken != null) {
       return taken;
     }
@@ -186,7 +191,7 @@ public final class Admission {
       return wrongMember(theirs);
     }
     if (!isPeer) {
-      return Refuse.of(
+      return Reject.of(
           UNKNOWN_MEMBER,
           "a member of " + peers().keySet(),
           "",
@@ -202,13 +207,13 @@ public final class Admission {
    * A member that has lost its data directory twice reverts to its plain number, because it has no
    * record of the intermediate directory.
    */
-  private @Nullable Refuse checkPlace(long other) {
+  private @Nullable Reject checkNotReplaced(long other) {
     if (MemberId.isSuccessor(other)) {
       return null;
     }
     for (long peer : peers().keySet()) {
       if (MemberId.isSameNumber(peer, other)) {
-        return Refuse.of(
+        return Reject.of(
             PLACE_TAKEN,
             "member",
             MemberId.text(peer) + ", which has replaced the original data directory",
@@ -220,14 +225,14 @@ public final class Admission {
     return null;
   }
 
-  private Refuse wrongMember(Hello theirs) {
+  private Reject wrongMember(Hello theirs) {
     String other = "member " + MemberId.text(theirs.identity().memberId());
-    String dialled = MemberId.text(theirs.peerId());
+    String dialed = MemberId.text(theirs.peerId());
     String self = MemberId.text(own.memberId());
-    return Refuse.of(
+    return Reject.of(
         WRONG_MEMBER,
         "member id",
-        dialled,
+        dialed,
         self,
         MemberId.isSameNumber(theirs.peerId(), own.memberId())
             ? other + " has no record of this data directory until a leader admits it"
@@ -235,19 +240,19 @@ public final class Admission {
                 + " uses the address of member "
                 + self
                 + " for member "
-                + dialled
+                + dialed
                 + "; correct its peer addresses");
   }
 
-  private Refuse itself(Identity other) {
+  private Reject rejectOwnId(Identity other) {
     if (other.directoryId() == own.directoryId()) {
-      return new Refuse(
+      return new Reject(
           ITSELF,
           "member "
               + MemberId.text(own.memberId())
               + " connected to itself; one of its peer addresses is its own address");
     }
-    return new Refuse(
+    return new Reject(
         SAME_MEMBER,
         "two processes are running as member "
             + MemberId.text(own.memberId())
@@ -273,7 +278,7 @@ public final class Admission {
 
   /** Sets the addresses of the other members. An entry for this member is ignored. */
   public void addresses(Map<Long, InetSocketAddress> newMembers) {
-    told = Map.copyOf(newMembers);
+    configuredAddresses = Map.copyOf(newMembers);
     members(newMembers);
   }
 
@@ -281,7 +286,7 @@ public final class Admission {
     Map<Long, InetSocketAddress> others = new TreeMap<>(newMembers);
     others.keySet().removeIf(member -> MemberId.isSameNumber(member, own.memberId()));
     members = Collections.unmodifiableMap(others);
-    provisional.settle(members);
+    provisional.setMembers(members);
   }
 
   /** Called when the last connection to a member closes. */
@@ -303,8 +308,8 @@ public final class Admission {
    *
    * @return null if there is no alternate address
    */
-  public @Nullable InetSocketAddress otherAddress(long member) {
-    InetSocketAddress given = told.get(MemberId.number(member));
+  public @Nullable InetSocketAddress alternateAddress(long member) {
+    InetSocketAddress given = configuredAddresses.get(MemberId.number(member));
     return given == null || given.equals(peers().get(member)) ? null : given;
   }
 
@@ -317,11 +322,11 @@ public final class Admission {
   }
 
   /**
-   * Returns the provisional replacements whose last join request is at least {@code againNanos}
+   * Returns the provisional replacements whose last join request is at least {@code retryNanos}
    * old, and records a new join request for each.
    */
-  public List<Identity> joinRequests(long nowNanos, long againNanos) {
-    return provisional.joinRequests(nowNanos, againNanos);
+  public List<Identity> joinRequests(long nowNanos, long retryNanos) {
+    return provisional.joinRequests(nowNanos, retryNanos);
   }
 
   /**
@@ -349,8 +354,8 @@ public final class Admission {
    *     the directory; any other peer can only reject the connection
    * @return the reason that the directory is fenced, or null if the member may continue
    */
-  public @Nullable FencedDirectory refused(RefusalReason reason, long directoryId) {
-    FencedDirectory.Cause cause = reason.retires();
+  public @Nullable FencedDirectory rejected(RejectionReason reason, long directoryId) {
+    FencedDirectory.Cause cause = reason.fencingCause();
     long by = known.memberAtStart(directoryId);
     return cause == null || by == 0 ? null : new FencedDirectory(cause, by);
   }

@@ -1,13 +1,13 @@
 package dev.balsa.node.admission;
 
-import static dev.balsa.node.admission.RefusalReason.NOT_FORMED;
-import static dev.balsa.node.admission.RefusalReason.OTHER_BEGINNING;
+import static dev.balsa.node.admission.RejectionReason.NOT_FORMED;
+import static dev.balsa.node.admission.RejectionReason.OTHER_BEGINNING;
 
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.node.admission.Verdict.Refuse;
+import dev.balsa.node.admission.Verdict.Reject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,7 @@ final class Formation {
    *
    * @return the rejection, or null if the peer may connect
    */
-  @Nullable Refuse check(Hello theirs, long nowNanos) {
+  @Nullable Reject check(Hello theirs, long nowNanos) {
     long there = theirs.identity().bootstrapId();
     boolean eitherUnformed = Bootstrap.isUnformed(bootstrapId) || Bootstrap.isUnformed(there);
     if (bootstrapId == 0 || there == 0) {
@@ -74,16 +74,17 @@ final class Formation {
         && election.receive(theirs.identity().knownPeer(), theirs.founder(), nowNanos)) {
       election.supporters().forEach(known::learn);
       // Each start draws a random number. Its lowest bit is always set, so the upper half is used.
-      bootstrapId = Bootstrap.formed(bootstrapId, own.lifeAt(own.bootCounter()) >>> Integer.SIZE);
+      bootstrapId =
+          Bootstrap.formed(bootstrapId, own.incarnationAt(own.bootCounter()) >>> Integer.SIZE);
     }
     return notFormed();
   }
 
-  private @Nullable Refuse adopt(Hello theirs) {
+  private @Nullable Reject adopt(Hello theirs) {
     for (KnownPeer peer : theirs.known()) {
       if (MemberId.isSameNumber(peer.memberId(), own.memberId())
           && peer.directoryId() != own.directoryId()) {
-        return new Refuse(
+        return new Reject(
             OTHER_BEGINNING,
             ("member %s belongs to another restore of the same data, in which member %s "
                     + "has a different data directory; stop the members of the abandoned "
@@ -96,14 +97,14 @@ final class Formation {
     return null;
   }
 
-  private static Refuse notFormed() {
-    return new Refuse(
+  private static Reject notFormed() {
+    return new Reject(
         NOT_FORMED,
         "the restored cluster is still forming, which requires a majority of its members");
   }
 
-  private Refuse otherCluster(long there) {
-    return Refuse.of(
+  private Reject otherCluster(long there) {
+    return Reject.of(
         OTHER_BEGINNING,
         "a member of the cluster with bootstrap id",
         Admission.hex(bootstrapId),

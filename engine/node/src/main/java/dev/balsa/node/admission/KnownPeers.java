@@ -1,15 +1,15 @@
 package dev.balsa.node.admission;
 
-import static dev.balsa.node.admission.RefusalReason.BOOT_COUNTER_BACK;
-import static dev.balsa.node.admission.RefusalReason.DIRECTORY_CHANGED;
-import static dev.balsa.node.admission.RefusalReason.SECOND_LIFE;
+import static dev.balsa.node.admission.RejectionReason.BOOT_COUNTER_BACK;
+import static dev.balsa.node.admission.RejectionReason.DIRECTORY_CHANGED;
+import static dev.balsa.node.admission.RejectionReason.SECOND_LIFE;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.node.admission.Verdict.AskFormer;
-import dev.balsa.node.admission.Verdict.Refuse;
+import dev.balsa.node.admission.Verdict.ProbeExisting;
+import dev.balsa.node.admission.Verdict.Reject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,27 +33,27 @@ final class KnownPeers {
    */
 
   /** The maximum number of peers kept in memory. The data directory stores fewer. */
-  static final int MET_MAX = 100;
+  static final int SEEN_MAX = 100;
 
   /** The voters of a group after and before the last change. */
   private record Voters(List<Long> now, List<Long> before) {
     static final Voters NONE = new Voters(List.of(), List.of());
   }
 
-  private final int places;
+  private final int capacity;
   private final List<KnownPeer> atStart;
-  private final LinkedHashMap<Long, KnownPeer> met = new LinkedHashMap<>();
+  private final LinkedHashMap<Long, KnownPeer> seen = new LinkedHashMap<>();
   private final TreeMap<Long, Voters> groups = new TreeMap<>();
 
   /**
    * Creates an instance with the peers recorded in the data directory.
    *
-   * @param places the maximum number of peers that the data directory can record
+   * @param capacity the maximum number of peers that the data directory can record
    */
-  KnownPeers(List<KnownPeer> atStart, int places) {
-    this.places = places;
+  KnownPeers(List<KnownPeer> atStart, int capacity) {
+    this.capacity = capacity;
     this.atStart = List.copyOf(atStart);
-    atStart.forEach(each -> met.put(each.memberId(), each));
+    atStart.forEach(each -> seen.put(each.memberId(), each));
   }
 
   /**
@@ -82,14 +82,14 @@ final class KnownPeers {
 
   /** Returns the peers that the data directory must persist, oldest first. */
   List<KnownPeer> kept() {
-    return mostNeeded(places);
+    return mostNeeded(capacity);
   }
 
-  private List<KnownPeer> mostNeeded(int most) {
-    List<KnownPeer> kept = new ArrayList<>(met.values());
-    for (int need = 0; kept.size() > most; need++) {
-      for (int i = 0; i < kept.size() && kept.size() > most; ) {
-        if (need(kept.get(i).memberId()) <= need) {
+  private List<KnownPeer> mostNeeded(int max) {
+    List<KnownPeer> kept = new ArrayList<>(seen.values());
+    for (int need = 0; kept.size() > max; need++) {
+      for (int i = 0; i < kept.size() && kept.size() > max; ) {
+        if (retentionPriority(kept.get(i).memberId()) <= need) {
           kept.remove(i);
         } else {
           i++;
@@ -100,7 +100,7 @@ final class KnownPeers {
   }
 
   /** Returns 2 for a voter, 1 for a voter before the last change, and 0 otherwise. */
-  private int need(long member) {
+  private int retentionPriority(long member) {
     int need = 0;
     for (Voters voters : groups.values()) {
       if (voters.now().contains(member)) {
@@ -113,39 +113,39 @@ final class KnownPeers {
 
   /** Returns whether a member has restarted since it was last seen. */
   boolean hasRestarted(Identity other) {
-    KnownPeer before = met.get(other.memberId());
+    KnownPeer before = seen.get(other.memberId());
     return before != null && other.bootCounter() > before.bootCounter();
   }
 
   /** Records the data directory of a member that has not connected, unless it is already known. */
   void learn(KnownPeer peer) {
-    met.putIfAbsent(peer.memberId(), peer);
+    seen.putIfAbsent(peer.memberId(), peer);
   }
 
   /** Records the current identity of a member. */
   void remember(Identity other) {
     KnownPeer now = other.knownPeer();
-    if (!now.equals(met.get(other.memberId()))) {
-      met.remove(other.memberId());
-      met.put(other.memberId(), now);
+    if (!now.equals(seen.get(other.memberId()))) {
+      seen.remove(other.memberId());
+      seen.put(other.memberId(), now);
     }
-    if (met.size() > MET_MAX) {
-      List<KnownPeer> kept = mostNeeded(MET_MAX);
-      met.clear();
-      kept.forEach(each -> met.put(each.memberId(), each));
+    if (seen.size() > SEEN_MAX) {
+      List<KnownPeer> kept = mostNeeded(SEEN_MAX);
+      seen.clear();
+      kept.forEach(each -> seen.put(each.memberId(), each));
     }
   }
 
   /**
    * Returns a verdict against the member, or null if it is new or its directory is the known one.
    */
-  @Nullable Verdict objection(Identity other, Former former) {
-    KnownPeer before = met.get(other.memberId());
+  @Nullable Verdict check(Identity other, ExistingConnection former) {
+    KnownPeer before = seen.get(other.memberId());
     if (before == null) {
       return null;
     }
     if (before.directoryId() != other.directoryId()) {
-      return Refuse.of(
+      return Reject.of(
           DIRECTORY_CHANGED,
           "data directory id of member " + MemberId.text(other.memberId()),
           Admission.hex(before.directoryId()),
@@ -154,7 +154,7 @@ final class KnownPeers {
               + "join as a new member");
     }
     if (other.bootCounter() < before.bootCounter()) {
-      return Refuse.of(
+      return Reject.of(
           BOOT_COUNTER_BACK,
           "boot counter of member " + MemberId.text(other.memberId()) + " of at least",
           before.bootCounter(),
@@ -162,16 +162,17 @@ final class KnownPeers {
           "its data directory was restored from an older copy, which may have lost "
               + "votes; it must join as a new member");
     }
-    return secondLife(before, other, former);
+    return checkNotCloned(before, other, former);
   }
 
   /** Ensures that only one copy of a data directory is in use. */
-  private static @Nullable Verdict secondLife(KnownPeer before, Identity other, Former former) {
-    long life = other.lifeAt(before.bootCounter());
-    boolean another = life != 0 && before.life() != 0 && life != before.life();
+  private static @Nullable Verdict checkNotCloned(
+      KnownPeer before, Identity other, ExistingConnection former) {
+    long life = other.incarnationAt(before.bootCounter());
+    boolean another = life != 0 && before.incarnation() != 0 && life != before.incarnation();
     boolean later = former.bootCounter() != 0 && former.bootCounter() < other.bootCounter();
-    if (!another && later && former.sign() == Former.Sign.AWAITED) {
-      return new AskFormer(
+    if (!another && later && former.liveness() == ExistingConnection.Liveness.PENDING) {
+      return new ProbeExisting(
           former.bootCounter(),
           "member "
               + MemberId.text(other.memberId())
@@ -181,8 +182,8 @@ final class KnownPeers {
               + other.bootCounter()
               + " is admitted once that connection is closed");
     }
-    if (another || (later && former.sign() == Former.Sign.GIVEN)) {
-      return Refuse.of(
+    if (another || (later && former.liveness() == ExistingConnection.Liveness.ALIVE)) {
+      return Reject.of(
           SECOND_LIFE,
           "the incarnation of member " + MemberId.text(other.memberId()) + " with boot counter",
           before.bootCounter(),

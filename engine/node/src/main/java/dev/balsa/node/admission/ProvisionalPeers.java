@@ -31,12 +31,13 @@ final class ProvisionalPeers {
   /**
    * A provisional peer.
    *
-   * @param beside the known member with the same number, or {@link #NONE} if the number is new
-   * @param askedNanos the time of its last join request
+   * @param replaces the known member with the same number, or {@link #NONE} if the number is new
+   * @param requestedNanos the time of its last join request
    */
-  private record Peer(Identity identity, long beside, InetSocketAddress address, long askedNanos) {
+  private record Peer(
+      Identity identity, long replaces, InetSocketAddress address, long requestedNanos) {
     Peer at(InetSocketAddress newAddress) {
-      return new Peer(identity, beside, newAddress, askedNanos);
+      return new Peer(identity, replaces, newAddress, requestedNanos);
     }
   }
 
@@ -53,7 +54,7 @@ final class ProvisionalPeers {
   }
 
   /** Returns the known member that an unknown replacement would replace, or null. */
-  @Nullable Long memberBeside(long successor) {
+  @Nullable Long replacedMember(long successor) {
     return MemberId.isSuccessor(successor) && !members.containsKey(successor)
         ? memberWithNumberOf(successor)
         : null;
@@ -74,18 +75,18 @@ final class ProvisionalPeers {
     if (!theirs.named() || theirs.peerId() != own || members.containsKey(id)) {
       return null;
     }
-    Long beside = memberBeside(id);
+    Long beside = replacedMember(id);
     if (beside != null) {
       return members.get(beside);
     }
-    return memberWithNumberOf(id) == null && hasRoomFor(id)
+    return memberWithNumberOf(id) == null && hasCapacityFor(id)
         ? MemberAddresses.parsed(theirs.address())
         : null;
   }
 
-  private boolean hasRoomFor(long newNumber) {
+  private boolean hasCapacityFor(long newNumber) {
     return peers.containsKey(newNumber)
-        || peers.values().stream().filter(peer -> peer.beside() == NONE).count()
+        || peers.values().stream().filter(peer -> peer.replaces() == NONE).count()
             < Admission.PROVISIONAL_MAX;
   }
 
@@ -96,12 +97,12 @@ final class ProvisionalPeers {
         new Peer(
             identity, Objects.requireNonNullElse(memberWithNumberOf(id), NONE), address, nowNanos);
     if (peers.replace(id, peer) == null) {
-      makeRoom(id);
+      evictSameNumber(id);
       peers.put(id, peer);
     }
   }
 
-  private void makeRoom(long id) {
+  private void evictSameNumber(long id) {
     List<Long> sameNumber = new ArrayList<>();
     for (long peer : peers.keySet()) {
       if (MemberId.isSameNumber(peer, id)) {
@@ -117,15 +118,15 @@ final class ProvisionalPeers {
    * Sets the members. A peer that has become a member is no longer provisional. A peer must
    * reconnect if the member that it replaces was removed, or if its number is no longer new.
    */
-  void settle(Map<Long, InetSocketAddress> newMembers) {
+  void setMembers(Map<Long, InetSocketAddress> newMembers) {
     members = newMembers;
     peers
         .entrySet()
         .removeIf(each ->
             members.containsKey(each.getKey())
-                || each.getValue().beside()
+                || each.getValue().replaces()
                     != Objects.requireNonNullElse(memberWithNumberOf(each.getKey()), NONE));
-    peers.replaceAll((id, peer) -> peer.at(members.getOrDefault(peer.beside(), peer.address())));
+    peers.replaceAll((id, peer) -> peer.at(members.getOrDefault(peer.replaces(), peer.address())));
   }
 
   /** Removes a peer that has disconnected. */
@@ -134,17 +135,17 @@ final class ProvisionalPeers {
   }
 
   /**
-   * Returns the replacements whose last join request is at least {@code againNanos} old, and
+   * Returns the replacements whose last join request is at least {@code retryNanos} old, and
    * records a new request for each.
    */
-  List<Identity> joinRequests(long nowNanos, long againNanos) {
+  List<Identity> joinRequests(long nowNanos, long retryNanos) {
     List<Identity> due = new ArrayList<>();
     peers.replaceAll((id, peer) -> {
-      if (peer.beside() == NONE || nowNanos - peer.askedNanos() < againNanos) {
+      if (peer.replaces() == NONE || nowNanos - peer.requestedNanos() < retryNanos) {
         return peer;
       }
       due.add(peer.identity());
-      return new Peer(peer.identity(), peer.beside(), peer.address(), nowNanos);
+      return new Peer(peer.identity(), peer.replaces(), peer.address(), nowNanos);
     });
     return due;
   }

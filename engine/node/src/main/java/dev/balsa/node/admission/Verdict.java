@@ -7,27 +7,27 @@ public sealed interface Verdict {
    *
    * @param restarted whether the peer has restarted since it was last seen, in which case
    *     connections to its earlier incarnation are dead
-   * @param asksToJoin whether its data directory differs from the known one, in which case the
+   * @param requestsJoin whether its data directory differs from the known one, in which case the
    *     leader may need to add it to the cluster (docs/server/repair.md)
    */
-  record Admit(boolean restarted, boolean asksToJoin) implements Verdict {}
+  record Admit(boolean restarted, boolean requestsJoin) implements Verdict {}
 
   /**
    * The peer may not connect.
    *
    * @param text a message with the expected value, the actual value and the remedy
-   * @param asksToJoin see {@link Admit}
+   * @param requestsJoin see {@link Admit}
    */
-  record Refuse(RefusalReason reason, String text, boolean asksToJoin) implements Verdict {
-    Refuse(RefusalReason reason, String text) {
+  record Reject(RejectionReason reason, String text, boolean requestsJoin) implements Verdict {
+    Reject(RejectionReason reason, String text) {
       this(reason, text, false);
     }
 
     /** Creates a rejection for a value that differs from the expected one. */
-    static Refuse of(
-        RefusalReason reason, String what, Object expected, Object actual, String next) {
+    static Reject of(
+        RejectionReason reason, String what, Object expected, Object actual, String next) {
       String separator = expected.toString().isEmpty() ? "" : " ";
-      return new Refuse(
+      return new Reject(
           reason, "expected " + what + separator + expected + ", got " + actual + "; " + next);
     }
   }
@@ -38,5 +38,5 @@ public sealed interface Verdict {
    *
    * @param bootCounter the earlier incarnation
    */
-  record AskFormer(long bootCounter, String text) implements Verdict {}
+  record ProbeExisting(long bootCounter, String text) implements Verdict {}
 }

@@ -17,19 +17,19 @@ import dev.balsa.node.Witness;
 import dev.balsa.node.requests.PendingProposals;
 import dev.balsa.node.requests.StalenessTracker;
 import dev.balsa.node.requests.WaitingReads;
-import dev.balsa.node.snapshots.SnapshotFetching;
+import dev.balsa.node.snapshots.SnapshotFetcher;
 import dev.balsa.node.snapshots.SnapshotPolicy;
 import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.RefusalText;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Request.Query;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.RequestErrors;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Applier implements Agent {
   /** The number of expiry checks per request timeout. */
-  private static final int LOOKS_PER_TIMEOUT = 20;
+  private static final int CHECKS_PER_TIMEOUT = 20;
 
   private final NodeSettings settings;
   private final SegmentedLog log;
   private final StateMachine stateMachine;
-  private final Mailbox<ApplierMail> inbox;
-  private final Mailbox<ConsensusMail> consensus;
-  private final Mailbox<SnapshotMail> snapshotter;
+  private final Mailbox<ApplierMessage> inbox;
+  private final Mailbox<ConsensusMessage> consensus;
+  private final Mailbox<SnapshotterMessage> snapshotter;
   private final Observers observers;
   private final NanoClock clock;
   private final Lifecycle lifecycle;
@@ -59,9 +59,9 @@ final class Applier implements Agent {
   private final WaitingReads reads = new WaitingReads();
   private final StalenessTracker staleness = new StalenessTracker();
   private final AtomicLong appliedIndex = new AtomicLong();
-  private final List<ApplierMail> mail = new ArrayList<>();
+  private final List<ApplierMessage> messages = new ArrayList<>();
   private final SnapshotPolicy policy;
-  private final @Nullable SnapshotFetching fetching;
+  private final @Nullable SnapshotFetcher fetching;
   private @Nullable SnapshotMeta startsFrom;
 
   /** The configuration as of the last applied entry, which is stored in snapshots. */
@@ -101,9 +101,9 @@ final class Applier implements Agent {
             clock.nanos());
     this.fetching =
         stateMachine instanceof Witness
-            ? new SnapshotFetching(settings, log.snapshots(), policy, snapshotter, clock.nanos())
+            ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
             : null;
-    this.expiryNanos = clock.nanos() + pauseNanos();
+    this.expiryNanos = clock.nanos() + checkIntervalNanos();
   }
 
   /**
@@ -120,23 +120,23 @@ final class Applier implements Agent {
       startsFrom = null;
       done++;
     }
-    done += inbox.drain(mail);
-    for (int i = 0; i < mail.size(); i++) {
-      take(mail.get(i));
+    done += inbox.drain(messages);
+    for (int i = 0; i < messages.size(); i++) {
+      handle(messages.get(i));
     }
-    mail.clear();
+    messages.clear();
     if (appliedIndex.get() < commitIndex) {
       long startNanos = clock.nanos();
       done += apply();
       observers.timings().applies().record(clock.nanos() - startNanos);
     }
     long nowNanos = clock.nanos();
-    if (policy.findsScarcity(nowNanos)) {
-      snapshotter.add(new SnapshotMail.Discard(appliedIndex.get()));
+    if (policy.checkLowSpace(nowNanos)) {
+      snapshotter.add(new SnapshotterMessage.Discard(appliedIndex.get()));
       snapshotIfDue();
     }
     if (fetching != null) {
-      fetching.goOn(appliedIndex.get(), configuration.members(), nowNanos);
+      fetching.step(appliedIndex.get(), configuration.members(), nowNanos);
     }
     if (nowNanos >= expiryNanos) {
       expire();
@@ -144,27 +144,28 @@ final class Applier implements Agent {
     return done;
   }
 
-  private void take(ApplierMail piece) {
-    switch (piece) {
-      case ApplierMail.Filed filed ->
-          pending.file(filed.firstIndex(), filed.term(), filed.proposals());
-      case ApplierMail.Committed committed ->
+  private void handle(ApplierMessage message) {
+    switch (message) {
+      case ApplierMessage.Appended filed ->
+          pending.add(filed.firstIndex(), filed.term(), filed.proposals());
+      case ApplierMessage.Committed committed ->
           commitIndex = Math.max(commitIndex, committed.index());
-      case ApplierMail.Restore restore -> restore(restore.meta());
-      case ApplierMail.Ready ready -> {
+      case ApplierMessage.Restore restore -> restore(restore.meta());
+      case ApplierMessage.Ready ready -> {
         if (ready.readIndex() <= appliedIndex.get()) {
           ready.queries().forEach(this::confirmed);
         } else {
           reads.add(ready.readIndex(), ready.queries());
         }
       }
-      case ApplierMail.Ended ended -> ended.requests().forEach(over -> over.fail(ended.cause()));
-      case ApplierMail.Succeeded<?> over -> over.tell();
-      case Query<?> query -> answerAlone(query);
-      case Request.TakeSnapshot wish -> snapshot(wish);
+      case ApplierMessage.Failed ended ->
+          ended.requests().forEach(over -> over.fail(ended.cause()));
+      case ApplierMessage.Succeeded<?> over -> over.complete();
+      case Query<?> query -> readLocally(query);
+      case Request.TakeSnapshot request -> snapshot(request);
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
-      case Request.TransferLeadership handover ->
+      case Request.TransferLeadership transfer ->
           throw new IllegalStateException(
               "the applier accepts only completed leadership transfers");
       case Request.Proposal proposal ->
@@ -176,18 +177,18 @@ final class Applier implements Agent {
    * Serves a local or bounded read if the state is fresh enough. Otherwise passes it to the
    * consensus loop for confirmation.
    */
-  private void answerAlone(Query<?> query) {
+  private void readLocally(Query<?> query) {
     long nowNanos = clock.nanos();
     if (staleness.suffices(query.consistency(), nowNanos)) {
-      query.ask(staleness.staleMillis(query, nowNanos));
+      query.execute(staleness.staleMillis(query, nowNanos));
     } else if (!consensus.add(query)) {
       query.drop(lifecycle.reason());
     }
   }
 
   private void confirmed(Query<?> query) {
-    staleness.confirmed(query.askedNanos());
-    query.ask(staleness.staleMillis(query, clock.nanos()));
+    staleness.confirmed(query.requestedNanos());
+    query.execute(staleness.staleMillis(query, clock.nanos()));
   }
 
   /** Restores the latest snapshot, which may be newer than the requested one. */
@@ -233,17 +234,18 @@ final class Applier implements Agent {
       return false;
     }
     SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
-    snapshotter.add(new SnapshotMail.Take(meta, state, policy.keptBytes()));
+    snapshotter.add(new SnapshotterMessage.Take(meta, state, policy.keptBytes()));
     return true;
   }
 
-  private void snapshot(Request.TakeSnapshot wish) {
+  private void snapshot(Request.TakeSnapshot request) {
     if (appliedIndex.get() == 0 || configuration.isNone()) {
-      wish.fail(new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
+      request.fail(
+          new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
     } else if (snapshot()) {
-      wish.succeed(appliedIndex.get());
+      request.succeed(appliedIndex.get());
     } else {
-      wish.fail(
+      request.fail(
           new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
     }
   }
@@ -310,12 +312,12 @@ final class Applier implements Agent {
         new NotDone(
             NotDone.Reason.OVERLOADED,
             "read timed out: this member has not caught up with the leader"));
-    expiryNanos = nowNanos + pauseNanos();
+    expiryNanos = nowNanos + checkIntervalNanos();
   }
 
-  private long pauseNanos() {
+  private long checkIntervalNanos() {
     return Math.max(
-        1_000_000L * settings.limits().timeouts().requestTimeoutMillis() / LOOKS_PER_TIMEOUT, 1);
+        1_000_000L * settings.limits().timeouts().requestTimeoutMillis() / CHECKS_PER_TIMEOUT, 1);
   }
 
   /** Returns the index of the last applied entry. May be called from any thread. */
@@ -324,8 +326,8 @@ final class Applier implements Agent {
   }
 
   @Override
-  public boolean hasMail() {
-    return appliedIndex.get() < commitIndex || inbox.hasMail();
+  public boolean hasWork() {
+    return appliedIndex.get() < commitIndex || inbox.hasMessages();
   }
 
   @Override
@@ -345,8 +347,8 @@ final class Applier implements Agent {
 
   @Override
   public void close() {
-    mail.addAll(inbox.close());
-    mail.forEach(piece -> piece.drop(lifecycle.reason()));
+    messages.addAll(inbox.close());
+    messages.forEach(message -> message.drop(lifecycle.reason()));
     abandon();
   }
 
@@ -355,8 +357,8 @@ final class Applier implements Agent {
    * thread.
    */
   public void abandon() {
-    inbox.close().forEach(piece -> piece.drop(lifecycle.reason()));
-    pending.failAll(RefusalText.stoppedAfterAppend(lifecycle.reason()));
-    reads.failAll(RefusalText.stopped(lifecycle.reason()));
+    inbox.close().forEach(message -> message.drop(lifecycle.reason()));
+    pending.failAll(RequestErrors.stoppedAfterAppend(lifecycle.reason()));
+    reads.failAll(RequestErrors.stopped(lifecycle.reason()));
   }
 }

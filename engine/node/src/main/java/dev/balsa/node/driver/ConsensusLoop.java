@@ -14,18 +14,18 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
-import dev.balsa.node.divergence.DivergenceWatch;
+import dev.balsa.node.divergence.DivergenceDetector;
 import dev.balsa.node.requests.OpenRequests;
 import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.Request;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -46,13 +46,13 @@ final class ConsensusLoop implements Agent {
    * 3. The peer messages.
    * 4. The applier's messages, with a proposal's index (Filed) before any commit that covers it.
    */
-  private static final Predicate<ConsensusMail> WAITS_FOR_WRITE = ConsensusMail::isProposal;
+  private static final Predicate<ConsensusMessage> WAITS_FOR_WRITE = ConsensusMessage::isProposal;
 
   private final ConsensusCore core;
-  private final Mailbox<ConsensusMail> inbox;
+  private final Mailbox<ConsensusMessage> inbox;
   private final Mailbox<Effect.ToLog> logWriter;
-  private final Mailbox<ApplierMail> applier;
-  private final Mailbox<SnapshotMail> snapshotter;
+  private final Mailbox<ApplierMessage> applier;
+  private final Mailbox<SnapshotterMessage> snapshotter;
   private final Transport transport;
   private final Observers observers;
   private final NanoClock clock;
@@ -60,18 +60,18 @@ final class ConsensusLoop implements Agent {
   private final Contacts contacts = new Contacts();
   private final VoteRequests voteRequests = new VoteRequests();
   private final OpenRequests requests;
-  private final DivergenceWatch divergence;
+  private final DivergenceDetector divergence;
   private final IdlePolicy idlePolicy;
   private final Supplier<MemberState> state;
-  private final List<ConsensusMail> mail = new ArrayList<>();
+  private final List<ConsensusMessage> messages = new ArrayList<>();
   private final List<Effect.ToLog> toLog = new ArrayList<>();
-  private final List<ApplierMail> toApplier = new ArrayList<>();
+  private final List<ApplierMessage> toApplier = new ArrayList<>();
   private List<Event> events = new ArrayList<>();
 
   /** True if this member is the leader and has a write in flight. */
-  private boolean writes;
+  private boolean writeInFlight;
 
-  private boolean led;
+  private boolean wasLeader;
 
   /** The status of the core after the last turn, published for other threads. */
   private volatile CoreStatus status;
@@ -83,7 +83,7 @@ final class ConsensusLoop implements Agent {
       NodeContext context,
       LongSupplier ids,
       StateMachine stateMachine,
-      DivergenceWatch divergence) {
+      DivergenceDetector divergence) {
     this.core = core;
     this.inbox = context.mailboxes().consensus();
     this.logWriter = context.mailboxes().logWriter();
@@ -106,20 +106,20 @@ final class ConsensusLoop implements Agent {
   public int doWork() {
     // Read the clock after draining the mailbox. Otherwise, if this thread stalled in between, a
     // later read could appear to have arrived while a lease was still valid.
-    int drained = inbox.drain(mail);
+    int drained = inbox.drain(messages);
     long nowNanos = clock.nanos();
     if (drained == 0 && nowNanos < deadlineNanos()) {
       return 0;
     }
-    boolean onlyWaits = writes && nowNanos < deadlineNanos();
-    for (int i = 0; i < mail.size(); i++) {
-      onlyWaits &= mail.get(i).isProposal();
-      if (mail.get(i) instanceof Request<?>) {
+    boolean onlyWaits = writeInFlight && nowNanos < deadlineNanos();
+    for (int i = 0; i < messages.size(); i++) {
+      onlyWaits &= messages.get(i).isProposal();
+      if (messages.get(i) instanceof Request<?>) {
         idlePolicy.requested(nowNanos);
       }
-      take(nowNanos, mail.get(i));
+      handle(nowNanos, messages.get(i));
     }
-    mail.clear();
+    messages.clear();
     requests.expire(nowNanos);
     requests.dispatch(nowNanos, events);
     if (onlyWaits && events.isEmpty()) {
@@ -135,18 +135,18 @@ final class ConsensusLoop implements Agent {
     return drained + 1;
   }
 
-  private void take(long nowNanos, ConsensusMail piece) {
-    switch (piece) {
+  private void handle(long nowNanos, ConsensusMessage message) {
+    switch (message) {
       case Request<?> request -> requests.add(request, events);
-      case ConsensusMail.Done done -> {
-        requests.told(done.event());
+      case ConsensusMessage.Done done -> {
+        requests.handleLogEvent(done.event());
         events.add(done.event());
       }
-      case ConsensusMail.Arrived arrived -> {
-        requests.heard(arrived.from());
-        take(nowNanos, arrived.from(), arrived.message());
+      case ConsensusMessage.Arrived arrived -> {
+        requests.messageReceived(arrived.from());
+        handle(nowNanos, arrived.from(), arrived.message());
       }
-      case ConsensusMail.Lost connection -> {
+      case ConsensusMessage.Lost connection -> {
         requests.disconnected(connection.member());
         divergence.disconnected(connection.member());
         events.add(new Event.Disconnected(connection.member()));
@@ -154,17 +154,19 @@ final class ConsensusLoop implements Agent {
     }
   }
 
-  private void take(long nowNanos, long from, PeerMessage piece) {
-    switch (piece) {
+  private void handle(long nowNanos, long from, PeerMessage message) {
+    switch (message) {
       case PeerMessage.Consensus consensus -> events.add(new Event.Received(consensus.message()));
       case PeerMessage.ForwardedProposal request -> requests.add(from, request, events);
       case PeerMessage.ForwardedRead request -> requests.add(from, request, events);
-      case PeerMessage.ForwardedProposalResponse response -> requests.answered(nowNanos, response);
-      case PeerMessage.ForwardedReadResponse response -> requests.answered(nowNanos, response);
-      case PeerMessage.StateHashes hashes -> divergence.take(from, hashes);
-      case PeerMessage.StateDiffers differs -> divergence.take(from, differs);
+      case PeerMessage.ForwardedProposalResponse response ->
+          requests.handleResponse(nowNanos, response);
+      case PeerMessage.ForwardedReadResponse response ->
+          requests.handleResponse(nowNanos, response);
+      case PeerMessage.StateHashes hashes -> divergence.handle(from, hashes);
+      case PeerMessage.StateDiffers differs -> divergence.handle(from, differs);
       case PeerMessage.Quiesce quiesce -> idlePolicy.received(from, quiesce);
-      case PeerMessage.SnapshotWanted elsewhere -> {}
+      case PeerMessage.SnapshotRequest elsewhere -> {}
       case PeerMessage.SnapshotChunk elsewhere -> {}
       case PeerMessage.SnapshotChunkResponse elsewhere -> {}
     }
@@ -181,12 +183,12 @@ final class ConsensusLoop implements Agent {
     contacts.turned(nowNanos, turned.term(), taken);
     voteRequests.turned(nowNanos, turned.leader() != HardState.NONE, taken, effects);
     status = turned;
-    writes =
+    writeInFlight =
         turned.role() == RoleName.LEADER
             && turned.durableIndex() < turned.lastIndex()
             && !turned.diskFull();
-    requests.writes(writes);
-    inbox.hold(writes ? WAITS_FOR_WRITE : null);
+    requests.writeInFlight(writeInFlight);
+    inbox.hold(writeInFlight ? WAITS_FOR_WRITE : null);
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.ToLog write) {
         toLog.add(write);
@@ -200,7 +202,7 @@ final class ConsensusLoop implements Agent {
       route(nowNanos, effects.get(i));
     }
     requests.turned();
-    handToApplier();
+    flushToApplier();
     idlePolicy.turned(transport);
     observers.turnEnded(nowNanos, state, taken, effects);
   }
@@ -225,22 +227,23 @@ final class ConsensusLoop implements Agent {
       case Effect.ToLog handedOn -> {}
       case Effect.Send send ->
           transport.send(send.message().to(), new PeerMessage.Consensus(send.message()));
-      case Effect.SendSnapshot send -> snapshotter.add(new SnapshotMail.Send(send.to()));
-      case Effect.RestoreSnapshot restore -> toApplier.add(new ApplierMail.Restore(restore.meta()));
-      case Effect.Commit commit -> toApplier.add(new ApplierMail.Committed(commit.index()));
+      case Effect.SendSnapshot send -> snapshotter.add(new SnapshotterMessage.Send(send.to()));
+      case Effect.RestoreSnapshot restore ->
+          toApplier.add(new ApplierMessage.Restore(restore.meta()));
+      case Effect.Commit commit -> toApplier.add(new ApplierMessage.Committed(commit.index()));
       case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex());
       case Effect.Proposed proposed ->
           requests.proposed(proposed.id(), proposed.firstIndex(), proposed.term());
-      case Effect.Refused refused ->
-          requests.refused(nowNanos, refused.id(), refused.reason(), refused.leader());
+      case Effect.Refused rejected ->
+          requests.rejected(nowNanos, rejected.id(), rejected.reason(), rejected.leader());
       case Effect.Transferred transferred -> requests.transferred(transferred);
       case Effect.RoleChanged changed -> {
         requests.changed(nowNanos, changed);
         divergence.changed(changed);
-        if (changed.role() != RoleName.LEADER && led) {
-          snapshotter.add(SnapshotMail.Deposed.DEPOSED);
+        if (changed.role() != RoleName.LEADER && wasLeader) {
+          snapshotter.add(SnapshotterMessage.Deposed.DEPOSED);
         }
-        led = changed.role() == RoleName.LEADER;
+        wasLeader = changed.role() == RoleName.LEADER;
       }
       case Effect.LeaderChanged changed -> {
         requests.changed(nowNanos, changed);
@@ -257,23 +260,23 @@ final class ConsensusLoop implements Agent {
     }
   }
 
-  private void handToApplier() {
+  private void flushToApplier() {
     if (toApplier.isEmpty()) {
       return;
     }
     boolean urgent = false;
     for (int i = 0; i < toApplier.size(); i++) {
-      urgent |= !(toApplier.get(i) instanceof ApplierMail.Filed);
+      urgent |= !(toApplier.get(i) instanceof ApplierMessage.Appended);
     }
     if (!applier.addAll(toApplier, urgent)) {
-      toApplier.forEach(piece -> piece.drop(lifecycle.reason()));
+      toApplier.forEach(message -> message.drop(lifecycle.reason()));
     }
     toApplier.clear();
   }
 
   @Override
-  public boolean hasMail() {
-    return inbox.hasMail();
+  public boolean hasWork() {
+    return inbox.hasMessages();
   }
 
   @Override
@@ -287,15 +290,16 @@ final class ConsensusLoop implements Agent {
    */
   @Override
   public void close() {
-    mail.addAll(inbox.close());
-    for (ConsensusMail piece : mail) {
-      if (piece instanceof Request.TransferLeadership || piece instanceof Request.MemberChange) {
-        ((Request<?>) piece).drop(lifecycle.reason());
-      } else if (piece instanceof Request<?> request) {
+    messages.addAll(inbox.close());
+    for (ConsensusMessage message : messages) {
+      if (message instanceof Request.TransferLeadership
+          || message instanceof Request.MemberChange) {
+        ((Request<?>) message).drop(lifecycle.reason());
+      } else if (message instanceof Request<?> request) {
         requests.add(request, events);
       }
     }
     requests.close(lifecycle.reason());
-    handToApplier();
+    flushToApplier();
   }
 }

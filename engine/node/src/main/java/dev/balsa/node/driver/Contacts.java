@@ -40,8 +40,8 @@ final class Contacts {
       if (events.get(i) instanceof Event.Received received && received.message().term() == term) {
         if (received.message() instanceof Message.AppendEntries) {
           leaderNanos = nowNanos;
-        } else if (received.message() instanceof Message.AppendEntriesResponse answer) {
-          heard(answer.from(), nowNanos);
+        } else if (received.message() instanceof Message.AppendEntriesResponse response) {
+          heard(response.from(), nowNanos);
         }
       }
     }

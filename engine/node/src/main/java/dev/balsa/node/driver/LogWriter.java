@@ -10,7 +10,7 @@ import dev.balsa.node.NanoClock;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
@@ -48,16 +48,16 @@ final class LogWriter implements Agent {
 
   private final SegmentedLog log;
   private final Mailbox<Effect.ToLog> inbox;
-  private final Mailbox<ConsensusMail> consensus;
+  private final Mailbox<ConsensusMessage> consensus;
   private final Transport transport;
   private final Observers observers;
   private final NanoClock clock;
   private final long pauseNanos;
-  private final List<Effect.ToLog> group = new ArrayList<>();
-  private final List<Effect.Persist> unsettled = new ArrayList<>();
+  private final List<Effect.ToLog> batch = new ArrayList<>();
+  private final List<Effect.Persist> unsynced = new ArrayList<>();
   private boolean full;
   private boolean stuck;
-  private long againNanos;
+  private long retryAtNanos;
 
   /**
    * Creates a writer for the given log.
@@ -72,7 +72,7 @@ final class LogWriter implements Agent {
     this.observers = context.observers();
     this.clock = context.clock();
     this.pauseNanos = pauseNanos;
-    tellOfRoom(log.isFull());
+    reportDiskSpace(log.isFull());
   }
 
   /** Returns the retry interval for a full disk. */
@@ -88,16 +88,16 @@ final class LogWriter implements Agent {
    */
   @Override
   public int doWork() {
-    int done = inbox.drain(group);
-    boolean again = full && clock.nanos() >= againNanos;
+    int done = inbox.drain(batch);
+    boolean again = full && clock.nanos() >= retryAtNanos;
     if (done == 0 && !again) {
       return 0;
     }
     try {
       append();
       if (again) {
-        againNanos = clock.nanos() + pauseNanos;
-        stuck &= !log.makeRoom();
+        retryAtNanos = clock.nanos() + pauseNanos;
+        stuck &= !log.tryAllocate();
       }
       if (!stuck) {
         write();
@@ -106,67 +106,67 @@ final class LogWriter implements Agent {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read the log: " + e.getMessage(), e);
     }
-    group.clear();
+    batch.clear();
     return Math.max(done, 1);
   }
 
   private void append() throws IOException {
-    for (int i = 0; i < group.size(); i++) {
-      if (group.get(i) instanceof Effect.Persist write) {
+    for (int i = 0; i < batch.size(); i++) {
+      if (batch.get(i) instanceof Effect.Persist write) {
         if (write.hardState() != null || write.start() != null || !write.entries().isEmpty()) {
           log.append(write.hardState(), write.start(), write.entries());
         }
-        unsettled.add(write);
+        unsynced.add(write);
       }
     }
   }
 
   private void write() throws IOException {
-    if (!unsettled.isEmpty()) {
+    if (!unsynced.isEmpty()) {
       try {
         long startNanos = clock.nanos();
         log.sync();
         observers.timings().logSyncs().record(clock.nanos() - startNanos);
-        settle();
-      } catch (DiskFullException noRoom) {
+        acknowledge();
+      } catch (DiskFullException noSpace) {
         stuck = true;
       }
     }
-    tellOfRoom(stuck || log.isFull());
+    reportDiskSpace(stuck || log.isFull());
   }
 
-  private void settle() {
-    for (int i = 0; i < unsettled.size(); i++) {
-      Effect.Persist write = unsettled.get(i);
+  private void acknowledge() {
+    for (int i = 0; i < unsynced.size(); i++) {
+      Effect.Persist write = unsynced.get(i);
       observers.persisted(write);
       for (Message message : write.thenSend()) {
         transport.send(message.to(), new PeerMessage.Consensus(message));
       }
     }
-    consensus.add(new ConsensusMail.Done(new Event.Persisted(unsettled.getLast().sequence())));
-    unsettled.clear();
+    consensus.add(new ConsensusMessage.Done(new Event.Persisted(unsynced.getLast().sequence())));
+    unsynced.clear();
   }
 
-  private void tellOfRoom(boolean fullNow) {
+  private void reportDiskSpace(boolean fullNow) {
     if (fullNow) {
-      long spareBytes = stuck ? 0 : log.roomBytes() / SPARE_PART;
-      consensus.add(new ConsensusMail.Done(new Event.DiskFull(spareBytes)));
+      long spareBytes = stuck ? 0 : log.remainingBytes() / SPARE_PART;
+      consensus.add(new ConsensusMessage.Done(new Event.DiskFull(spareBytes)));
     } else if (full) {
-      consensus.add(new ConsensusMail.Done(new Event.DiskHasRoom()));
+      consensus.add(new ConsensusMessage.Done(new Event.DiskHasRoom()));
     }
     if (fullNow == full) {
       return;
     }
     full = fullNow;
-    againNanos = clock.nanos() + pauseNanos;
+    retryAtNanos = clock.nanos() + pauseNanos;
     observers.diskFull(full);
   }
 
   private void read() throws IOException {
-    for (int i = 0; i < group.size(); i++) {
-      if (group.get(i) instanceof Effect.ReadLog read) {
+    for (int i = 0; i < batch.size(); i++) {
+      if (batch.get(i) instanceof Effect.ReadLog read) {
         consensus.add(
-            new ConsensusMail.Done(
+            new ConsensusMessage.Done(
                 new Event.LogRead(
                     read.to(), read.fromIndex(), log.read(read.fromIndex(), read.bytesMax()))));
       }
@@ -174,13 +174,13 @@ final class LogWriter implements Agent {
   }
 
   @Override
-  public boolean hasMail() {
-    return inbox.hasMail();
+  public boolean hasWork() {
+    return inbox.hasMessages();
   }
 
   @Override
   public long deadlineNanos() {
-    return full ? againNanos : Long.MAX_VALUE;
+    return full ? retryAtNanos : Long.MAX_VALUE;
   }
 
   /** Discards the queued writes, none of which has been acknowledged. */

@@ -22,7 +22,7 @@ import dev.balsa.node.ReadResult;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.Witness;
-import dev.balsa.node.divergence.DivergenceWatch;
+import dev.balsa.node.divergence.DivergenceDetector;
 import dev.balsa.node.divergence.HashedMachine;
 import dev.balsa.node.divergence.StateHashes;
 import dev.balsa.node.requests.RequestIntake;
@@ -30,17 +30,17 @@ import dev.balsa.node.snapshots.Snapshotter;
 import dev.balsa.node.timing.NodeTimings;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.DedicatedThreads;
 import dev.balsa.node.turns.GuardedAgent;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.OwnThreads;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Scheduler;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,10 +95,10 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       SegmentedLog log,
       Transport transport,
       StateMachine stateMachine,
-      List<NodeObserver> watching,
+      List<NodeObserver> nodeObservers,
       Scheduler scheduler) {
     Witness.check(settings, stateMachine);
-    Observers observers = new Observers(watching);
+    Observers observers = new Observers(nodeObservers);
     NanoClock clock = scheduler.clock();
     Lifecycle lifecycle = new Lifecycle(settings.member(), observers);
     Mailboxes mailboxes = Mailboxes.of(settings.limits());
@@ -120,7 +120,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             context,
             requestIds(settings),
             stateMachine,
-            new DivergenceWatch(
+            new DivergenceDetector(
                 settings, raft.configuration(), hashes, transport, observers, lifecycle));
     LogWriter logWriter = new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()));
     this.applier =
@@ -134,8 +134,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         new Snapshotter(
             log, settings.snapshots(), settings.scrub(), context, scheduler.snapshotWriter());
     AgentRunner segmentMaker =
-        runner(scheduler, Scheduler.Duty.SEGMENTS, new SegmentMaker(log.nextSegment()));
-    log.nextSegment().leaveToMaker(segmentMaker::wake);
+        runner(scheduler, Scheduler.Duty.SEGMENTS, new SegmentPreallocator(log.nextSegment()));
+    log.nextSegment().delegatePreallocation(segmentMaker::wake);
     observers.started(settings, recovered, nowNanos);
     this.runners =
         List.of(
@@ -145,13 +145,13 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             runner(scheduler, Scheduler.Duty.SNAPSHOTS, snapshotter, mailboxes.snapshotter()),
             segmentMaker);
     this.running = new AtomicInteger(runners.size());
-    lifecycle.wakes(runners);
+    lifecycle.setRunners(runners);
   }
 
   private AgentRunner runner(
       Scheduler scheduler, Scheduler.Duty duty, Agent agent, Mailbox<?> mailbox) {
     AgentRunner runner = runner(scheduler, duty, agent);
-    mailbox.wakes(runner);
+    mailbox.setRunner(runner);
     return runner;
   }
 
@@ -201,7 +201,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         transport,
         stateMachine,
         List.of(observers),
-        new OwnThreads(settings.member()));
+        new DedicatedThreads(settings.member()));
   }
 
   /**
@@ -257,8 +257,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * Proposes a command like {@link #propose}, but discards the state machine's result. Unlike
    * {@code propose}, this method also works on a {@link Witness}.
    */
-  public CompletableFuture<?> proposeUnanswered(Bytes command) {
-    return requests.proposeUnanswered(command);
+  public CompletableFuture<?> proposeWithoutResult(Bytes command) {
+    return requests.proposeWithoutResult(command);
   }
 
   /**
@@ -365,8 +365,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   @Override
   public void disconnected(long member) {
-    context.mailboxes().consensus().add(new ConsensusMail.Lost(member));
-    context.mailboxes().snapshotter().add(new SnapshotMail.Lost(member));
+    context.mailboxes().consensus().add(new ConsensusMessage.Lost(member));
+    context.mailboxes().snapshotter().add(new SnapshotterMessage.Lost(member));
   }
 
   /** Returns whether {@link #terminated} has completed. */
@@ -430,7 +430,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   /**
    * Stops the node. A leader first transfers leadership, waiting up to {@link
-   * dev.balsa.node.NodeLimits.Timeouts#handOverTimeoutMillis()}. The node then rejects new
+   * dev.balsa.node.NodeLimits.Timeouts#transferTimeoutMillis()}. The node then rejects new
    * requests, fails pending ones, stops its threads, and closes the transport and the log. This
    * method waits up to {@link dev.balsa.node.NodeLimits.Timeouts#closeTimeoutMillis()} for that to
    * finish. If a thread is still stuck in the state machine or on the disk, pending requests fail
@@ -454,17 +454,17 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       return;
     }
     List<CompletableFuture<?>> transfers = new ArrayList<>();
-    nodes.forEach(node -> transfers.add(node.handOver()));
+    nodes.forEach(node -> transfers.add(node.transferBeforeClose()));
     long transferStart = System.nanoTime();
     for (int i = 0; i < nodes.size(); i++) {
-      int timeoutMillis = nodes.get(i).settings.limits().timeouts().handOverTimeoutMillis();
+      int timeoutMillis = nodes.get(i).settings.limits().timeouts().transferTimeoutMillis();
       await(transfers.get(i), remainingNanos(transferStart, timeoutMillis));
     }
     nodes.forEach(RaftNode::shutdown);
     long shutdownStart = System.nanoTime();
     for (RaftNode node : nodes) {
       int timeoutMillis = node.settings.limits().timeouts().closeTimeoutMillis();
-      node.awaitEnd(remainingNanos(shutdownStart, timeoutMillis));
+      node.awaitTermination(remainingNanos(shutdownStart, timeoutMillis));
     }
   }
 
@@ -477,23 +477,23 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * node stops even if the transfer fails; the others then elect a leader after an election
    * timeout.
    */
-  CompletableFuture<?> handOver() {
+  CompletableFuture<?> transferBeforeClose() {
     NodeStatus now = status();
-    boolean anyoneThere =
+    boolean canTransfer =
         now.role() == RoleName.LEADER
             && context.lifecycle().isRunning()
-            && settings.limits().timeouts().handOverTimeoutMillis() > 0
+            && settings.limits().timeouts().transferTimeoutMillis() > 0
             && now.members().configuration().voters().stream()
                 .anyMatch(
                     voter -> voter != settings.member() && context.transport().isConnected(voter));
-    return anyoneThere ? transferLeadership() : CompletableFuture.completedFuture(null);
+    return canTransfer ? transferLeadership() : CompletableFuture.completedFuture(null);
   }
 
   /**
    * Waits for a stopping node to terminate. On timeout, fails its requests and closes its transport
    * without waiting for the stuck thread.
    */
-  void awaitEnd(long timeoutNanos) {
+  void awaitTermination(long timeoutNanos) {
     if (!await(terminated, timeoutNanos)) {
       abandon();
     }
@@ -535,7 +535,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     String stuck =
         runners.stream()
             .filter(AgentRunner::isAlive)
-            .map(AgentRunner::whereabouts)
+            .map(AgentRunner::describeLocation)
             .collect(Collectors.joining(", "));
     IllegalStateException cause =
         new IllegalStateException(
@@ -545,8 +545,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     LOGGER.log(System.Logger.Level.ERROR, cause.getMessage());
     // The applier's thread may be the stuck one, so fail its requests from this thread.
     applier.abandon();
-    for (ConsensusMail piece : context.mailboxes().consensus().close()) {
-      if (piece instanceof Request<?> request) {
+    for (ConsensusMessage message : context.mailboxes().consensus().close()) {
+      if (message instanceof Request<?> request) {
         request.drop(context.lifecycle().reason());
       }
     }

@@ -9,9 +9,9 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Transport;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.RefusalText;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.Request.MemberChange;
+import dev.balsa.node.turns.RequestErrors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ final class OpenChanges {
 
   private final long self;
   private final Transport transport;
-  private final List<ApplierMail> toApplier;
+  private final List<ApplierMessage> toApplier;
   private final NavigableMap<Long, RequestedChange> byIndex = new TreeMap<>();
   private MembershipView members;
 
@@ -52,7 +52,8 @@ final class OpenChanges {
    *
    * @param members the members at startup
    */
-  OpenChanges(long self, MembershipView members, Transport transport, List<ApplierMail> toApplier) {
+  OpenChanges(
+      long self, MembershipView members, Transport transport, List<ApplierMessage> toApplier) {
     this.transport = transport;
     this.self = self;
     this.members = members;
@@ -69,12 +70,12 @@ final class OpenChanges {
    *
    * @throws NotDone if this member is not the leader or the change is invalid
    */
-  RequestedChange judge(MemberChange request, boolean leads, long leader) {
+  RequestedChange prepare(MemberChange request, boolean leads, long leader) {
     if (members.configuration().isNone()) {
-      throw RefusalText.notAdded(self);
+      throw RequestErrors.notAdded(self);
     }
     if (!leads) {
-      throw RefusalText.notLeading(self, leader);
+      throw RequestErrors.notLeader(self, leader);
     }
     MembershipTarget before = MembershipTarget.from(members.configuration());
     MembershipTarget change;
@@ -82,7 +83,7 @@ final class OpenChanges {
       change = request.change().apply(before);
       checkAddresses(change);
     } catch (RuntimeException wrong) {
-      throw RefusalText.refused(String.valueOf(wrong.getMessage()));
+      throw RequestErrors.rejected(String.valueOf(wrong.getMessage()));
     }
     checkCopies(change);
     return new RequestedChange(request, before, change);
@@ -146,23 +147,23 @@ final class OpenChanges {
     if (!members.isCommitted() || members.configuration().isJoint()) {
       return;
     }
-    Map<Long, RequestedChange> over = byIndex.headMap(effect.index(), true);
-    over.values().removeIf(this::end);
+    Map<Long, RequestedChange> finished = byIndex.headMap(effect.index(), true);
+    finished.values().removeIf(this::complete);
   }
 
   /** Completes a change that is done, even if others are in progress, or that was superseded. */
-  private boolean end(RequestedChange change) {
+  private boolean complete(RequestedChange change) {
     if (isDone(change, members.configuration())) {
-      toApplier.add(new ApplierMail.Succeeded<>(change.request(), members));
+      toApplier.add(new ApplierMessage.Succeeded<>(change.request(), members));
       return true;
     }
     if (members.isChanging()) {
       return false;
     }
     toApplier.add(
-        new ApplierMail.Ended(
+        new ApplierMessage.Failed(
             List.of(change.request()),
-            RefusalText.refused("superseded by another membership change")));
+            RequestErrors.rejected("superseded by another membership change")));
     return true;
   }
 
@@ -192,25 +193,25 @@ final class OpenChanges {
 
   /** Times out expired requests. Their changes continue. */
   void expire(long nowNanos) {
-    end(
+    complete(
         nowNanos,
         "the membership change timed out, because a new voter has not caught up or no "
             + "majority is responding; it is still in progress");
   }
 
   /** Fails all requests, because this member can no longer track their changes. */
-  void giveUp(String why) {
-    end(Long.MAX_VALUE, why);
+  void failAll(String reason) {
+    complete(Long.MAX_VALUE, reason);
   }
 
-  private void end(long nowNanos, String why) {
-    List<MemberChange> over = new ArrayList<>();
+  private void complete(long nowNanos, String reason) {
+    List<MemberChange> finished = new ArrayList<>();
     byIndex
         .values()
-        .removeIf(
-            change -> change.request().deadlineNanos() <= nowNanos && over.add(change.request()));
-    if (!over.isEmpty()) {
-      toApplier.add(new ApplierMail.Ended(over, new Unknown(why)));
+        .removeIf(change ->
+            change.request().deadlineNanos() <= nowNanos && finished.add(change.request()));
+    if (!finished.isEmpty()) {
+      toApplier.add(new ApplierMessage.Failed(finished, new Unknown(reason)));
     }
   }
 

@@ -3,7 +3,7 @@ package dev.balsa.node.requests;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.TransferOutcome;
 import dev.balsa.node.MembershipView;
@@ -19,13 +19,13 @@ import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.requests.OpenChanges.RequestedChange;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.RefusalText;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Request.MemberChange;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
 import dev.balsa.node.turns.Request.TransferLeadership;
+import dev.balsa.node.turns.RequestErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +78,10 @@ public final class OpenRequests {
 
   /** Commands or reads forwarded by another member, with the ID that it assigned. */
   private record Forwarded(long from, long id, boolean isRead) implements Open {
-    PeerMessage refused(Refusal refusal, long askInstead) {
+    PeerMessage rejected(Rejection rejection, long leaderHint) {
       return isRead
-          ? new ForwardedReadResponse(id, refusal, 0, askInstead)
-          : new ForwardedProposalResponse(id, refusal, 0, 0, askInstead);
+          ? new ForwardedReadResponse(id, rejection, 0, leaderHint)
+          : new ForwardedProposalResponse(id, rejection, 0, 0, leaderHint);
     }
   }
 
@@ -89,21 +89,21 @@ public final class OpenRequests {
   private final Transport transport;
   private final LongSupplier ids;
   private final StateMachine stateMachine;
-  private final List<ApplierMail> toApplier;
+  private final List<ApplierMessage> toApplier;
   private final WaitingRequests waiting;
   private final OpenChanges changes;
   private final Map<Long, Open> byId = new LinkedHashMap<>();
-  private boolean leads;
+  private boolean isLeader;
   private long leader = HardState.NONE;
   private boolean diskFull;
 
   /** True if this member is the leader and has a write in flight. */
-  private boolean writes;
+  private boolean writeInFlight;
 
   /** Forwarded commands that are waiting for the current write to finish. */
-  private final List<Event.Propose> passedOn = new ArrayList<>();
+  private final List<Event.Propose> forwarded = new ArrayList<>();
 
-  private long passedOnBytes;
+  private long forwardedBytes;
   private long expiryNanos = Long.MAX_VALUE;
 
   /**
@@ -119,13 +119,13 @@ public final class OpenRequests {
       LongSupplier ids,
       StateMachine stateMachine,
       MembershipView members,
-      List<ApplierMail> toApplier) {
+      List<ApplierMessage> toApplier) {
     this.settings = settings;
     this.transport = transport;
     this.ids = ids;
     this.stateMachine = stateMachine;
     this.toApplier = toApplier;
-    this.waiting = new WaitingRequests(settings, transport, this::enter);
+    this.waiting = new WaitingRequests(settings, transport, this::register);
     this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
   }
 
@@ -140,14 +140,14 @@ public final class OpenRequests {
         expiryNanos = Math.min(expiryNanos, request.deadlineNanos());
         waiting.add(query);
       }
-      case TransferLeadership handover ->
-          events.add(new Event.TransferLeadership(enter(new Transfer(handover)), handover.to()));
+      case TransferLeadership transfer ->
+          events.add(new Event.TransferLeadership(register(new Transfer(transfer)), transfer.to()));
       case MemberChange change -> {
         try {
-          RequestedChange requested = changes.judge(change, leads, leader);
-          events.add(new Event.ChangeMembership(enter(requested), requested.target()));
+          RequestedChange requested = changes.prepare(change, isLeader, leader);
+          events.add(new Event.ChangeMembership(register(requested), requested.target()));
         } catch (NotDone cause) {
-          end(List.of(change), cause);
+          fail(List.of(change), cause);
         }
       }
       case Request.TakeSnapshot elsewhere ->
@@ -162,14 +162,14 @@ public final class OpenRequests {
     }
     Forwarded open = new Forwarded(from, request.id(), false);
     // The commands come from one member, so this member can decode either all or none.
-    if (request.commands().stream().anyMatch(command -> stateMachine.refusal(command) != null)) {
-      transport.send(from, open.refused(Refusal.UNREADABLE, HardState.NONE));
+    if (request.commands().stream().anyMatch(command -> stateMachine.rejection(command) != null)) {
+      transport.send(from, open.rejected(Rejection.UNREADABLE, HardState.NONE));
     } else {
-      Event.Propose event = new Event.Propose(enter(open), request.commands(), from);
+      Event.Propose event = new Event.Propose(register(open), request.commands(), from);
       long bytes = request.memoryBytes();
-      if (writes && passedOnBytes + bytes <= settings.consensus().uncommittedBytesMax()) {
-        passedOn.add(event);
-        passedOnBytes += bytes;
+      if (writeInFlight && forwardedBytes + bytes <= settings.consensus().uncommittedBytesMax()) {
+        forwarded.add(event);
+        forwardedBytes += bytes;
       } else {
         events.add(event);
       }
@@ -178,12 +178,12 @@ public final class OpenRequests {
 
   /** Adds forwarded reads. */
   public void add(long from, ForwardedRead request, List<Event> events) {
-    long id = enter(new Forwarded(from, request.id(), true));
+    long id = register(new Forwarded(from, request.id(), true));
     events.add(new Event.Read(id, request.byLease()));
   }
 
   /** Adds an entry to the table and returns its ID. */
-  private long enter(Open open) {
+  private long register(Open open) {
     long id = ids.getAsLong();
     byId.put(id, open);
     return id;
@@ -192,29 +192,30 @@ public final class OpenRequests {
   /**
    * Called after each turn of the core.
    *
-   * @param nowWrites whether this member is the leader, has a write in flight, and has disk space
+   * @param inFlight whether this member is the leader, has a write in flight, and has disk space
    */
-  public void writes(boolean nowWrites) {
-    writes = nowWrites;
+  public void writeInFlight(boolean inFlight) {
+    writeInFlight = inFlight;
   }
 
   /** Sends the queued commands and reads to the leader, if it is reachable. */
   public void dispatch(long nowNanos, List<Event> events) {
-    if (!writes && !passedOn.isEmpty()) {
-      events.addAll(passedOn);
-      passedOn.clear();
-      passedOnBytes = 0;
+    if (!writeInFlight && !forwarded.isEmpty()) {
+      events.addAll(forwarded);
+      forwarded.clear();
+      forwardedBytes = 0;
     }
-    if (diskFull && !leads) {
-      end(waiting.take(Proposal.class::isInstance), RefusalText.ownDiskFull());
+    if (diskFull && !isLeader) {
+      fail(waiting.take(Proposal.class::isInstance), RequestErrors.ownDiskFull());
     }
-    waiting.dispatch(nowNanos, leads, leader, writes, events);
+    waiting.dispatch(nowNanos, isLeader, leader, writeInFlight, events);
   }
 
   /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
     switch (byId.remove(id)) {
-      case Proposals own -> toApplier.add(new ApplierMail.Filed(firstIndex, term, own.batch()));
+      case Proposals own ->
+          toApplier.add(new ApplierMessage.Appended(firstIndex, term, own.batch()));
       case RequestedChange own -> changes.appended(own, firstIndex);
       case Forwarded other ->
           transport.send(
@@ -228,7 +229,7 @@ public final class OpenRequests {
   /** Called when a read index has been confirmed, locally or by the leader. */
   public void ready(long id, long readIndex) {
     switch (byId.remove(id)) {
-      case Reads own -> toApplier.add(new ApplierMail.Ready(readIndex, own.batch()));
+      case Reads own -> toApplier.add(new ApplierMessage.Ready(readIndex, own.batch()));
       case Forwarded other ->
           transport.send(
               other.from(), new ForwardedReadResponse(other.id(), null, readIndex, HardState.NONE));
@@ -240,52 +241,52 @@ public final class OpenRequests {
   /**
    * Called when a request has been rejected, locally or by the leader.
    *
-   * @param askInstead the current leader, or {@link HardState#NONE}
+   * @param leaderHint the current leader, or {@link HardState#NONE}
    */
-  public void refused(long nowNanos, long id, Refusal refusal, long askInstead) {
+  public void rejected(long nowNanos, long id, Rejection rejection, long leaderHint) {
     long self = settings.member();
     switch (byId.remove(id)) {
-      case Proposals own -> refused(nowNanos, left(own.batch()), List.of(), refusal);
-      case Reads own -> refused(nowNanos, List.of(), own.batch(), refusal);
+      case Proposals own -> rejected(nowNanos, remaining(own.batch()), List.of(), rejection);
+      case Reads own -> rejected(nowNanos, List.of(), own.batch(), rejection);
       case Transfer(TransferLeadership own) ->
-          end(List.of(own), RefusalText.ofTransfer(refusal, own.to(), self, askInstead));
-      case RequestedChange own when refusal == Refusal.NO_CHANGE ->
-          toApplier.add(new ApplierMail.Succeeded<>(own.request(), changes.members()));
+          fail(List.of(own), RequestErrors.ofTransfer(rejection, own.to(), self, leaderHint));
+      case RequestedChange own when rejection == Rejection.NO_CHANGE ->
+          toApplier.add(new ApplierMessage.Succeeded<>(own.request(), changes.members()));
       case RequestedChange own ->
-          end(List.of(own.request()), RefusalText.ofChange(refusal, self, askInstead));
-      case Forwarded other -> transport.send(other.from(), other.refused(refusal, askInstead));
+          fail(List.of(own.request()), RequestErrors.ofChange(rejection, self, leaderHint));
+      case Forwarded other -> transport.send(other.from(), other.rejected(rejection, leaderHint));
       case null -> {}
     }
   }
 
-  private void refused(
-      long nowNanos, List<Proposal> proposals, List<Query<?>> reads, Refusal refusal) {
-    NotDone cause = RefusalText.ofCommandOrRead(refusal);
+  private void rejected(
+      long nowNanos, List<Proposal> proposals, List<Query<?>> reads, Rejection rejection) {
+    NotDone cause = RequestErrors.ofCommandOrRead(rejection);
     if (cause == null) {
-      waiting.addAgain(nowNanos, proposals, reads);
+      waiting.requeue(nowNanos, proposals, reads);
     } else {
-      end(proposals, cause);
-      end(reads, cause);
+      fail(proposals, cause);
+      fail(reads, cause);
     }
   }
 
   /** Handles the leader's response to a forwarded proposal. */
-  public void answered(long nowNanos, ForwardedProposalResponse response) {
-    Refusal refusal = response.refusal();
-    if (refusal == null) {
+  public void handleResponse(long nowNanos, ForwardedProposalResponse response) {
+    Rejection rejection = response.rejection();
+    if (rejection == null) {
       proposed(response.id(), response.firstIndex(), response.term());
     } else {
-      refused(nowNanos, response.id(), refusal, response.leader());
+      rejected(nowNanos, response.id(), rejection, response.leader());
     }
   }
 
   /** Handles the leader's response to a forwarded read. */
-  public void answered(long nowNanos, ForwardedReadResponse response) {
-    Refusal refusal = response.refusal();
-    if (refusal == null) {
+  public void handleResponse(long nowNanos, ForwardedReadResponse response) {
+    Rejection rejection = response.rejection();
+    if (rejection == null) {
       ready(response.id(), response.readIndex());
     } else {
-      refused(nowNanos, response.id(), refusal, response.leader());
+      rejected(nowNanos, response.id(), rejection, response.leader());
     }
   }
 
@@ -293,22 +294,22 @@ public final class OpenRequests {
   public void transferred(Effect.Transferred effect) {
     if (byId.remove(effect.id()) instanceof Transfer(TransferLeadership own)) {
       if (effect.outcome() == TransferOutcome.DONE) {
-        toApplier.add(new ApplierMail.Succeeded<>(own, effect.leader()));
+        toApplier.add(new ApplierMessage.Succeeded<>(own, effect.leader()));
       } else {
-        end(List.of(own), RefusalText.ofTransfer(effect, settings.member()));
+        fail(List.of(own), RequestErrors.ofTransfer(effect, settings.member()));
       }
     }
   }
 
   /** Updates the disk-full state from an event of the log writer. */
-  public void told(Event event) {
+  public void handleLogEvent(Event event) {
     diskFull =
         event instanceof Event.DiskFull || (diskFull && !(event instanceof Event.DiskHasRoom));
   }
 
   /** Called when this member's role changes. */
   public void changed(long nowNanos, Effect.RoleChanged effect) {
-    leads = effect.role() == RoleName.LEADER;
+    isLeader = effect.role() == RoleName.LEADER;
     leaderChanged(nowNanos);
   }
 
@@ -321,9 +322,9 @@ public final class OpenRequests {
   private void leaderChanged(long nowNanos) {
     waiting.leaderChanged(nowNanos);
     long self = settings.member();
-    long current = leads ? self : leader;
+    long current = isLeader ? self : leader;
     if (current != HardState.NONE) {
-      giveUpOn(
+      abandonSentTo(
           to -> to != current && to != self,
           "the member that it was forwarded to is no longer the leader");
     }
@@ -336,29 +337,30 @@ public final class OpenRequests {
 
   /** Called after each turn. Fails pending membership changes if leadership was lost. */
   public void turned() {
-    if (!leads) {
-      changes.giveUp("leadership was lost during the membership change; check the member list");
+    if (!isLeader) {
+      changes.failAll("leadership was lost during the membership change; check the member list");
     }
   }
 
   /** Called when a message arrives from a member. */
-  public void heard(long from) {
-    waiting.heard(from);
+  public void messageReceived(long from) {
+    waiting.messageReceived(from);
   }
 
   /** Called when the connection to a member is lost. */
   public void disconnected(long member) {
     waiting.disconnected(member);
-    giveUpOn(to -> to == member, "the connection to member " + member + ", the leader, was lost");
+    abandonSentTo(
+        to -> to == member, "the connection to member " + member + ", the leader, was lost");
   }
 
   /** Removes the requests sent to members that will no longer respond. */
-  private void giveUpOn(LongPredicate to, String why) {
+  private void abandonSentTo(LongPredicate to, String reason) {
     List<Proposal> commands = new ArrayList<>();
     List<Query<?>> reads = new ArrayList<>();
-    takeBack((member, request) -> to.test(member), commands, reads);
+    removeInFlight((member, request) -> to.test(member), commands, reads);
     reads.forEach(waiting::add);
-    end(commands, RefusalText.leaderLost(why));
+    fail(commands, RequestErrors.leaderLost(reason));
   }
 
   /** Returns the time of the next turn if no message arrives. */
@@ -370,32 +372,33 @@ public final class OpenRequests {
   public void expire(long nowNanos) {
     if (nowNanos >= expiryNanos) {
       int timeoutMillis = settings.limits().timeouts().requestTimeoutMillis();
-      if (writes) {
-        end(
-            waiting.take(each -> each instanceof Proposal && isOver(each, nowNanos)),
-            RefusalText.slowDisk(timeoutMillis));
+      if (writeInFlight) {
+        fail(
+            waiting.take(each -> each instanceof Proposal && isExpired(each, nowNanos)),
+            RequestErrors.slowDisk(timeoutMillis));
       }
-      end(nowNanos, RefusalText.noLeader(timeoutMillis), RefusalText.noAnswer(timeoutMillis));
+      fail(
+          nowNanos, RequestErrors.noLeader(timeoutMillis), RequestErrors.noResponse(timeoutMillis));
       expiryNanos = Math.max(expiryNanos, nowNanos + EXPIRY_PAUSE_NANOS);
     }
     changes.expire(nowNanos);
   }
 
   /** Fails all requests, because the node is stopping. */
-  public void close(String why) {
-    end(
+  public void close(String reason) {
+    fail(
         Long.MAX_VALUE,
-        new NotDone(NotDone.Reason.STOPPED, why),
-        RefusalText.stoppedBeforeAnswer(why));
+        new NotDone(NotDone.Reason.STOPPED, reason),
+        RequestErrors.stoppedBeforeResponse(reason));
     for (Open open : byId.values()) {
       switch (open) {
-        case Transfer(TransferLeadership own) -> end(List.of(own), new Unknown(why));
-        case RequestedChange own -> end(List.of(own.request()), new Unknown(why));
+        case Transfer(TransferLeadership own) -> fail(List.of(own), new Unknown(reason));
+        case RequestedChange own -> fail(List.of(own.request()), new Unknown(reason));
         default -> {}
       }
     }
     byId.clear();
-    changes.giveUp(why);
+    changes.failAll(reason);
   }
 
   /**
@@ -404,17 +407,17 @@ public final class OpenRequests {
    * @param notDone the exception for requests that were not appended
    * @param unknown the exception for requests that may have been appended
    */
-  private void end(long nowNanos, NotDone notDone, Unknown unknown) {
+  private void fail(long nowNanos, NotDone notDone, Unknown unknown) {
     expiryNanos = Long.MAX_VALUE;
-    List<Request<?>> notAppended = waiting.take(each -> isOver(each, nowNanos));
+    List<Request<?>> notAppended = waiting.take(each -> isExpired(each, nowNanos));
     List<Proposal> perhapsAppended = new ArrayList<>();
-    takeBack((member, request) -> isOver(request, nowNanos), perhapsAppended, notAppended);
-    end(notAppended, notDone);
-    end(perhapsAppended, unknown);
+    removeInFlight((member, request) -> isExpired(request, nowNanos), perhapsAppended, notAppended);
+    fail(notAppended, notDone);
+    fail(perhapsAppended, unknown);
   }
 
   /** Removes the matching commands and reads from those in flight. */
-  private void takeBack(
+  private void removeInFlight(
       BiPredicate<Long, Request<?>> which, List<Proposal> commands, List<? super Query<?>> reads) {
     byId.values()
         .removeIf(open ->
@@ -422,7 +425,7 @@ public final class OpenRequests {
               case Proposals(long to, List<@Nullable Proposal> batch) -> {
                 batch.replaceAll(each ->
                     each != null && which.test(to, each) && commands.add(each) ? null : each);
-                yield left(batch).isEmpty();
+                yield remaining(batch).isEmpty();
               }
               case Reads(long to, List<Query<?>> batch) -> {
                 batch.removeIf(each -> which.test(to, each) && reads.add(each));
@@ -432,7 +435,7 @@ public final class OpenRequests {
             });
   }
 
-  private boolean isOver(Request<?> request, long nowNanos) {
+  private boolean isExpired(Request<?> request, long nowNanos) {
     if (request.deadlineNanos() <= nowNanos) {
       return true;
     }
@@ -440,14 +443,14 @@ public final class OpenRequests {
     return false;
   }
 
-  private void end(List<? extends Request<?>> requests, RequestException cause) {
+  private void fail(List<? extends Request<?>> requests, RequestException cause) {
     if (!requests.isEmpty()) {
-      toApplier.add(new ApplierMail.Ended(requests, cause));
+      toApplier.add(new ApplierMessage.Failed(requests, cause));
     }
   }
 
   /** Returns the commands of a batch that have not expired. */
-  static List<Proposal> left(List<@Nullable Proposal> requests) {
+  static List<Proposal> remaining(List<@Nullable Proposal> requests) {
     return requests.stream().filter(Objects::nonNull).toList();
   }
 }

@@ -58,24 +58,24 @@ public final class PendingProposals {
    * Adds proposals that were appended at consecutive indexes in one term, and completes those whose
    * outcome is already known.
    */
-  public void file(long firstIndex, long term, List<@Nullable Proposal> proposals) {
+  public void add(long firstIndex, long term, List<@Nullable Proposal> proposals) {
     for (int i = 0; i < proposals.size(); i++) {
       Proposal proposal = proposals.get(i);
       if (proposal != null) {
-        file(firstIndex + i, term, proposal);
+        add(firstIndex + i, term, proposal);
       }
     }
   }
 
-  private void file(long index, long term, Proposal proposal) {
+  private void add(long index, long term, Proposal proposal) {
     if (index <= appliedIndex) {
-      fileLate(index, term, proposal);
+      addLate(index, term, proposal);
     } else if (term < appliedTerm) {
       proposal.fail(lost(index, term, appliedTerm));
-    } else if (makeRoom(index)) {
+    } else if (ensureCapacity(index)) {
       AtomicReferenceArray<@Nullable Proposal> ring = slots;
       int at = (int) (index & (ring.length() - 1));
-      proposal.filed(term, ring.get(at));
+      proposal.appended(term, ring.get(at));
       ring.set(at, proposal);
       count++;
       earliestNanos = Math.min(earliestNanos, proposal.deadlineNanos());
@@ -91,7 +91,7 @@ public final class PendingProposals {
     }
   }
 
-  private void fileLate(long index, long term, Proposal proposal) {
+  private void addLate(long index, long term, Proposal proposal) {
     long actualTerm = recent.term(index);
     Bytes result = recent.result(index);
     if (actualTerm != 0 && actualTerm != term) {
@@ -108,7 +108,7 @@ public final class PendingProposals {
     }
   }
 
-  private boolean makeRoom(long index) {
+  private boolean ensureCapacity(long index) {
     if (count == 0) {
       first = index;
       last = index;
@@ -172,7 +172,7 @@ public final class PendingProposals {
   public void restored(long index, long term) {
     appliedIndex = index;
     if (count > 0 && first <= index) {
-      jump(index);
+      failUpTo(index);
     }
     if (term != appliedTerm) {
       appliedTerm = term;
@@ -180,7 +180,7 @@ public final class PendingProposals {
     }
   }
 
-  private void jump(long upTo) {
+  private void failUpTo(long upTo) {
     Unknown cause =
         new Unknown(
             "a snapshot replaced the entries up to "
@@ -227,7 +227,7 @@ public final class PendingProposals {
     }
   }
 
-  private void sweep(Predicate<Proposal> over, RequestException cause) {
+  private void sweep(Predicate<Proposal> shouldFail, RequestException cause) {
     earliestNanos = Long.MAX_VALUE;
     if (count == 0) {
       return;
@@ -241,12 +241,12 @@ public final class PendingProposals {
       Proposal kept = null;
       while (proposal != null) {
         Proposal next = proposal.next();
-        if (over.test(proposal)) {
+        if (shouldFail.test(proposal)) {
           count--;
           proposal.fail(cause);
         } else {
           earliestNanos = Math.min(earliestNanos, proposal.deadlineNanos());
-          proposal.filed(proposal.term(), kept);
+          proposal.appended(proposal.term(), kept);
           kept = proposal;
         }
         proposal = next;

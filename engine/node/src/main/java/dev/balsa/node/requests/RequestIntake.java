@@ -56,8 +56,8 @@ public final class RequestIntake {
     return propose(command, true);
   }
 
-  /** Implements {@link RaftNode#proposeUnanswered}. */
-  public CompletableFuture<?> proposeUnanswered(Bytes command) {
+  /** Implements {@link RaftNode#proposeWithoutResult}. */
+  public CompletableFuture<?> proposeWithoutResult(Bytes command) {
     return propose(command, false);
   }
 
@@ -81,7 +81,7 @@ public final class RequestIntake {
   private CompletableFuture<Bytes> propose(Bytes command, boolean needsState) {
     CompletableFuture<Bytes> result = admit(command, needsState);
     if (result instanceof Proposal proposal) {
-      hand(mailboxes.consensus(), proposal);
+      submit(mailboxes.consensus(), proposal);
     }
     return result;
   }
@@ -92,22 +92,22 @@ public final class RequestIntake {
   private CompletableFuture<Bytes> admit(Bytes command, boolean needsState) {
     int bytesMax = settings.consensus().commandBytesMax();
     if (command.length() > bytesMax) {
-      return refuse(
+      return reject(
           NotDone.Reason.TOO_LARGE,
           "a command of %s bytes exceeds commandBytesMax (%s)"
               .formatted(command.length(), bytesMax));
     }
-    String unreadable = stateMachine.refusal(command);
+    String unreadable = stateMachine.rejection(command);
     if (unreadable != null) {
-      return refuse(NotDone.Reason.REFUSED, unreadable);
+      return reject(NotDone.Reason.REFUSED, unreadable);
     }
-    if (!proposalBytes.take(Proposal.costBytes(command))) {
-      return refuse(
+    if (!proposalBytes.tryAcquire(Proposal.costBytes(command))) {
+      return reject(
           NotDone.Reason.OVERLOADED,
           "too many pending commands: "
-              + proposalBytes.taken()
+              + proposalBytes.used()
               + " bytes are pending, and proposalBytesMax is "
-              + proposalBytes.most()
+              + proposalBytes.limit()
               + "; retry later");
     }
     return new Proposal(command, needsState, deadlineNanos(), proposalBytes);
@@ -115,72 +115,71 @@ public final class RequestIntake {
 
   /** Implements {@link RaftNode#read}. */
   public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
-    return ask(mailboxes.consensus(), Consistency.LINEARIZABLE, stale -> query.get());
+    return submitRead(mailboxes.consensus(), Consistency.LINEARIZABLE, stale -> query.get());
   }
 
   /** Implements {@link RaftNode#readLocal}. */
   public <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<T> query) {
-    return ask(mailboxes.applier(), Consistency.LOCAL, stale -> query.get());
+    return submitRead(mailboxes.applier(), Consistency.LOCAL, stale -> query.get());
   }
 
   /** Implements {@link RaftNode#read(Consistency, Supplier)}. */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(
       Consistency consistency, Supplier<T> query) {
-    LongFunction<ReadResult<T>> question = stale -> new ReadResult<>(query.get(), stale);
+    LongFunction<ReadResult<T>> reader = stale -> new ReadResult<>(query.get(), stale);
     return switch (consistency) {
-      case Consistency.Linearizable all -> ask(mailboxes.consensus(), consistency, question);
-      case Consistency.Lease all -> ask(mailboxes.consensus(), consistency, question);
-      case Consistency.Bounded some -> ask(mailboxes.applier(), consistency, question);
-      case Consistency.Local some -> ask(mailboxes.applier(), consistency, question);
+      case Consistency.Linearizable all -> submitRead(mailboxes.consensus(), consistency, reader);
+      case Consistency.Lease all -> submitRead(mailboxes.consensus(), consistency, reader);
+      case Consistency.Bounded some -> submitRead(mailboxes.applier(), consistency, reader);
+      case Consistency.Local some -> submitRead(mailboxes.applier(), consistency, reader);
     };
   }
 
   /** Implements {@link RaftNode#transferLeadership(long)}. */
   public CompletableFuture<Long> transferLeadership(long to) {
-    if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     TransferLeadership request = new TransferLeadership(to, deadlineNanos(), readsOpen);
-    hand(mailboxes.consensus(), request);
+    submit(mailboxes.consensus(), request);
     return request;
   }
 
   /** Implements {@link RaftNode#changeMembers}. */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
-    if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     long deadlineNanos =
         clock.nanos() + settings.limits().timeouts().changeTimeoutMillis() * 1_000_000L;
     MemberChange request = new MemberChange(change, deadlineNanos, readsOpen);
-    hand(mailboxes.consensus(), request);
+    submit(mailboxes.consensus(), request);
     return request;
   }
 
   /** Implements {@link RaftNode#takeSnapshot}. */
   public CompletableFuture<Long> takeSnapshot() {
-    if (!readsOpen.take(1)) {
-      return refuse(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
     Request.TakeSnapshot request = new Request.TakeSnapshot(deadlineNanos(), readsOpen);
-    hand(mailboxes.applier(), request);
+    submit(mailboxes.applier(), request);
     return request;
   }
 
-  private <T extends @Nullable Object> CompletableFuture<T> ask(
-      Mailbox<? super Query<T>> mailbox, Consistency consistency, LongFunction<T> question) {
-    if (!readsOpen.take(1)) {
-      return refuse(
+  private <T extends @Nullable Object> CompletableFuture<T> submitRead(
+      Mailbox<? super Query<T>> mailbox, Consistency consistency, LongFunction<T> reader) {
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(
           NotDone.Reason.OVERLOADED,
-          "too many pending reads: readsMax is " + readsOpen.most() + "; retry later");
+          "too many pending reads: readsMax is " + readsOpen.limit() + "; retry later");
     }
-    Query<T> request =
-        new Query<>(consistency, question, clock.nanos(), deadlineNanos(), readsOpen);
-    hand(mailbox, request);
+    Query<T> request = new Query<>(consistency, reader, clock.nanos(), deadlineNanos(), readsOpen);
+    submit(mailbox, request);
     return request;
   }
 
-  private <R extends Request<?>> void hand(Mailbox<? super R> mailbox, R request) {
+  private <R extends Request<?>> void submit(Mailbox<? super R> mailbox, R request) {
     if (enqueue(mailbox, request)) {
       mailbox.announce(request);
     }
@@ -192,7 +191,7 @@ public final class RequestIntake {
       return false;
     }
     switch (mailbox.enqueue(Mailbox.Lane.CLIENT, request, request.cost())) {
-      case TAKEN -> {
+      case ACCEPTED -> {
         return true;
       }
       case FULL ->
@@ -205,7 +204,7 @@ public final class RequestIntake {
     return false;
   }
 
-  private static <T extends @Nullable Object> CompletableFuture<T> refuse(
+  private static <T extends @Nullable Object> CompletableFuture<T> reject(
       NotDone.Reason reason, String message) {
     return CompletableFuture.failedFuture(new NotDone(reason, message));
   }

@@ -19,10 +19,10 @@ public final class StalenessTracker {
   private long asOfNanos;
 
   /** Records that a read that began at the given time has been confirmed. */
-  public void confirmed(long askedNanos) {
-    if (!known || askedNanos - asOfNanos > 0) {
+  public void confirmed(long requestedNanos) {
+    if (!known || requestedNanos - asOfNanos > 0) {
       known = true;
-      asOfNanos = askedNanos;
+      asOfNanos = requestedNanos;
     }
   }
 

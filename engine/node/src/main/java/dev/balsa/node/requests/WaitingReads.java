@@ -57,13 +57,13 @@ public final class WaitingReads {
 
   /** Fails the reads whose deadlines have passed. */
   public void expire(long nowNanos, RequestException cause) {
-    List<Query<?>> over = new ArrayList<>();
+    List<Query<?>> expired = new ArrayList<>();
     synchronized (this) {
       for (Iterator<Batch> all = batches.iterator(); all.hasNext(); ) {
         int left = 0;
         for (Query<?> query : all.next().queries()) {
           if (query.deadlineNanos() <= nowNanos) {
-            over.add(query);
+            expired.add(query);
           } else {
             left++;
           }
@@ -74,7 +74,7 @@ public final class WaitingReads {
       }
       noteLowest();
     }
-    over.forEach(query -> query.fail(cause));
+    expired.forEach(query -> query.fail(cause));
   }
 
   /** Fails all reads. */

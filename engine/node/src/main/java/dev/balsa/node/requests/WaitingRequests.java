@@ -59,9 +59,9 @@ final class WaitingRequests {
   }
 
   /** Requeues requests that a non-leader rejected, ahead of later requests. */
-  void addAgain(long nowNanos, List<Proposal> refusedProposals, List<Query<?>> refusedReads) {
-    proposals.addAll(0, refusedProposals);
-    reads.addAll(0, refusedReads);
+  void requeue(long nowNanos, List<Proposal> rejectedProposals, List<Query<?>> rejectedReads) {
+    proposals.addAll(0, rejectedProposals);
+    reads.addAll(0, rejectedReads);
     // Retry a newly discovered leader immediately; the old one would only reject them again.
     if (nowNanos > leaderChangedNanos) {
       retryAtNanos = nowNanos + settings.limits().timeouts().retryMillis() * 1_000_000L;
@@ -83,7 +83,7 @@ final class WaitingRequests {
   }
 
   /** Called when a message arrives from a member. */
-  void heard(long from) {
+  void messageReceived(long from) {
     if (!lost.isEmpty()) {
       lost.remove(from);
     }
@@ -106,32 +106,33 @@ final class WaitingRequests {
   /**
    * Sends all requests to the leader, if it is reachable.
    *
-   * @param leads whether this member is the leader, in which case the requests go to its own core
-   *     as events
-   * @param writes whether this member is the leader and has a write in flight, in which case
+   * @param isLeader whether this member is the leader, in which case the requests go to its own
+   *     core as events
+   * @param writeInFlight whether this member is the leader and has a write in flight, in which case
    *     commands are held
    */
-  void dispatch(long nowNanos, boolean leads, long leader, boolean writes, List<Event> events) {
+  void dispatch(
+      long nowNanos, boolean isLeader, long leader, boolean writeInFlight, List<Event> events) {
     if (nowNanos < retryAtNanos) {
       return;
     }
     retryAtNanos = Long.MIN_VALUE;
-    if (isEmpty() || !(leads || isReachable(leader))) {
+    if (isEmpty() || !(isLeader || isReachable(leader))) {
       return;
     }
-    long to = leads ? settings.member() : leader;
-    if (!writes) {
-      propose(to, leads, events);
+    long to = isLeader ? settings.member() : leader;
+    if (!writeInFlight) {
+      propose(to, isLeader, events);
     }
-    read(false, to, leads, events);
-    read(true, to, leads, events);
+    read(false, to, isLeader, events);
+    read(true, to, isLeader, events);
   }
 
-  private void propose(long to, boolean leads, List<Event> events) {
+  private void propose(long to, boolean isLeader, List<Event> events) {
     for (List<@Nullable Proposal> batch : batches()) {
-      List<Bytes> commands = OpenRequests.left(batch).stream().map(Proposal::command).toList();
+      List<Bytes> commands = OpenRequests.remaining(batch).stream().map(Proposal::command).toList();
       long id = ids.applyAsLong(new Proposals(to, batch));
-      if (leads) {
+      if (isLeader) {
         events.add(new Event.Propose(id, commands));
       } else {
         transport.send(to, new ForwardedProposal(id, commands));
@@ -167,7 +168,7 @@ final class WaitingRequests {
     return batches;
   }
 
-  private void read(boolean byLease, long to, boolean leads, List<Event> events) {
+  private void read(boolean byLease, long to, boolean isLeader, List<Event> events) {
     List<Query<?>> batch = new ArrayList<>();
     reads.removeIf(
         each -> each.consistency() instanceof Consistency.Lease == byLease && batch.add(each));
@@ -175,7 +176,7 @@ final class WaitingRequests {
       return;
     }
     long id = ids.applyAsLong(new Reads(to, batch));
-    if (leads) {
+    if (isLeader) {
       events.add(new Event.Read(id, byLease));
     } else {
       transport.send(to, new ForwardedRead(id, byLease));

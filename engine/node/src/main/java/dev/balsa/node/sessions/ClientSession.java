@@ -60,14 +60,15 @@ public final class ClientSession implements AutoCloseable {
    * @param call the call that receives the result, or null for the command that opens the session
    * @param attempt the number of times that the call has been sent
    */
-  private record Asked(CompletableFuture<Bytes> answer, @Nullable SessionCall call, int attempt) {}
+  private record Attempt(
+      CompletableFuture<Bytes> response, @Nullable SessionCall call, int attempt) {}
 
   private static final long MILLI = 1_000_000;
   private static final int CLOSE_MILLIS = 500;
 
   private final Function<Bytes, CompletableFuture<Bytes>> node;
   private final SessionLimits limits;
-  private final NodeLimits times;
+  private final NodeLimits nodeLimits;
   private final NanoClock clock;
   private final SessionTicker ticker;
   private final Quota bytes;
@@ -84,21 +85,21 @@ public final class ClientSession implements AutoCloseable {
    *
    * @param node proposes commands; every returned future must complete
    * @param limits the limits of this session, which all members enforce
-   * @param times supplies the request timeout and the limit on pending bytes
+   * @param nodeLimits supplies the request timeout and the limit on pending bytes
    * @param ticker calls {@link #tick}; may be {@link SessionTicker#NONE}
    */
   public ClientSession(
       Function<Bytes, CompletableFuture<Bytes>> node,
       SessionLimits limits,
-      NodeLimits times,
+      NodeLimits nodeLimits,
       NanoClock clock,
       SessionTicker ticker) {
     this.node = node;
     this.limits = limits;
-    this.times = times;
+    this.nodeLimits = nodeLimits;
     this.clock = clock;
     this.ticker = ticker;
-    this.bytes = new Quota(times.queues().proposalBytesMax());
+    this.bytes = new Quota(nodeLimits.queues().proposalBytesMax());
     this.window = new SessionWindow(limits.resultsMax());
   }
 
@@ -124,28 +125,28 @@ public final class ClientSession implements AutoCloseable {
    */
   public CompletableFuture<Bytes> propose(Bytes command, Consumer<Bytes> onSend) {
     long cost = Request.Proposal.costBytes(command);
-    if (!bytes.take(cost)) {
-      return CompletableFuture.failedFuture(SessionCall.overloaded(bytes.taken()));
+    if (!bytes.tryAcquire(cost)) {
+      return CompletableFuture.failedFuture(SessionCall.overloaded(bytes.used()));
     }
     SessionCall call =
         new SessionCall(
-            command, clock.nanos() + times.timeouts().requestTimeoutMillis() * MILLI, onSend);
-    CompletableFuture<Bytes> answer = call.whenComplete((result, failure) -> bytes.give(cost));
-    List<Asked> asked = new ArrayList<>();
+            command, clock.nanos() + nodeLimits.timeouts().requestTimeoutMillis() * MILLI, onSend);
+    CompletableFuture<Bytes> response = call.whenComplete((result, failure) -> bytes.release(cost));
+    List<Attempt> attempts = new ArrayList<>();
     boolean closed;
     synchronized (lock) {
       closed = phase == Phase.CLOSED;
       if (!closed) {
         ticker.start(this::tick);
         waiting.add(call);
-        send(asked, false);
+        send(attempts, false);
       }
     }
     if (closed) {
       call.completeExceptionally(closed());
     }
-    listen(asked);
-    return answer;
+    listen(attempts);
+    return response;
   }
 
   private static NotDone closed() {
@@ -157,137 +158,138 @@ public final class ClientSession implements AutoCloseable {
    *
    * @param paused whether a delay has elapsed since the last failure
    */
-  private void send(List<Asked> asked, boolean paused) {
+  private void send(List<Attempt> attempts, boolean paused) {
     if (phase == Phase.NEW && !waiting.isEmpty()) {
       phase = Phase.OPENING;
-      asked.add(new Asked(node.apply(new SessionCommand.Open(limits).encode()), null, 1));
+      attempts.add(new Attempt(node.apply(new SessionCommand.Open(limits).encode()), null, 1));
     }
     if (phase != Phase.OPEN) {
       return;
     }
     for (SessionCall call : window.due(paused)) {
-      if (isOver(call)) {
+      if (shouldAbandon(call)) {
         // The cluster would reject later calls until this one has completed.
-        window.again(call, false);
+        window.scheduleResend(call, false);
         return;
       }
-      send(call, asked);
+      send(call, attempts);
     }
     while (!waiting.isEmpty() && window.isOpen()) {
       SessionCall call = waiting.remove();
       window.add(call);
-      send(call, asked);
+      send(call, attempts);
     }
   }
 
-  private void send(SessionCall call, List<Asked> asked) {
+  private void send(SessionCall call, List<Attempt> attempts) {
     window.sent(call);
     SessionCommand command =
         new SessionCommand.Numbered(
-            session, call.number, window.answeredBelow(), elapsedMillis(), call.command);
+            session, call.number, window.acknowledgedBelow(), elapsedMillis(), call.command);
     sentNanos = clock.nanos();
     Bytes payload = command.encode();
     call.onSend.accept(payload);
-    asked.add(new Asked(node.apply(payload), call, call.attempts()));
+    attempts.add(new Attempt(node.apply(payload), call, call.attempts()));
   }
 
   private long elapsedMillis() {
     return (clock.nanos() - openedNanos) / MILLI;
   }
 
-  private void listen(List<Asked> asked) {
-    for (Asked one : asked) {
+  private void listen(List<Attempt> attempts) {
+    for (Attempt one : attempts) {
       CompletableFuture<Bytes> unused =
-          one.answer()
+          one.response()
               .whenComplete((result, failure) -> {
                 if (one.call() == null) {
                   opened(result, failure);
                 } else {
-                  answered(one.call(), one.attempt(), result, failure);
+                  handleResponse(one.call(), one.attempt(), result, failure);
                 }
               });
     }
   }
 
   private void opened(@Nullable Bytes result, @Nullable Throwable failure) {
-    List<Asked> asked = new ArrayList<>();
-    List<SessionCall> over = new ArrayList<>();
+    List<Attempt> attempts = new ArrayList<>();
+    List<SessionCall> failed = new ArrayList<>();
     synchronized (lock) {
       if (phase != Phase.OPENING) {
         return;
       }
-      if (SessionCall.decoded(result) instanceof SessionAnswer.Opened opened) {
+      if (SessionCall.decoded(result) instanceof SessionResult.Opened opened) {
         session = opened.session();
         openedNanos = clock.nanos();
         sentNanos = openedNanos;
         phase = Phase.OPEN;
-        send(asked, false);
+        send(attempts, false);
       } else {
         // An open command with an unknown outcome at worst leaves an unused session, which expires.
         phase = Phase.NEW;
-        NotDone why = result == null ? SessionCall.notDone(failure) : SessionCall.withoutSessions();
-        if (why != null) {
-          waiting.forEach(call -> call.refused(why));
-          waiting.stream().filter(SessionCall::isHopeless).forEach(over::add);
-          waiting.removeAll(over);
+        NotDone reason =
+            result == null ? SessionCall.notDone(failure) : SessionCall.withoutSessions();
+        if (reason != null) {
+          waiting.forEach(call -> call.rejected(reason));
+          waiting.stream().filter(SessionCall::isUnretryable).forEach(failed::add);
+          waiting.removeAll(failed);
         }
       }
     }
-    listen(asked);
-    over.forEach(SessionCall::end);
+    listen(attempts);
+    failed.forEach(SessionCall::fail);
   }
 
-  private void answered(
+  private void handleResponse(
       SessionCall call, int attempt, @Nullable Bytes result, @Nullable Throwable failure) {
-    List<Asked> asked = new ArrayList<>();
-    List<SessionCall> over = new ArrayList<>();
+    List<Attempt> attempts = new ArrayList<>();
+    List<SessionCall> failed = new ArrayList<>();
     Bytes done = null;
     synchronized (lock) {
-      call.back();
-      if (call.ended) {
+      call.attemptCompleted();
+      if (call.completed) {
         return;
       }
-      SessionAnswer answer = SessionCall.decoded(result);
-      if (answer instanceof SessionAnswer.Done applied) {
+      SessionResult response = SessionCall.decoded(result);
+      if (response instanceof SessionResult.Done applied) {
         done = applied.result();
-        call.ended = true;
-        window.answered(call);
+        call.completed = true;
+        window.completed(call);
       } else {
         boolean outOfOrder = false;
-        if (answer instanceof SessionAnswer.Refused refused) {
-          call.refused(refused.why(), session, limits);
-          outOfOrder = refused.why() == SessionAnswer.Reason.OUT_OF_ORDER;
-          if (refused.why() == SessionAnswer.Reason.EXPIRED) {
+        if (response instanceof SessionResult.Rejected rejected) {
+          call.rejected(rejected.reason(), session, limits);
+          outOfOrder = rejected.reason() == SessionResult.Reason.OUT_OF_ORDER;
+          if (rejected.reason() == SessionResult.Reason.EXPIRED) {
             expire(session);
           }
         } else {
           call.failed(failure);
         }
         if (attempt == call.attempts()) {
-          window.again(call, outOfOrder);
+          window.scheduleResend(call, outOfOrder);
         }
-        endIfOver(call, over);
+        abandonIfExpired(call, failed);
       }
-      renew(over);
-      send(asked, false);
+      renew(failed);
+      send(attempts, false);
     }
     if (done != null) {
       call.complete(done);
     }
-    over.forEach(SessionCall::end);
-    listen(asked);
+    failed.forEach(SessionCall::fail);
+    listen(attempts);
   }
 
-  private boolean isOver(SessionCall call) {
-    return call.isHopeless() || phase == Phase.CLOSED || clock.nanos() - call.deadlineNanos >= 0;
+  private boolean shouldAbandon(SessionCall call) {
+    return call.isUnretryable() || phase == Phase.CLOSED || clock.nanos() - call.deadlineNanos >= 0;
   }
 
   /** Abandons an expired call, unless an attempt is still in flight. */
-  private void endIfOver(SessionCall call, List<SessionCall> over) {
-    if (isOver(call) && !call.isUnderWay()) {
-      call.ended = true;
-      window.givenUp(call);
-      over.add(call);
+  private void abandonIfExpired(SessionCall call, List<SessionCall> failed) {
+    if (shouldAbandon(call) && !call.isInFlight()) {
+      call.completed = true;
+      window.abandoned(call);
+      failed.add(call);
     }
   }
 
@@ -301,14 +303,14 @@ public final class ClientSession implements AutoCloseable {
    * Starts a new session once the expired one has no commands in flight. Calls that may have been
    * applied complete as unknown; the others are requeued at the front.
    */
-  private void renew(List<SessionCall> over) {
-    if (phase != Phase.EXPIRED || window.calls().stream().anyMatch(SessionCall::isUnderWay)) {
+  private void renew(List<SessionCall> failed) {
+    if (phase != Phase.EXPIRED || window.calls().stream().anyMatch(SessionCall::isInFlight)) {
       return;
     }
     for (SessionCall call : window.calls().reversed()) {
       if (call.isAmbiguous()) {
-        call.ended = true;
-        over.add(call);
+        call.completed = true;
+        failed.add(call);
       } else {
         call.restart();
         waiting.addFirst(call);
@@ -323,24 +325,24 @@ public final class ClientSession implements AutoCloseable {
    * or by the owner if there is none.
    */
   public void tick() {
-    List<Asked> asked = new ArrayList<>();
-    List<SessionCall> over = new ArrayList<>();
-    boolean silent;
+    List<Attempt> attempts = new ArrayList<>();
+    List<SessionCall> failed = new ArrayList<>();
+    boolean idle;
     synchronized (lock) {
-      window.calls().forEach(call -> endIfOver(call, over));
-      while (!waiting.isEmpty() && isOver(waiting.peek())) {
-        over.add(waiting.remove());
+      window.calls().forEach(call -> abandonIfExpired(call, failed));
+      while (!waiting.isEmpty() && shouldAbandon(waiting.peek())) {
+        failed.add(waiting.remove());
       }
       if (phase == Phase.CLOSED) {
-        over.forEach(call -> call.refused(closed()));
+        failed.forEach(call -> call.rejected(closed()));
       }
-      renew(over);
-      send(asked, true);
-      silent = phase == Phase.OPEN && clock.nanos() - sentNanos >= limits.stepMillis() * MILLI;
+      renew(failed);
+      send(attempts, true);
+      idle = phase == Phase.OPEN && clock.nanos() - sentNanos >= limits.stepMillis() * MILLI;
     }
-    over.forEach(SessionCall::end);
-    listen(asked);
-    if (silent) {
+    failed.forEach(SessionCall::fail);
+    listen(attempts);
+    if (idle) {
       keepAlive();
     }
   }
@@ -352,12 +354,12 @@ public final class ClientSession implements AutoCloseable {
       sentNanos = clock.nanos();
       which = session;
       command =
-          new SessionCommand.KeepAlive(which, window.answeredBelow(), elapsedMillis()).encode();
+          new SessionCommand.KeepAlive(which, window.acknowledgedBelow(), elapsedMillis()).encode();
     }
     CompletableFuture<Bytes> unused =
         node.apply(command)
             .whenComplete((result, failure) -> {
-              if (SessionCall.decoded(result) instanceof SessionAnswer.Refused) {
+              if (SessionCall.decoded(result) instanceof SessionResult.Rejected) {
                 synchronized (lock) {
                   expire(which);
                 }
@@ -366,15 +368,15 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /**
-   * Closes the session like {@link #end}, and waits up to half a second for the cluster to confirm.
-   * Idempotent.
+   * Closes the session like {@link #closeAsync}, and waits up to half a second for the cluster to
+   * confirm. Idempotent.
    */
   @Override
   public void close() {
-    end()
+    closeAsync()
         .copy()
         .completeOnTimeout(Bytes.EMPTY, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-        .handle((closed, expiresByItself) -> Bytes.EMPTY)
+        .handle((closed, ignored) -> Bytes.EMPTY)
         .join();
   }
 
@@ -385,7 +387,7 @@ public final class ClientSession implements AutoCloseable {
    * @return a future that completes when the cluster responds; without a response, the session
    *     expires eventually
    */
-  public CompletableFuture<Bytes> end() {
+  public CompletableFuture<Bytes> closeAsync() {
     boolean wasOpen;
     synchronized (lock) {
       wasOpen = phase == Phase.OPEN;

@@ -14,7 +14,7 @@ final class Session {
   private final TreeMap<Long, Bytes> results;
   private long usedMillis;
   private long usedIndex;
-  private long answeredBelow = 1;
+  private long acknowledgedBelow = 1;
   private long resultBytes;
   private long resultHash;
 
@@ -37,7 +37,7 @@ final class Session {
     this.results = new TreeMap<>(from.results);
     this.usedMillis = from.usedMillis;
     this.usedIndex = from.usedIndex;
-    this.answeredBelow = from.answeredBelow;
+    this.acknowledgedBelow = from.acknowledgedBelow;
     this.resultBytes = from.resultBytes;
     this.resultHash = from.resultHash;
   }
@@ -71,13 +71,13 @@ final class Session {
   }
 
   /** Returns the number below which the client has acknowledged all results. */
-  long answeredBelow() {
-    return answeredBelow;
+  long acknowledgedBelow() {
+    return acknowledgedBelow;
   }
 
   /** Returns the next expected command number. All earlier commands were applied or abandoned. */
   long next() {
-    return results.isEmpty() ? answeredBelow : results.lastKey() + 1;
+    return results.isEmpty() ? acknowledgedBelow : results.lastKey() + 1;
   }
 
   /** Returns the stored results by command number, which has no gaps. */
@@ -101,10 +101,10 @@ final class Session {
 
   /** Deletes the results that the client has acknowledged. */
   void forget(long below) {
-    if (below <= answeredBelow) {
+    if (below <= acknowledgedBelow) {
       return;
     }
-    answeredBelow = below;
+    acknowledgedBelow = below;
     SortedMap<Long, Bytes> over = results.headMap(below);
     over.forEach((number, result) -> {
       resultBytes -= bytes(result);
@@ -139,7 +139,7 @@ final class Session {
     hash = mixed(hash ^ openedMillis);
     hash = mixed(hash ^ usedMillis);
     hash = mixed(hash ^ usedIndex);
-    hash = mixed(hash ^ answeredBelow);
+    hash = mixed(hash ^ acknowledgedBelow);
     return mixed(hash ^ resultHash);
   }
 

@@ -19,13 +19,13 @@ final class SessionCall extends CompletableFuture<Bytes> {
   long number;
 
   /** True once the call has completed. Later responses are ignored. */
-  boolean ended;
+  boolean completed;
 
   private int attempts;
-  private int underWay;
-  private long answersBefore;
+  private int inFlight;
+  private long responsesBefore;
   private boolean ambiguous;
-  private NotDone refused =
+  private NotDone rejected =
       new NotDone(Reason.NO_LEADER, "timed out opening a session; it is safe to retry");
 
   SessionCall(Bytes command, long deadlineNanos, Consumer<Bytes> onSend) {
@@ -37,22 +37,22 @@ final class SessionCall extends CompletableFuture<Bytes> {
   /**
    * Records an attempt.
    *
-   * @param answers the number of responses that the session has received so far
+   * @param responses the number of responses that the session has received so far
    */
-  void sent(long answers) {
+  void sent(long responses) {
     attempts++;
-    underWay++;
-    answersBefore = answers;
+    inFlight++;
+    responsesBefore = responses;
   }
 
   /** Records that an attempt has completed. */
-  void back() {
-    underWay--;
+  void attemptCompleted() {
+    inFlight--;
   }
 
   /** Returns whether an attempt is in flight. */
-  boolean isUnderWay() {
-    return underWay > 0;
+  boolean isInFlight() {
+    return inFlight > 0;
   }
 
   /** Returns the number of attempts in this session. */
@@ -64,8 +64,8 @@ final class SessionCall extends CompletableFuture<Bytes> {
    * Returns whether the call may be resent without delay: after the first attempt, or if another
    * call has since received a response.
    */
-  boolean mayBeSentAtOnce(long answers) {
-    return attempts <= 1 || answers > answersBefore;
+  boolean mayResendImmediately(long responses) {
+    return attempts <= 1 || responses > responsesBefore;
   }
 
   /** Returns whether an attempt without a response may have been applied. */
@@ -80,30 +80,30 @@ final class SessionCall extends CompletableFuture<Bytes> {
   }
 
   /** Records that the last attempt was definitely not applied. */
-  void refused(NotDone why) {
-    refused = why;
+  void rejected(NotDone reason) {
+    rejected = reason;
   }
 
   /** Records that the cluster rejected the last attempt. */
-  void refused(SessionAnswer.Reason why, long session, SessionLimits limits) {
-    switch (why) {
-      case EXPIRED -> refused = expired(session, limits);
+  void rejected(SessionResult.Reason reason, long session, SessionLimits limits) {
+    switch (reason) {
+      case EXPIRED -> rejected = expired(session, limits);
       case ANSWERED -> {
         ambiguous = true;
-        refused = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
+        rejected = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
       }
-      case OUT_OF_ORDER -> refused = outOfOrder();
-      case TOO_MANY_RESULTS, TOO_MANY_BYTES -> refused = full(why);
+      case OUT_OF_ORDER -> rejected = outOfOrder();
+      case TOO_MANY_RESULTS, TOO_MANY_BYTES -> rejected = full(reason);
     }
   }
 
   /** Records that the last attempt failed without a response from the cluster. */
   void failed(@Nullable Throwable failure) {
-    NotDone why = notDone(failure);
-    if (why == null) {
+    NotDone reason = notDone(failure);
+    if (reason == null) {
       ambiguous = true;
     } else {
-      refused = why;
+      rejected = reason;
     }
   }
 
@@ -114,8 +114,8 @@ final class SessionCall extends CompletableFuture<Bytes> {
   }
 
   /** Returns whether the last rejection rules out a retry. */
-  boolean isHopeless() {
-    return switch (refused.reason()) {
+  boolean isUnretryable() {
+    return switch (rejected.reason()) {
       case TOO_LARGE, REFUSED, OLDER_MEMBER, STOPPED, NOT_LEADER -> true;
       // The disk may stay full for a long time, so fail immediately if the outcome is known.
       case NO_SPACE -> !ambiguous;
@@ -124,7 +124,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   }
 
   /** Fails the call. */
-  void end() {
+  void fail() {
     completeExceptionally(
         ambiguous
             ? new Unknown(
@@ -132,7 +132,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
                     + attempts
                     + " times without a conclusive response; it was applied at most "
                     + "once, so read the state to check")
-            : refused);
+            : rejected);
   }
 
   private static NotDone expired(long session, SessionLimits limits) {
@@ -165,18 +165,18 @@ final class SessionCall extends CompletableFuture<Bytes> {
         "too many pending commands: " + bytes + " bytes are pending in the session; retry later");
   }
 
-  private static NotDone full(SessionAnswer.Reason why) {
+  private static NotDone full(SessionResult.Reason reason) {
     return new NotDone(
         Reason.OVERLOADED,
         "the unacknowledged session results exceed the "
-            + (why == SessionAnswer.Reason.TOO_MANY_BYTES ? "size limit" : "count limit")
+            + (reason == SessionResult.Reason.TOO_MANY_BYTES ? "size limit" : "count limit")
             + "; retry later");
   }
 
   /** Returns the decoded result, or null if there is none or it is not a session result. */
-  static @Nullable SessionAnswer decoded(@Nullable Bytes result) {
+  static @Nullable SessionResult decoded(@Nullable Bytes result) {
     try {
-      return result == null ? null : SessionAnswer.decode(result);
+      return result == null ? null : SessionResult.decode(result);
     } catch (IllegalArgumentException foreign) {
       return null;
     }

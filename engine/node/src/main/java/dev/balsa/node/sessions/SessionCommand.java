@@ -37,10 +37,10 @@ public sealed interface SessionCommand {
   /**
    * Keeps an idle session alive.
    *
-   * @param answeredBelow the number below which the client has received all results
+   * @param acknowledgedBelow the number below which the client has received all results
    * @param elapsedMillis the age of the session
    */
-  record KeepAlive(long session, long answeredBelow, long elapsedMillis)
+  record KeepAlive(long session, long acknowledgedBelow, long elapsedMillis)
       implements SessionCommand {}
 
   /**
@@ -48,11 +48,12 @@ public sealed interface SessionCommand {
    * and only after the commands with lower numbers.
    *
    * @param number the sequence number, starting at 1; the same for every attempt
-   * @param answeredBelow the number below which the client has received all results
+   * @param acknowledgedBelow the number below which the client has received all results
    * @param elapsedMillis the age of the session
    * @param command the command for the state machine
    */
-  record Numbered(long session, long number, long answeredBelow, long elapsedMillis, Bytes command)
+  record Numbered(
+      long session, long number, long acknowledgedBelow, long elapsedMillis, Bytes command)
       implements SessionCommand {}
 
   /**
@@ -79,14 +80,14 @@ public sealed interface SessionCommand {
       case KeepAlive alive ->
           start(3, OVERHEAD_BYTES)
               .varint(alive.session())
-              .varint(alive.answeredBelow())
+              .varint(alive.acknowledgedBelow())
               .varint(alive.elapsedMillis())
               .written();
       case Numbered numbered ->
           start(6, OVERHEAD_BYTES + numbered.command().length())
               .varint(numbered.session())
               .varint(numbered.number())
-              .varint(numbered.answeredBelow())
+              .varint(numbered.acknowledgedBelow())
               .varint(numbered.elapsedMillis())
               .raw(numbered.command())
               .written();

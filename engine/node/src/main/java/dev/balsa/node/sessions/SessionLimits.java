@@ -28,7 +28,7 @@ public record SessionLimits(
   private static final long GIB = 1 << 30;
 
   /** The default limits. */
-  public static final SessionLimits STANDARD =
+  public static final SessionLimits DEFAULT =
       new SessionLimits(1_000, 4_096, 4 * MIB, 256L * MIB, 60_000);
 
   /**

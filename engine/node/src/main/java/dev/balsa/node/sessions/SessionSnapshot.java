@@ -60,7 +60,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     out.writeLong(session.openedMillis());
     out.writeLong(session.usedMillis());
     out.writeLong(session.usedIndex());
-    out.writeLong(session.answeredBelow());
+    out.writeLong(session.acknowledgedBelow());
     out.writeLong(session.results().size());
     for (Map.Entry<Long, Bytes> result : session.results().entrySet()) {
       out.writeLong(result.getKey());

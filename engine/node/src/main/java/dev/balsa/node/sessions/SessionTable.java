@@ -116,14 +116,14 @@ final class SessionTable {
   }
 
   /** Returns the reason that the session cannot store another result, or null if it can. */
-  SessionAnswer.@Nullable Reason full(Session session) {
+  SessionResult.@Nullable Reason full(Session session) {
     SessionLimits limits = session.limits();
     if (session.results().size() >= limits.resultsMax()) {
-      return SessionAnswer.Reason.TOO_MANY_RESULTS;
+      return SessionResult.Reason.TOO_MANY_RESULTS;
     }
     boolean bytes =
         session.resultBytes() >= limits.resultBytesMax() || resultBytes >= limits.bytesMax();
-    return bytes ? SessionAnswer.Reason.TOO_MANY_BYTES : null;
+    return bytes ? SessionResult.Reason.TOO_MANY_BYTES : null;
   }
 
   /** Stores the result of a command in a session that {@link #use} returned. */

@@ -24,8 +24,8 @@ final class SessionWindow {
   private final int sizeMax;
   private final TreeMap<Long, SessionCall> calls = new TreeMap<>();
   private long lastNumber;
-  private long againFrom = NONE;
-  private long answers;
+  private long resendFrom = NONE;
+  private long responses;
 
   /**
    * Creates an empty window.
@@ -38,7 +38,7 @@ final class SessionWindow {
 
   /** Returns whether another call may be sent: the window is not full, and no resend is pending. */
   boolean isOpen() {
-    return againFrom == NONE && (calls.isEmpty() || lastNumber - calls.firstKey() + 1 < sizeMax);
+    return resendFrom == NONE && (calls.isEmpty() || lastNumber - calls.firstKey() + 1 < sizeMax);
   }
 
   /** Assigns the next number to a call. */
@@ -50,11 +50,11 @@ final class SessionWindow {
 
   /** Called just before a call is sent. */
   void sent(SessionCall call) {
-    call.sent(answers);
+    call.sent(responses);
   }
 
   /** Returns the number below which all calls have completed. */
-  long answeredBelow() {
+  long acknowledgedBelow() {
     return calls.isEmpty() ? lastNumber + 1 : calls.firstKey();
   }
 
@@ -64,13 +64,13 @@ final class SessionWindow {
   }
 
   /** Removes a call that received its result. */
-  void answered(SessionCall call) {
-    answers++;
+  void completed(SessionCall call) {
+    responses++;
     calls.remove(call.number);
   }
 
   /** Removes a call that was abandoned. */
-  void givenUp(SessionCall call) {
+  void abandoned(SessionCall call) {
     calls.remove(call.number);
   }
 
@@ -80,9 +80,9 @@ final class SessionWindow {
    * @param outOfOrder whether the cluster is missing an earlier call. If that happens twice, the
    *     earlier call may have been lost undetected, so all calls are resent
    */
-  void again(SessionCall call, boolean outOfOrder) {
+  void scheduleResend(SessionCall call, boolean outOfOrder) {
     long from = outOfOrder && call.attempts() > 1 ? calls.firstKey() : call.number;
-    againFrom = Math.min(againFrom, from);
+    resendFrom = Math.min(resendFrom, from);
   }
 
   /**
@@ -91,14 +91,14 @@ final class SessionWindow {
    * @param paused whether a delay has elapsed since the last attempt
    */
   List<SessionCall> due(boolean paused) {
-    if (againFrom == NONE) {
+    if (resendFrom == NONE) {
       return List.of();
     }
-    List<SessionCall> due = new ArrayList<>(calls.tailMap(againFrom).values());
-    if (!due.isEmpty() && !paused && !due.getFirst().mayBeSentAtOnce(answers)) {
+    List<SessionCall> due = new ArrayList<>(calls.tailMap(resendFrom).values());
+    if (!due.isEmpty() && !paused && !due.getFirst().mayResendImmediately(responses)) {
       return List.of();
     }
-    againFrom = NONE;
+    resendFrom = NONE;
     return due;
   }
 }

@@ -4,10 +4,10 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.sessions.SessionAnswer.Done;
-import dev.balsa.node.sessions.SessionAnswer.Opened;
-import dev.balsa.node.sessions.SessionAnswer.Reason;
-import dev.balsa.node.sessions.SessionAnswer.Refused;
+import dev.balsa.node.sessions.SessionResult.Done;
+import dev.balsa.node.sessions.SessionResult.Opened;
+import dev.balsa.node.sessions.SessionResult.Reason;
+import dev.balsa.node.sessions.SessionResult.Rejected;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +40,7 @@ public final class Sessions implements StateMachine {
   /**
    * Applies a plain command, or a session command that has not been applied before.
    *
-   * @return a result for {@link SessionAnswer#decode}, or the state machine's own result for a
+   * @return a result for {@link SessionResult#decode}, or the state machine's own result for a
    *     plain command
    * @throws IllegalArgumentException if the payload has the session marker but an unknown format
    */
@@ -55,12 +55,13 @@ public final class Sessions implements StateMachine {
       case SessionCommand.Close close ->
           (table.close(close.session())
                   ? new Done(Bytes.EMPTY, false)
-                  : new Refused(Reason.EXPIRED))
+                  : new Rejected(Reason.EXPIRED))
               .encode();
       case SessionCommand.KeepAlive alive -> {
         Session session =
-            table.use(entry.index(), alive.session(), alive.answeredBelow(), alive.elapsedMillis());
-        yield (session == null ? new Refused(Reason.EXPIRED) : new Done(Bytes.EMPTY, false))
+            table.use(
+                entry.index(), alive.session(), alive.acknowledgedBelow(), alive.elapsedMillis());
+        yield (session == null ? new Rejected(Reason.EXPIRED) : new Done(Bytes.EMPTY, false))
             .encode();
       }
       case SessionCommand.Numbered numbered -> once(entry, numbered).encode();
@@ -68,11 +69,11 @@ public final class Sessions implements StateMachine {
   }
 
   @Override
-  public @Nullable String refusal(Bytes command) {
+  public @Nullable String rejection(Bytes command) {
     try {
       return switch (SessionCommand.decode(command)) {
-        case SessionCommand.Plain plain -> machine.refusal(plain.command());
-        case SessionCommand.Numbered numbered -> machine.refusal(numbered.command());
+        case SessionCommand.Plain plain -> machine.rejection(plain.command());
+        case SessionCommand.Numbered numbered -> machine.rejection(numbered.command());
         default -> null;
       };
     } catch (IllegalArgumentException malformed) {
@@ -80,26 +81,26 @@ public final class Sessions implements StateMachine {
     }
   }
 
-  private SessionAnswer once(Entry entry, SessionCommand.Numbered command) {
+  private SessionResult once(Entry entry, SessionCommand.Numbered command) {
     Session session =
         table.use(
-            entry.index(), command.session(), command.answeredBelow(), command.elapsedMillis());
+            entry.index(), command.session(), command.acknowledgedBelow(), command.elapsedMillis());
     if (session == null) {
-      return new Refused(Reason.EXPIRED);
+      return new Rejected(Reason.EXPIRED);
     }
-    if (command.number() < session.answeredBelow()) {
-      return new Refused(Reason.ANSWERED);
+    if (command.number() < session.acknowledgedBelow()) {
+      return new Rejected(Reason.ANSWERED);
     }
     Bytes before = session.result(command.number());
     if (before != null) {
       return new Done(before, true);
     }
     if (command.number() > session.next()) {
-      return new Refused(Reason.OUT_OF_ORDER);
+      return new Rejected(Reason.OUT_OF_ORDER);
     }
     Reason full = table.full(session);
     if (full != null) {
-      return new Refused(full);
+      return new Rejected(full);
     }
     Bytes result = applied(entry, command.command());
     table.keep(session, command.number(), result);

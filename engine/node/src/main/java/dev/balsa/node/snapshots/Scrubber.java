@@ -35,7 +35,7 @@ public final class Scrubber {
    * @return 0 if no read was due
    * @throws UncheckedIOException if data that the log needs is corrupt
    */
-  public int goOn(long nowNanos) throws IOException {
+  public int step(long nowNanos) throws IOException {
     if (nowNanos < nextNanos) {
       return 0;
     }

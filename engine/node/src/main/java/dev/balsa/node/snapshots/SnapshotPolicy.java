@@ -16,21 +16,21 @@ public final class SnapshotPolicy {
   }
 
   /** The number of free space checks to skip while no entries are applied. */
-  private static final long IDLE_LOOKS = 59;
+  private static final long IDLE_CHECKS_SKIPPED = 59;
 
   private final SnapshotLimits limits;
   private final Volume volume;
   private final LongSupplier snapshotBytes;
   private long bytesSince;
-  private long lookNanos;
-  private boolean scarce;
+  private long nextCheckNanos;
+  private boolean lowSpace;
 
   public SnapshotPolicy(
       SnapshotLimits limits, Volume volume, LongSupplier snapshotBytes, long nowNanos) {
     this.limits = limits;
     this.volume = volume;
     this.snapshotBytes = snapshotBytes;
-    this.lookNanos = limits.space().freeBytesMin() == 0 ? Long.MAX_VALUE : nowNanos;
+    this.nextCheckNanos = limits.space().freeBytesMin() == 0 ? Long.MAX_VALUE : nowNanos;
   }
 
   /** Records that an entry was applied. */
@@ -46,34 +46,34 @@ public final class SnapshotPolicy {
   /** Returns whether a snapshot should be taken now. */
   public boolean isDue() {
     return bytesSince
-        >= (scarce
-            ? Math.min(limits.everyBytes(), limits.space().scarceBytes())
+        >= (lowSpace
+            ? Math.min(limits.everyBytes(), limits.space().lowSpaceEveryBytes())
             : limits.everyBytesAfter(snapshotBytes.getAsLong()));
   }
 
   /** Returns the number of log bytes to retain before a snapshot. */
   public long keptBytes() {
-    return scarce ? 0 : limits.keptBytes();
+    return lowSpace ? 0 : limits.keptBytes();
   }
 
   /** Checks the free space if a check is due, and returns true if that check found low space. */
-  public boolean findsScarcity(long nowNanos) {
-    if (nowNanos < lookNanos) {
+  public boolean checkLowSpace(long nowNanos) {
+    if (nowNanos < nextCheckNanos) {
       return false;
     }
-    lookNanos = nowNanos + limits.space().freeCheckMillis() * 1_000_000L;
+    nextCheckNanos = nowNanos + limits.space().freeCheckMillis() * 1_000_000L;
     try {
-      scarce = volume.freeBytes() < limits.space().freeBytesMin();
+      lowSpace = volume.freeBytes() < limits.space().freeBytesMin();
     } catch (IOException unknown) {
       // The next write will fail with the same error and report it.
-      scarce = false;
+      lowSpace = false;
     }
-    return scarce;
+    return lowSpace;
   }
 
   /** Returns the time of the next free space check. */
   public long deadlineNanos() {
-    return lookNanos;
+    return nextCheckNanos;
   }
 
   /**
@@ -81,8 +81,8 @@ public final class SnapshotPolicy {
    * growing needs fewer checks.
    */
   public long idleDeadlineNanos() {
-    return lookNanos == Long.MAX_VALUE
+    return nextCheckNanos == Long.MAX_VALUE
         ? Long.MAX_VALUE
-        : lookNanos + IDLE_LOOKS * limits.space().freeCheckMillis() * 1_000_000L;
+        : nextCheckNanos + IDLE_CHECKS_SKIPPED * limits.space().freeCheckMillis() * 1_000_000L;
   }
 }

@@ -14,10 +14,10 @@ import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -48,18 +48,18 @@ public final class Snapshotter implements Agent {
   private final SegmentedLog log;
   private final Snapshots snapshots;
   private final SnapshotLimits limits;
-  private final Mailbox<SnapshotMail> inbox;
-  private final Mailbox<ConsensusMail> consensus;
+  private final Mailbox<SnapshotterMessage> inbox;
+  private final Mailbox<ConsensusMessage> consensus;
   private final Transport transport;
   private final NanoClock clock;
   private final @Nullable Executor writer;
-  private final SnapshotReceiving receiving;
+  private final IncomingSnapshots receiving;
   private final Scrubber scrubber;
-  private final Map<Long, SnapshotSending> sendings = new TreeMap<>();
-  private final List<SnapshotMail> mail = new ArrayList<>();
+  private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
+  private final List<SnapshotterMessage> messages = new ArrayList<>();
   private final SendRate rate;
-  private SnapshotMail.@Nullable Take wanted;
-  private @Nullable SnapshotWriting writing;
+  private SnapshotterMessage.@Nullable Take wanted;
+  private @Nullable SnapshotWriteTask writing;
   private long servedLast;
 
   /**
@@ -84,7 +84,7 @@ public final class Snapshotter implements Agent {
     this.writer = writer;
     this.rate = new SendRate(limits.sending().sendBytesPerSecond());
     this.receiving =
-        new SnapshotReceiving(
+        new IncomingSnapshots(
             log, context.observers(), limits.sending().resendMillis() * 1_000_000L);
     this.scrubber = new Scrubber(log.scrub(), scrub, clock.nanos());
   }
@@ -96,58 +96,59 @@ public final class Snapshotter implements Agent {
    */
   @Override
   public int doWork() {
-    int done = inbox.drain(mail);
+    int done = inbox.drain(messages);
     try {
-      for (int i = 0; i < mail.size(); i++) {
-        take(mail.get(i));
+      for (int i = 0; i < messages.size(); i++) {
+        handle(messages.get(i));
       }
-      mail.clear();
+      messages.clear();
       write();
-      return done + goOn() + takeOwn() + scrubber.goOn(clock.nanos());
+      return done + advanceTransfers() + copyLocalChunks() + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
   }
 
-  private void take(SnapshotMail piece) throws IOException {
-    switch (piece) {
-      case SnapshotMail.Take newest -> wanted = newest;
-      case SnapshotMail.Written over -> {}
-      case SnapshotMail.Discard before -> discard(before.appliedIndex());
-      case SnapshotMail.Fetch wish ->
-          transport.send(wish.from(), new PeerMessage.SnapshotWanted(wish.afterIndex()));
-      case SnapshotMail.Wanted by -> offer(by.from(), by.wish().afterIndex());
-      case SnapshotMail.Send send -> begin(send.to());
-      case SnapshotMail.Deposed over -> {
-        for (long to : List.copyOf(sendings.keySet())) {
+  private void handle(SnapshotterMessage message) throws IOException {
+    switch (message) {
+      case SnapshotterMessage.Take newest -> wanted = newest;
+      case SnapshotterMessage.Written over -> {}
+      case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
+      case SnapshotterMessage.Fetch request ->
+          transport.send(request.from(), new PeerMessage.SnapshotRequest(request.afterIndex()));
+      case SnapshotterMessage.Requested by -> offer(by.from(), by.request().afterIndex());
+      case SnapshotterMessage.Send send -> begin(send.to());
+      case SnapshotterMessage.Deposed over -> {
+        for (long to : List.copyOf(transfers.keySet())) {
           end(to, false);
         }
       }
-      case SnapshotMail.Chunk chunk -> receive(chunk.from(), chunk.chunk());
-      case SnapshotMail.Response response -> acknowledged(response.from(), response.response());
-      case SnapshotMail.Lost connection -> end(connection.member(), false);
+      case SnapshotterMessage.Chunk chunk -> receive(chunk.from(), chunk.chunk());
+      case SnapshotterMessage.Response response ->
+          acknowledged(response.from(), response.response());
+      case SnapshotterMessage.Lost connection -> end(connection.member(), false);
     }
   }
 
   /** Writes the most recently frozen state, one snapshot at a time. */
   private void write() throws IOException {
     endWriting();
-    SnapshotMail.Take next = wanted;
+    SnapshotterMessage.Take next = wanted;
     if (next != null && writing == null) {
       wanted = null;
       SnapshotMeta newest = snapshots.newest();
       if (newest == null || newest.index() < next.meta().index()) {
-        SnapshotWriting begun =
-            new SnapshotWriting(
+        SnapshotWriteTask begun =
+            new SnapshotWriteTask(
                 next,
                 snapshots,
                 limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
-                () -> inbox.add(SnapshotMail.Written.OVER));
+                () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
         writing = begun;
         if (writer == null) {
-          begun.writeAtOnce();
+          begun.writeUnthrottled();
         } else {
-          writer.execute(begun::writeSlowly);
+          writer.execute(begun::writeThrottled);
         }
         endWriting();
       }
@@ -155,12 +156,12 @@ public final class Snapshotter implements Agent {
   }
 
   private void endWriting() throws IOException {
-    SnapshotWriting over = writing;
-    if (over == null || !over.isOver()) {
+    SnapshotWriteTask over = writing;
+    if (over == null || !over.isDone()) {
       return;
     }
     writing = null;
-    SnapshotMail.Take take = over.take();
+    SnapshotterMessage.Take take = over.take();
     try {
       over.result();
     } catch (DiskFullException full) {
@@ -172,102 +173,102 @@ public final class Snapshotter implements Agent {
     // A newer snapshot may have arrived from another member during the write.
     if (take.meta().equals(snapshots.newest())) {
       long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
-      consensus.add(new ConsensusMail.Done(new Event.SnapshotTaken(take.meta(), discard)));
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
     }
   }
 
   private void discard(long appliedIndex) {
     SnapshotMeta newest = snapshots.newest();
     if (newest != null && newest.index() <= appliedIndex && newest.index() > log.start().index()) {
-      consensus.add(new ConsensusMail.Done(new Event.SnapshotTaken(newest, newest.index())));
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(newest, newest.index())));
     }
   }
 
   private void begin(long to) throws IOException {
-    SnapshotSending before = sendings.remove(to);
+    OutgoingSnapshot before = transfers.remove(to);
     if (before != null) {
       before.close();
     }
     SnapshotReader reader = snapshots.openNewest();
-    sendings.put(
+    transfers.put(
         to,
-        new SnapshotSending(
+        new OutgoingSnapshot(
             to, log.durableTerm(), reader, limits.sending(), transport, clock.nanos()));
   }
 
   private void offer(long to, long afterIndex) throws IOException {
     SnapshotMeta newest = snapshots.newest();
-    if (newest != null && newest.index() > afterIndex && !sendings.containsKey(to)) {
+    if (newest != null && newest.index() > afterIndex && !transfers.containsKey(to)) {
       begin(to);
     }
   }
 
   private void acknowledged(long from, PeerMessage.SnapshotChunkResponse response)
       throws IOException {
-    SnapshotSending sending = sendings.get(from);
+    OutgoingSnapshot sending = transfers.get(from);
     if (sending == null || sending.meta().index() != response.index()) {
       return;
     }
     if (response.durable()) {
       end(from, true);
     } else {
-      sending.answered(response, clock.nanos());
+      sending.handleResponse(response, clock.nanos());
     }
   }
 
   private void end(long to, boolean arrived) throws IOException {
-    SnapshotSending sending = sendings.remove(to);
+    OutgoingSnapshot sending = transfers.remove(to);
     if (sending != null) {
       sending.close();
       consensus.add(
-          new ConsensusMail.Done(new Event.SnapshotSent(to, sending.meta().index(), arrived)));
+          new ConsensusMessage.Done(new Event.SnapshotSent(to, sending.meta().index(), arrived)));
     }
   }
 
   private void receive(long from, PeerMessage.SnapshotChunk chunk) throws IOException {
     try {
-      answer(receiving.take(from, chunk, clock.nanos()));
+      reply(receiving.handle(from, chunk, clock.nanos()));
     } catch (DiskFullException full) {
-      doesNotFit(full);
+      abortForDiskFull(full);
     }
   }
 
   /** Copies the chunks of an incoming snapshot that are already on this disk. */
-  private int takeOwn() throws IOException {
+  private int copyLocalChunks() throws IOException {
     try {
-      return answer(receiving.goOn(clock.nanos()));
+      return reply(receiving.copyLocalChunks(clock.nanos()));
     } catch (DiskFullException full) {
-      doesNotFit(full);
+      abortForDiskFull(full);
       return 1;
     }
   }
 
-  private int answer(SnapshotReceiving.@Nullable Answer answer) {
-    if (answer == null) {
+  private int reply(IncomingSnapshots.@Nullable Reply response) {
+    if (response == null) {
       return 0;
     }
-    if (answer.response().durable()) {
-      consensus.add(new ConsensusMail.Done(new Event.SnapshotReceived(answer.meta())));
+    if (response.response().durable()) {
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(response.meta())));
     }
-    transport.send(answer.to(), answer.response());
+    transport.send(response.to(), response.response());
     return 1;
   }
 
-  private void doesNotFit(DiskFullException full) throws IOException {
+  private void abortForDiskFull(DiskFullException full) throws IOException {
     LOGGER.log(
         System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
     receiving.abort();
   }
 
-  private int goOn() throws IOException {
+  private int advanceTransfers() throws IOException {
     long nowNanos = clock.nanos();
     int sent = 0;
     List<Long> stalled = new ArrayList<>();
-    for (Map.Entry<Long, SnapshotSending> each : sendings.entrySet()) {
+    for (Map.Entry<Long, OutgoingSnapshot> each : transfers.entrySet()) {
       if (each.getValue().hasStalled(nowNanos)) {
         stalled.add(each.getKey());
       } else {
-        each.getValue().repeat(nowNanos);
+        each.getValue().probeIfOverdue(nowNanos);
       }
     }
     for (long to : stalled) {
@@ -284,10 +285,10 @@ public final class Snapshotter implements Agent {
 
   /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */
   private boolean sendOne(long nowNanos) throws IOException {
-    SnapshotSending next = null;
-    for (SnapshotSending each : sendings.values()) {
+    OutgoingSnapshot next = null;
+    for (OutgoingSnapshot each : transfers.values()) {
       boolean inTurn = next == null || (next.to() <= servedLast && each.to() > servedLast);
-      if (inTurn && each.wantsToSend()) {
+      if (inTurn && each.canSend()) {
         next = each;
       }
     }
@@ -295,7 +296,7 @@ public final class Snapshotter implements Agent {
       return false;
     }
     if (!rate.allows(nowNanos)) {
-      sendings.values().forEach(held -> held.held(nowNanos));
+      transfers.values().forEach(held -> held.throttled(nowNanos));
       return false;
     }
     servedLast = next.to();
@@ -323,16 +324,16 @@ public final class Snapshotter implements Agent {
   }
 
   @Override
-  public boolean hasMail() {
-    return inbox.hasMail();
+  public boolean hasWork() {
+    return inbox.hasMessages();
   }
 
   @Override
   public long deadlineNanos() {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
-    for (SnapshotSending sending : sendings.values()) {
+    for (OutgoingSnapshot sending : transfers.values()) {
       deadline = Math.min(deadline, sending.deadlineNanos());
-      if (sending.wantsToSend()) {
+      if (sending.canSend()) {
         deadline = Math.min(deadline, rate.freeNanos());
       }
     }
@@ -343,14 +344,14 @@ public final class Snapshotter implements Agent {
   @Override
   public void close() {
     inbox.close();
-    SnapshotWriting underWay = writing;
-    if (underWay != null) {
-      underWay.giveUp();
+    SnapshotWriteTask inProgress = writing;
+    if (inProgress != null) {
+      inProgress.cancel();
     }
     try {
       scrubber.close();
       receiving.abort();
-      for (Iterator<SnapshotSending> all = sendings.values().iterator(); all.hasNext(); ) {
+      for (Iterator<OutgoingSnapshot> all = transfers.values().iterator(); all.hasNext(); ) {
         all.next().close();
         all.remove();
       }

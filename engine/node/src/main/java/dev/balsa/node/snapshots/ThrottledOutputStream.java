@@ -10,7 +10,7 @@ import java.io.OutputStream;
  */
 final class ThrottledOutputStream extends OutputStream {
   /** The number of bytes between pauses. */
-  static final int PIECE_BYTES = 1 << 20;
+  static final int CHUNK_BYTES = 1 << 20;
 
   /** The action to run between chunks. */
   @FunctionalInterface
@@ -29,7 +29,7 @@ final class ThrottledOutputStream extends OutputStream {
   private final NanoClock clock;
   private final Pause pause;
   private long begunNanos;
-  private int pieceBytes;
+  private int chunkBytes;
 
   /**
    * Creates a stream whose first chunk starts now.
@@ -54,20 +54,20 @@ final class ThrottledOutputStream extends OutputStream {
     int from = offset;
     int left = length;
     while (left > 0) {
-      int some = Math.min(left, PIECE_BYTES - pieceBytes);
+      int some = Math.min(left, CHUNK_BYTES - chunkBytes);
       out.write(bytes, from, some);
       from += some;
       left -= some;
-      pieceBytes += some;
-      if (pieceBytes == PIECE_BYTES) {
-        endPiece();
+      chunkBytes += some;
+      if (chunkBytes == CHUNK_BYTES) {
+        endChunk();
       }
     }
   }
 
-  private void endPiece() throws IOException {
-    pause.pause(begunNanos + (long) (pieceBytes * 1e9 / bytesPerSecond));
-    pieceBytes = 0;
+  private void endChunk() throws IOException {
+    pause.pause(begunNanos + (long) (chunkBytes * 1e9 / bytesPerSecond));
+    chunkBytes = 0;
     begunNanos = clock.nanos();
   }
 }

@@ -24,7 +24,7 @@ public final class SendQueue<T extends QueuedMessage> {
   private final long overtakeNanos;
   private long sequence;
   private long weight;
-  private boolean crowded;
+  private boolean congested;
 
   /**
    * Creates an empty queue.
@@ -62,7 +62,7 @@ public final class SendQueue<T extends QueuedMessage> {
     if (first == null || other == null) {
       return first == null ? other : first;
     }
-    boolean overtakes = crowded && nowNanos - first.addedNanos >= overtakeNanos;
+    boolean overtakes = congested && nowNanos - first.addedNanos >= overtakeNanos;
     return overtakes || first.sequence < other.sequence ? first : other;
   }
 
@@ -98,6 +98,6 @@ public final class SendQueue<T extends QueuedMessage> {
 
   /** Records that the link cannot accept more data for now. */
   public void settle() {
-    crowded = !isEmpty();
+    congested = !isEmpty();
   }
 }

@@ -17,7 +17,7 @@ public interface Agent extends AutoCloseable {
   int doWork();
 
   /** Returns whether work is available before the deadline. */
-  boolean hasMail();
+  boolean hasWork();
 
   /**
    * Returns the latest time for the next turn if no message arrives, by the node's {@link

@@ -24,10 +24,10 @@ public interface AgentRunner {
   boolean isAlive();
 
   /** Returns the top non-JDK stack frame of the agent's thread, for reporting a stuck thread. */
-  String whereabouts();
+  String describeLocation();
 
   /** Returns the top non-JDK stack frame of the given thread. */
-  static String whereabouts(Thread thread) {
+  static String describeLocation(Thread thread) {
     for (StackTraceElement frame : thread.getStackTrace()) {
       if (!frame.getClassName().startsWith("java.") && !frame.getClassName().startsWith("jdk.")) {
         return thread.getName() + " is in " + frame;

@@ -42,15 +42,15 @@ final class CoreThread implements AgentRunner {
   private final Parker parker = new Parker();
 
   /** The dedicated thread initially holds the gate, so no visitor can enter before startup. */
-  private final Arrivals arrivals = new Arrivals(true);
+  private final CombiningGate gate = new CombiningGate(true);
 
   /** True if a visitor has handed the core to the dedicated thread. */
-  private volatile boolean given = true;
+  private volatile boolean handedOff = true;
 
   /** True if a thread that must not run the core has enqueued a message. */
-  private volatile boolean wanted;
+  private volatile boolean wakeRequested;
 
-  private volatile @Nullable Thread inside;
+  private volatile @Nullable Thread holder;
   private volatile long deadlineNanos = Long.MIN_VALUE;
 
   /** The time until which the dedicated thread sleeps, or {@link #AWAKE}. */
@@ -70,13 +70,13 @@ final class CoreThread implements AgentRunner {
 
   @Override
   public void wake() {
-    if (arrivals.join()) {
+    if (gate.join()) {
       return;
     }
     if (!mayVisit()) {
-      wanted = true;
+      wakeRequested = true;
       parker.wake();
-    } else if (arrivals.enter()) {
+    } else if (gate.enter()) {
       turn(VISITOR_ROUNDS_MAX);
     }
   }
@@ -100,16 +100,16 @@ final class CoreThread implements AgentRunner {
   private void turn(int roundsMax) {
     try {
       for (int round = 0; round < roundsMax; round++) {
-        inside = Thread.currentThread();
-        int seen = arrivals.seen();
+        holder = Thread.currentThread();
+        int seen = gate.seen();
         core.doWork();
         long nextNanos = core.deadlineNanos();
         deadlineNanos = nextNanos;
-        if (lifecycle.isRunning() && (core.hasMail() || nextNanos <= clock.nanos())) {
+        if (lifecycle.isRunning() && (core.hasWork() || nextNanos <= clock.nanos())) {
           continue;
         }
-        inside = null;
-        if (arrivals.leave(seen)) {
+        holder = null;
+        if (gate.leave(seen)) {
           if (nextNanos < sleepsUntilNanos || !lifecycle.isRunning()) {
             parker.wake();
           }
@@ -121,8 +121,8 @@ final class CoreThread implements AgentRunner {
       // visitor.
       lifecycle.fail(thrown);
     }
-    inside = null;
-    given = true;
+    holder = null;
+    handedOff = true;
     parker.wake();
   }
 
@@ -134,14 +134,14 @@ final class CoreThread implements AgentRunner {
         if (Thread.interrupted()) {
           LOGGER.log(System.Logger.Level.DEBUG, "ignored an interrupt of {0}", thread);
         }
-        if (takesCore()) {
+        if (tryAcquire()) {
           turn(ALL_ROUNDS);
         } else {
           sleep();
         }
       }
     } finally {
-      while (!given && !arrivals.enter()) {
+      while (!handedOff && !gate.enter()) {
         LockSupport.parkNanos(PAUSE_NANOS);
       }
       core.close();
@@ -149,16 +149,16 @@ final class CoreThread implements AgentRunner {
   }
 
   /** Acquires the gate if the dedicated thread has work, and returns whether it did. */
-  private boolean takesCore() {
-    if (given) {
-      given = false;
+  private boolean tryAcquire() {
+    if (handedOff) {
+      handedOff = false;
       return true;
     }
-    if (!wanted && clock.nanos() < deadlineNanos) {
+    if (!wakeRequested && clock.nanos() < deadlineNanos) {
       return false;
     }
-    wanted = false;
-    return arrivals.enter();
+    wakeRequested = false;
+    return gate.enter();
   }
 
   private void sleep() {
@@ -168,13 +168,13 @@ final class CoreThread implements AgentRunner {
       // earlier deadlines.
       long untilNanos = deadlineNanos;
       sleepsUntilNanos = untilNanos;
-      if (given || wanted || deadlineNanos != untilNanos || !lifecycle.isRunning()) {
+      if (handedOff || wakeRequested || deadlineNanos != untilNanos || !lifecycle.isRunning()) {
         return;
       }
       long waitNanos = untilNanos - clock.nanos();
       if (waitNanos > 0) {
         parker.park(waitNanos);
-      } else if (arrivals.seen() != 0) {
+      } else if (gate.seen() != 0) {
         // The thread that holds the gate will handle the deadline in its next round.
         parker.park(PAUSE_NANOS);
       }
@@ -187,7 +187,7 @@ final class CoreThread implements AgentRunner {
   @Override
   public boolean isCurrent() {
     Thread caller = Thread.currentThread();
-    return caller.equals(thread) || caller.equals(inside);
+    return caller.equals(thread) || caller.equals(holder);
   }
 
   @Override
@@ -196,8 +196,8 @@ final class CoreThread implements AgentRunner {
   }
 
   @Override
-  public String whereabouts() {
-    Thread visitor = inside;
-    return AgentRunner.whereabouts(visitor == null ? thread : visitor);
+  public String describeLocation() {
+    Thread visitor = holder;
+    return AgentRunner.describeLocation(visitor == null ? thread : visitor);
   }
 }

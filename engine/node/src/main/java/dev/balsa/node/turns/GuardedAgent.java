@@ -7,18 +7,18 @@ package dev.balsa.node.turns;
 public final class GuardedAgent implements Agent {
   private final Agent agent;
   private final Lifecycle lifecycle;
-  private final Runnable ended;
+  private final Runnable onClosed;
   private boolean closed;
 
   /**
    * Wraps an agent.
    *
-   * @param ended called on the closing thread once the agent is closed
+   * @param onClosed called on the closing thread once the agent is closed
    */
-  public GuardedAgent(Agent agent, Lifecycle lifecycle, Runnable ended) {
+  public GuardedAgent(Agent agent, Lifecycle lifecycle, Runnable onClosed) {
     this.agent = agent;
     this.lifecycle = lifecycle;
-    this.ended = ended;
+    this.onClosed = onClosed;
   }
 
   @Override
@@ -35,8 +35,8 @@ public final class GuardedAgent implements Agent {
   }
 
   @Override
-  public boolean hasMail() {
-    return agent.hasMail() && lifecycle.isRunning();
+  public boolean hasWork() {
+    return agent.hasWork() && lifecycle.isRunning();
   }
 
   @Override
@@ -56,7 +56,7 @@ public final class GuardedAgent implements Agent {
       try {
         agent.close();
       } finally {
-        ended.run();
+        onClosed.run();
       }
     }
   }

@@ -19,16 +19,16 @@ public final class Lifecycle {
   private static final System.Logger LOGGER = AsyncLogger.of(Lifecycle.class);
 
   /** The marker for a normal stop. */
-  private static final Object ON_PURPOSE = new Object();
+  private static final Object NORMAL_STOP = new Object();
 
   private final long member;
   private final Observers observers;
 
   /**
-   * Null while the node is running; then the exception that stopped it, or {@link #ON_PURPOSE}. The
-   * exception is not wrapped, so that a node can stop even when it is out of memory.
+   * Null while the node is running; then the exception that stopped it, or {@link #NORMAL_STOP}.
+   * The exception is not wrapped, so that a node can stop even when it is out of memory.
    */
-  private final AtomicReference<@Nullable Object> ending = new AtomicReference<>();
+  private final AtomicReference<@Nullable Object> stopCause = new AtomicReference<>();
 
   /** Set once, before the node is used by more than one thread. */
   private List<AgentRunner> runners = List.of();
@@ -40,17 +40,17 @@ public final class Lifecycle {
   }
 
   /** Sets the runners to wake when the node stops, so that they close their agents. */
-  public void wakes(List<AgentRunner> newRunners) {
+  public void setRunners(List<AgentRunner> newRunners) {
     runners = List.copyOf(newRunners);
   }
 
   /** Returns whether the node is running. */
   public boolean isRunning() {
-    return ending.get() == null;
+    return stopCause.get() == null;
   }
 
   public NodeStatus.Phase phase() {
-    return switch (ending.get()) {
+    return switch (stopCause.get()) {
       case null -> NodeStatus.Phase.RUNNING;
       case RemovedException removed -> NodeStatus.Phase.REMOVED;
       case Throwable cause -> NodeStatus.Phase.FAILED;
@@ -60,7 +60,7 @@ public final class Lifecycle {
 
   /** Returns the exception that stopped the node, or null if it is running or stopped normally. */
   public @Nullable Throwable failure() {
-    return ending.get() instanceof Throwable cause ? cause : null;
+    return stopCause.get() instanceof Throwable cause ? cause : null;
   }
 
   /** Returns a message for clients that explains why the node rejects requests. */
@@ -76,7 +76,7 @@ public final class Lifecycle {
 
   /** Stops the node normally. */
   public void stop() {
-    end(ON_PURPOSE);
+    end(NORMAL_STOP);
   }
 
   /** Stops the node because of an error. Only the first call has an effect. */
@@ -110,7 +110,7 @@ public final class Lifecycle {
   }
 
   private boolean end(Object how) {
-    boolean first = ending.compareAndSet(null, how);
+    boolean first = stopCause.compareAndSet(null, how);
     for (int i = 0; i < runners.size(); i++) {
       runners.get(i).wake();
     }

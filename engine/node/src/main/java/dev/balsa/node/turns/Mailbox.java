@@ -31,7 +31,7 @@ public final class Mailbox<T> {
   /** The result of {@link #offer}. */
   public enum Outcome {
     /** The message was enqueued. */
-    TAKEN,
+    ACCEPTED,
     /** The message was rejected because its lane is full. */
     FULL,
     /** The message was rejected because the mailbox is closed. */
@@ -44,7 +44,7 @@ public final class Mailbox<T> {
    * @param eventsMax the maximum number of queued messages
    * @param bytesMax the maximum number of queued bytes; an empty lane always accepts one message
    */
-  public record Bounds(int eventsMax, long bytesMax) {}
+  public record Limits(int eventsMax, long bytesMax) {}
 
   /*
    * The queue is double-buffered: producers fill one array under the lock while the consumer
@@ -71,11 +71,11 @@ public final class Mailbox<T> {
 
   /** The number and size of the queued messages in one lane. Guarded by the mailbox's lock. */
   private static final class Load {
-    private final Bounds bounds;
+    private final Limits bounds;
     private int events;
     private long bytes;
 
-    Load(Bounds bounds) {
+    Load(Limits bounds) {
       this.bounds = bounds;
     }
 
@@ -95,26 +95,26 @@ public final class Mailbox<T> {
   }
 
   /** Creates an empty mailbox. */
-  public Mailbox(Bounds peers, Bounds clients) {
+  public Mailbox(Limits peers, Limits clients) {
     this.peers = new Load(peers);
     this.clients = new Load(clients);
   }
 
   /** Creates a mailbox for internal messages only. */
   public Mailbox() {
-    this(new Bounds(0, 0), new Bounds(0, 0));
+    this(new Limits(0, 0), new Limits(0, 0));
   }
 
   /** Sets the runner to wake when a message arrives. */
-  public void wakes(AgentRunner newRunner) {
+  public void setRunner(AgentRunner newRunner) {
     runner = newRunner;
   }
 
   /**
    * Prevents matching external messages from waking the consumer. Called by the consumer.
    *
-   * @param kind the messages to hold back, or null to lift the hold, after which {@link #hasMail}
-   *     reports any held messages
+   * @param kind the messages to hold back, or null to lift the hold, after which {@link
+   *     #hasMessages} reports any held messages
    */
   public void hold(@Nullable Predicate<? super T> kind) {
     heldBack = kind;
@@ -140,10 +140,10 @@ public final class Mailbox<T> {
    *
    * @param size the size of the message in bytes
    */
-  public Outcome offer(Lane lane, T mail, long size) {
-    Outcome outcome = enqueue(lane, mail, size);
-    if (outcome == Outcome.TAKEN) {
-      announce(mail);
+  public Outcome offer(Lane lane, T message, long size) {
+    Outcome outcome = enqueue(lane, message, size);
+    if (outcome == Outcome.ACCEPTED) {
+      announce(message);
     }
     return outcome;
   }
@@ -152,7 +152,7 @@ public final class Mailbox<T> {
    * Like {@link #offer}, but does not wake the consumer. The caller must then call {@link
    * #announce}.
    */
-  public Outcome enqueue(Lane lane, T mail, long size) {
+  public Outcome enqueue(Lane lane, T message, long size) {
     Load load = lane == Lane.PEER ? peers : clients;
     synchronized (lock) {
       if (closed) {
@@ -161,17 +161,17 @@ public final class Mailbox<T> {
       if (!load.take(size)) {
         return Outcome.FULL;
       }
-      put(mail);
+      put(message);
     }
-    return Outcome.TAKEN;
+    return Outcome.ACCEPTED;
   }
 
   /** Wakes the consumer for an enqueued message, unless the message is held back. */
-  public void announce(T mail) {
+  public void announce(T message) {
     // Read this after adding the message: a consumer that lifts the hold concurrently checks for
     // messages afterward.
     Predicate<? super T> waits = heldBack;
-    if (waits == null || !waits.test(mail)) {
+    if (waits == null || !waits.test(message)) {
       wake(true);
     }
   }
@@ -181,8 +181,8 @@ public final class Mailbox<T> {
    *
    * @return false if the mailbox is closed and the message was not added
    */
-  public boolean add(T mail) {
-    return addAll(List.of(mail), true);
+  public boolean add(T message) {
+    return addAll(List.of(message), true);
   }
 
   /**
@@ -191,30 +191,30 @@ public final class Mailbox<T> {
    * @param now whether to wake the consumer; if false, the messages wait for the next drain
    * @return false if the mailbox is closed and nothing was added
    */
-  public boolean addAll(List<? extends T> mail, boolean now) {
+  public boolean addAll(List<? extends T> message, boolean now) {
     synchronized (lock) {
       if (closed) {
         return false;
       }
-      for (int i = 0; i < mail.size(); i++) {
-        put(mail.get(i));
+      for (int i = 0; i < message.size(); i++) {
+        put(message.get(i));
       }
     }
     wake(now);
     return true;
   }
 
-  private void put(T mail) {
+  private void put(T message) {
     int count = waiting;
     if (count == filling.length) {
       filling = Arrays.copyOf(filling, 2 * count);
     }
-    filling[count] = mail;
+    filling[count] = message;
     waiting = count + 1;
   }
 
   /** Returns whether there are messages that are not held back. */
-  public boolean hasMail() {
+  public boolean hasMessages() {
     return waiting > 0 && (urgent || heldBack == null);
   }
 

@@ -32,14 +32,14 @@ public final class Observers {
   private static final System.Logger LOGGER = AsyncLogger.of(Observers.class);
 
   /** An observer and whether it has thrown. Only its first exception is logged. */
-  private record Watching(NodeObserver observer, AtomicBoolean hasThrown) {}
+  private record Registration(NodeObserver observer, AtomicBoolean hasThrown) {}
 
-  private final List<Watching> all;
+  private final List<Registration> all;
   private final NodeTimings timings = new NodeTimings();
   private final Map<Counter, LongAdder> counts = new EnumMap<>(Counter.class);
 
   public Observers(List<NodeObserver> observers) {
-    this.all = observers.stream().map(each -> new Watching(each, new AtomicBoolean())).toList();
+    this.all = observers.stream().map(each -> new Registration(each, new AtomicBoolean())).toList();
     for (Counter counter : Counter.values()) {
       counts.put(counter, new LongAdder());
     }
@@ -66,7 +66,7 @@ public final class Observers {
   }
 
   public void started(NodeSettings settings, Recovered recovered, long nowNanos) {
-    tell(
+    publish(
         new NodeEvent.Started(
             settings.member(),
             settings.configuration(),
@@ -97,13 +97,13 @@ public final class Observers {
           add(Counter.LEADERS_SEEN, changed.leader() == HardState.NONE ? 0 : 1);
         }
         case Effect.Proposed proposed -> add(Counter.PROPOSALS, proposed.count());
-        case Effect.Refused refused -> add(Counter.REFUSALS, 1);
+        case Effect.Refused rejected -> add(Counter.REFUSALS, 1);
         case Effect.ReadReady ready -> add(Counter.READS, 1);
         default -> {}
       }
     }
     if (!all.isEmpty()) {
-      tell(new NodeEvent.TurnEnded(nowNanos, state.get(), events, effects));
+      publish(new NodeEvent.TurnEnded(nowNanos, state.get(), events, effects));
     }
   }
 
@@ -115,52 +115,52 @@ public final class Observers {
       add(Counter.LOG_BYTES, entries.get(i).payload().length());
     }
     if (!all.isEmpty()) {
-      tell(new NodeEvent.Persisted(write));
+      publish(new NodeEvent.Persisted(write));
     }
   }
 
   public void applied(Entry entry, Bytes result) {
     add(Counter.APPLIED, 1);
     if (!all.isEmpty()) {
-      tell(new NodeEvent.Applied(entry, result));
+      publish(new NodeEvent.Applied(entry, result));
     }
   }
 
   public void restored(SnapshotMeta meta) {
     add(Counter.SNAPSHOTS_RESTORED, 1);
-    tell(new NodeEvent.Restored(meta));
+    publish(new NodeEvent.Restored(meta));
   }
 
   public void snapshotArrived(NodeEvent.SnapshotArrived arrived) {
     add(Counter.SNAPSHOT_BYTES_RECEIVED, arrived.sentBytes());
     add(Counter.SNAPSHOT_BYTES_REUSED, arrived.reusedBytes());
-    tell(arrived);
+    publish(arrived);
   }
 
   public void diskFull(boolean full) {
     add(Counter.DISK_FULL, full ? 1 : 0);
-    tell(new NodeEvent.DiskFull(full));
+    publish(new NodeEvent.DiskFull(full));
   }
 
   public void diverged(Divergence divergence) {
-    tell(new NodeEvent.Diverged(divergence));
+    publish(new NodeEvent.Diverged(divergence));
   }
 
   void failed(Throwable cause) {
-    tell(new NodeEvent.Failed(cause));
+    publish(new NodeEvent.Failed(cause));
   }
 
-  private void tell(NodeEvent event) {
+  private void publish(NodeEvent event) {
     for (int i = 0; i < all.size(); i++) {
-      Watching watching = all.get(i);
+      Registration registration = all.get(i);
       try {
-        watching.observer().on(event);
+        registration.observer().on(event);
       } catch (Throwable thrown) {
-        if (watching.hasThrown().compareAndSet(false, true)) {
+        if (registration.hasThrown().compareAndSet(false, true)) {
           LOGGER.log(
               System.Logger.Level.WARNING,
               "observer "
-                  + watching.observer().getClass().getName()
+                  + registration.observer().getClass().getName()
                   + " threw an exception; its further exceptions will not be logged",
               thrown);
         }

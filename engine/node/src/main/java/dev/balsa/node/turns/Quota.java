@@ -4,26 +4,26 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A limited amount from which requests acquire and release shares. Thread-safe. */
 public final class Quota {
-  private final long most;
-  private final AtomicLong taken = new AtomicLong();
+  private final long limit;
+  private final AtomicLong used = new AtomicLong();
 
-  public Quota(long most) {
-    this.most = most;
+  public Quota(long limit) {
+    this.limit = limit;
   }
 
   /** Acquires the given amount if it is available. */
-  public boolean take(long amount) {
-    long sum = taken.addAndGet(amount);
-    if (sum > most) {
-      taken.addAndGet(-amount);
+  public boolean tryAcquire(long amount) {
+    long sum = used.addAndGet(amount);
+    if (sum > limit) {
+      used.addAndGet(-amount);
       return false;
     }
     return true;
   }
 
   /** Acquires an amount of any size if the quota is otherwise unused. */
-  public boolean takeAlone(long amount) {
-    return taken.compareAndSet(0, amount);
+  public boolean tryAcquireIfUnused(long amount) {
+    return used.compareAndSet(0, amount);
   }
 
   /**
@@ -31,17 +31,17 @@ public final class Quota {
    *
    * @return the amount still in use
    */
-  public long give(long amount) {
-    return taken.addAndGet(-amount);
+  public long release(long amount) {
+    return used.addAndGet(-amount);
   }
 
   /** Returns the amount in use. */
-  public long taken() {
-    return taken.get();
+  public long used() {
+    return used.get();
   }
 
   /** Returns the limit. */
-  public long most() {
-    return most;
+  public long limit() {
+    return limit;
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result type
  */
 public abstract sealed class Request<T extends @Nullable Object> extends CompletableFuture<T>
-    implements ConsensusMail, ApplierMail {
+    implements ConsensusMessage, ApplierMessage {
   private final long deadlineNanos;
   private final Quota quota;
   private final long cost;
@@ -51,9 +51,9 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
   }
 
   /** Completes the request with its result. */
-  public final void succeed(T answer) {
+  public final void succeed(T result) {
     release();
-    complete(answer);
+    complete(result);
   }
 
   /** Fails the request. Has no effect if it has already completed. */
@@ -63,14 +63,14 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
   }
 
   @Override
-  public void drop(String why) {
-    fail(RefusalText.stopped(why));
+  public void drop(String reason) {
+    fail(RequestErrors.stopped(reason));
   }
 
   final void release() {
     if (open) {
       open = false;
-      quota.give(cost);
+      quota.release(cost);
     }
   }
 
@@ -114,7 +114,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
       return command;
     }
 
-    /** Returns the term in which the command was appended. Valid only after {@link #filed}. */
+    /** Returns the term in which the command was appended. Valid only after {@link #appended}. */
     public long term() {
       return term;
     }
@@ -129,7 +129,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
      *
      * @param others earlier proposals at the same index
      */
-    public void filed(long newTerm, @Nullable Proposal others) {
+    public void appended(long newTerm, @Nullable Proposal others) {
       term = newTerm;
       next = others;
     }
@@ -183,24 +183,24 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
   /** A read from the state machine. */
   public static final class Query<T extends @Nullable Object> extends Request<T> {
     private final Consistency consistency;
-    private final long askedNanos;
-    private final LongFunction<T> question;
+    private final long requestedNanos;
+    private final LongFunction<T> reader;
 
     /**
      * Creates a read.
      *
-     * @param question the query, which receives {@link ReadResult#staleMillis}
+     * @param reader the query, which receives {@link ReadResult#staleMillis}
      */
     public Query(
         Consistency consistency,
-        LongFunction<T> question,
-        long askedNanos,
+        LongFunction<T> reader,
+        long requestedNanos,
         long deadlineNanos,
         Quota quota) {
       super(deadlineNanos, quota, 1);
       this.consistency = consistency;
-      this.question = question;
-      this.askedNanos = askedNanos;
+      this.reader = reader;
+      this.requestedNanos = requestedNanos;
     }
 
     public Consistency consistency() {
@@ -208,15 +208,15 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
 
     /** Returns the time at which the client made the request. */
-    public long askedNanos() {
-      return askedNanos;
+    public long requestedNanos() {
+      return requestedNanos;
     }
 
     /** Runs the query and completes with its result or exception. */
-    public void ask(long staleMillis) {
+    public void execute(long staleMillis) {
       release();
       try {
-        complete(question.apply(staleMillis));
+        complete(reader.apply(staleMillis));
       } catch (Throwable thrown) {
         completeExceptionally(thrown);
       }

@@ -51,15 +51,15 @@ public interface Scheduler {
     /** Preallocates log segments. */
     SEGMENTS("segments");
 
-    private final String word;
+    private final String threadSuffix;
 
     Duty(String word) {
-      this.word = word;
+      this.threadSuffix = word;
     }
 
     /** Returns the suffix used in thread names. */
-    public String word() {
-      return word;
+    public String threadSuffix() {
+      return threadSuffix;
     }
   }
 }

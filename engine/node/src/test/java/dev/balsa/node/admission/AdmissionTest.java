@@ -1,8 +1,8 @@
 package dev.balsa.node.admission;
 
-import static dev.balsa.node.admission.RefusalReason.DIRECTORY_CHANGED;
-import static dev.balsa.node.admission.RefusalReason.OTHER_BEGINNING;
-import static dev.balsa.node.admission.RefusalReason.SECOND_LIFE;
+import static dev.balsa.node.admission.RejectionReason.DIRECTORY_CHANGED;
+import static dev.balsa.node.admission.RejectionReason.OTHER_BEGINNING;
+import static dev.balsa.node.admission.RejectionReason.SECOND_LIFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Configuration;
@@ -38,14 +38,14 @@ class AdmissionTest {
     return new Hello(from, 0, to, named, "");
   }
 
-  private static Verdict judge(Admission judge, Hello hello) {
-    return judge.judge(hello, Certified.NOT_ASKED, Former.NONE, 0);
+  private static Verdict check(Admission admission, Hello hello) {
+    return admission.checkInbound(hello, CertificateCheck.NONE, ExistingConnection.NONE, 0);
   }
 
-  private static void assertRefused(Verdict verdict, RefusalReason reason) {
+  private static void assertRejected(Verdict verdict, RejectionReason reason) {
     assertThat(verdict)
         .isInstanceOfSatisfying(
-            Verdict.Refuse.class, refuse -> assertThat(refuse.reason()).isEqualTo(reason));
+            Verdict.Reject.class, reject -> assertThat(reject.reason()).isEqualTo(reason));
   }
 
   /**
@@ -56,57 +56,73 @@ class AdmissionTest {
   void differentlyBootstrappedClustersRejectEachOther() {
     Admission alone = member(1, 11);
     Admission second = member(2, 123);
-    assertRefused(judge(alone, second.hello(1)), OTHER_BEGINNING);
-    assertRefused(judge(second, alone.hello(2)), OTHER_BEGINNING);
+    assertRejected(check(alone, second.hello(1)), OTHER_BEGINNING);
+    assertRejected(check(second, alone.hello(2)), OTHER_BEGINNING);
     assertThat(alone.known()).isEmpty();
-    assertThat(judge(member(3, 123), second.hello(3))).isInstanceOf(Verdict.Admit.class);
+    assertThat(check(member(3, 123), second.hello(3))).isInstanceOf(Verdict.Admit.class);
   }
 
   @Test
   void joiningMemberAdoptsBootstrapId() {
     Admission joins = member(2, 0);
-    assertThat(judge(joins, hello(identity(1, 1, 11), 2, false))).isInstanceOf(Verdict.Admit.class);
+    assertThat(check(joins, hello(identity(1, 1, 11), 2, false))).isInstanceOf(Verdict.Admit.class);
     assertThat(joins.bootstrapId()).as("not added yet").isZero();
-    assertThat(judge(joins, hello(identity(1, 1, 11), 2, true))).isInstanceOf(Verdict.Admit.class);
+    assertThat(check(joins, hello(identity(1, 1, 11), 2, true))).isInstanceOf(Verdict.Admit.class);
     assertThat(joins.bootstrapId()).isEqualTo(11);
     assertThat(joins.hello(3).identity().bootstrapId()).isEqualTo(11);
-    assertRefused(judge(joins, hello(identity(3, 1, 12), 2, true)), OTHER_BEGINNING);
+    assertRejected(check(joins, hello(identity(3, 1, 12), 2, true)), OTHER_BEGINNING);
   }
 
   /** Otherwise an emptied member that starts with a newer member list could never rejoin. */
   @Test
   void checksDirectoryBeforeBootstrapId() {
-    Admission judge = member(1, 11);
-    judge(judge, hello(identity(2, 1, 11), 1, true));
-    assertRefused(judge(judge, hello(identity(2, 2, 12), 1, true)), DIRECTORY_CHANGED);
+    Admission admission = member(1, 11);
+    check(admission, hello(identity(2, 1, 11), 1, true));
+    assertRejected(check(admission, hello(identity(2, 2, 12), 1, true)), DIRECTORY_CHANGED);
   }
 
   /** Member 2 connects once, and then member 3 is replaced more often than there are slots. */
   @Test
   void retainsVoterAfterManyReplacementsOfAnother() {
-    Admission judge = member(1, 11);
-    judge.configured(0, new Configuration(List.of(1L, 2L, 3L)));
-    judge(judge, hello(identity(2, 1, 11), 1, true));
+    Admission admission = member(1, 11);
+    admission.configured(0, new Configuration(List.of(1L, 2L, 3L)));
+    check(admission, hello(identity(2, 1, 11), 1, true));
     for (int back = 0; back < 2 * KnownPeer.MAX; back++) {
       long third = MemberId.successor(3, new Random(back)::nextLong);
-      judge.configured(0, new Configuration(List.of(1L, 2L, third)));
-      judge(judge, hello(identity(third, 1, 11), 1, true));
+      admission.configured(0, new Configuration(List.of(1L, 2L, third)));
+      check(admission, hello(identity(third, 1, 11), 1, true));
     }
-    Admission later = new Admission(identity(1, 1, 11), 0, MEMBERS, judge.known(), KnownPeer.MAX);
-    assertRefused(judge(later, hello(identity(2, 2, 11), 1, true)), DIRECTORY_CHANGED);
+    Admission later =
+        new Admission(identity(1, 1, 11), 0, MEMBERS, admission.known(), KnownPeer.MAX);
+    assertRejected(check(later, hello(identity(2, 2, 11), 1, true)), DIRECTORY_CHANGED);
   }
 
   @Test
   void probesEarlierIncarnationBeforeAdmittingLaterOne() {
-    Admission judge = member(1, 11);
-    judge(judge, hello(identity(2, 1, 11), 1, true));
+    Admission admission = member(1, 11);
+    check(admission, hello(identity(2, 1, 11), 1, true));
     Identity later = new Identity(7, 2, 102, 2, List.of(6L, 5L), 11);
     Hello hello = hello(later, 1, true);
-    assertThat(judge.judge(hello, Certified.NOT_ASKED, new Former(1, Former.Sign.AWAITED), 0))
-        .isInstanceOf(Verdict.AskFormer.class);
-    assertRefused(
-        judge.judge(hello, Certified.NOT_ASKED, new Former(1, Former.Sign.GIVEN), 0), SECOND_LIFE);
-    assertThat(judge.judge(hello, Certified.NOT_ASKED, new Former(1, Former.Sign.MISSING), 0))
+    assertThat(
+            admission.checkInbound(
+                hello,
+                CertificateCheck.NONE,
+                new ExistingConnection(1, ExistingConnection.Liveness.PENDING),
+                0))
+        .isInstanceOf(Verdict.ProbeExisting.class);
+    assertRejected(
+        admission.checkInbound(
+            hello,
+            CertificateCheck.NONE,
+            new ExistingConnection(1, ExistingConnection.Liveness.ALIVE),
+            0),
+        SECOND_LIFE);
+    assertThat(
+            admission.checkInbound(
+                hello,
+                CertificateCheck.NONE,
+                new ExistingConnection(1, ExistingConnection.Liveness.DEAD),
+                0))
         .isEqualTo(new Verdict.Admit(true, false));
   }
 }

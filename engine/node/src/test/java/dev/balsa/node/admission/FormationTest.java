@@ -49,7 +49,7 @@ class FormationTest {
   private boolean accepts(Member to, Member from) {
     Hello hello = from.admission().hello(to.id());
     boolean accepted =
-        to.admission().judge(hello, Certified.NOT_ASKED, Former.NONE, nowNanos)
+        to.admission().checkInbound(hello, CertificateCheck.NONE, ExistingConnection.NONE, nowNanos)
             instanceof Verdict.Admit;
     if (accepted) {
       assertThat(to.bootstrapId()).isPositive().isEqualTo(from.bootstrapId());

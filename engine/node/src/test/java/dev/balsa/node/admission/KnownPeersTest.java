@@ -83,7 +83,7 @@ class KnownPeersTest {
 
   @Test
   void limitsPeersInMemory() {
-    meet(1, KnownPeers.MET_MAX);
+    meet(1, KnownPeers.SEEN_MAX);
     peers.configured(0, voting(1));
     assertThat(kept()).contains(1L);
     meet(1000, 1000);

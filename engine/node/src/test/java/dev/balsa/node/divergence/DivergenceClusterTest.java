@@ -9,8 +9,8 @@ import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.node.driver.TurnedCluster;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,61 +25,63 @@ public class DivergenceClusterTest {
 
   @TempDir Path directory;
 
-  private final Map<Long, Long> bentAt = new HashMap<>();
+  private final Map<Long, Long> faultIndexes = new HashMap<>();
 
   /** A state machine that returns one wrong result on demand. */
-  private final class Bent extends ListMachine {
+  private final class FaultyMachine extends ListMachine {
     private final long id;
 
-    Bent(long id) {
+    FaultyMachine(long id) {
       this.id = id;
     }
 
     @Override
     public Bytes apply(Entry entry) {
-      Bytes answer = super.apply(entry);
-      if (bentAt.replace(id, 0L, entry.index())) {
+      Bytes response = super.apply(entry);
+      if (faultIndexes.replace(id, 0L, entry.index())) {
         return Bytes.utf8("member " + id + " is wrong");
       }
-      return answer;
+      return response;
     }
   }
 
-  private TurnedCluster cluster(int size, long seed, SnapshotLimits snapshots) {
-    return new TurnedCluster(directory, size, seed, snapshots, BETWEEN, Bent::new);
+  private SteppedCluster cluster(int size, long seed, SnapshotLimits snapshots) {
+    return new SteppedCluster(directory, size, seed, snapshots, BETWEEN, FaultyMachine::new);
   }
 
-  private static void write(TurnedCluster cluster, String what) {
-    CompletableFuture<Bytes> answer = cluster.leader().propose(what + " " + "x".repeat(60));
-    cluster.until("the request completes", answer::isDone);
-    resultOf(answer);
+  private static void write(SteppedCluster cluster, String what) {
+    CompletableFuture<Bytes> response = cluster.leader().propose(what + " " + "x".repeat(60));
+    cluster.until("the request completes", response::isDone);
+    resultOf(response);
   }
 
-  private static void writes(TurnedCluster cluster, int count) {
+  private static void writes(SteppedCluster cluster, int count) {
     for (int i = 0; i < count; i++) {
       write(cluster, "write " + i);
     }
   }
 
   /** Makes a member return a wrong result for the next command. */
-  private void bend(TurnedCluster cluster, long id) {
-    bentAt.put(id, 0L);
+  private void injectFault(SteppedCluster cluster, long id) {
+    faultIndexes.put(id, 0L);
     write(cluster, "bent");
-    cluster.until("it is applied", () -> bentAt.getOrDefault(id, 0L) > 0);
+    cluster.until("it is applied", () -> faultIndexes.getOrDefault(id, 0L) > 0);
   }
 
-  private Divergence found(TurnedCluster cluster, Member odd) {
-    while (odd.failure() == null) {
+  private Divergence found(SteppedCluster cluster, Member diverged) {
+    while (diverged.failure() == null) {
       CompletableFuture<Bytes> any = cluster.leader().propose("go on " + "x".repeat(60));
       cluster.until(
           "the write completes or the divergence is detected",
-          () -> any.isDone() || odd.failure() != null);
-      cluster.pass(50);
+          () -> any.isDone() || diverged.failure() != null);
+      cluster.advance(50);
     }
-    assertThat(odd.failure()).isInstanceOf(DivergedException.class);
-    Divergence found = ((DivergedException) odd.failure()).divergence();
-    assertThat(found.oddOnes()).containsExactly(odd.id());
-    assertThat(found.index()).as("the first multiple").isEqualTo(next(bentAt.get(odd.id())));
+    assertThat(diverged.failure()).isInstanceOf(DivergedException.class);
+    Divergence found = ((DivergedException) diverged.failure()).divergence();
+    assertThat(found.divergedMembers()).containsExactly(diverged.id());
+    assertThat(found.index())
+        .as("the first multiple")
+        .isEqualTo(next(faultIndexes.get(diverged.id())));
     assertThat(found.equalIndex()).isEqualTo(found.index() - BETWEEN);
     return found;
   }
@@ -90,15 +92,15 @@ public class DivergenceClusterTest {
 
   @Test
   void divergedFollowerStopsAndRecoversOnRestart() {
-    try (TurnedCluster cluster = cluster(3, 11, SnapshotLimits.STANDARD)) {
+    try (SteppedCluster cluster = cluster(3, 11, SnapshotLimits.DEFAULT)) {
       writes(cluster, 2 * BETWEEN);
-      Member odd = cluster.follower();
-      bend(cluster, odd.id());
-      found(cluster, odd);
-      cluster.kill(odd.id());
-      Member again = cluster.start(odd.id());
+      Member diverged = cluster.follower();
+      injectFault(cluster, diverged.id());
+      found(cluster, diverged);
+      cluster.kill(diverged.id());
+      Member again = cluster.start(diverged.id());
       writes(cluster, 3 * BETWEEN);
-      cluster.pass(2000);
+      cluster.advance(2000);
       assertThat(again.failure()).isNull();
       assertThat(again.machine().applied()).isEqualTo(cluster.leader().machine().applied());
     }
@@ -106,53 +108,53 @@ public class DivergenceClusterTest {
 
   @Test
   void divergedLeaderStopsAndOthersContinue() {
-    try (TurnedCluster cluster = cluster(3, 12, SnapshotLimits.STANDARD)) {
+    try (SteppedCluster cluster = cluster(3, 12, SnapshotLimits.DEFAULT)) {
       writes(cluster, 2 * BETWEEN);
-      Member odd = cluster.leader();
-      bend(cluster, odd.id());
-      found(cluster, odd);
-      cluster.kill(odd.id());
+      Member diverged = cluster.leader();
+      injectFault(cluster, diverged.id());
+      found(cluster, diverged);
+      cluster.kill(diverged.id());
       writes(cluster, BETWEEN);
-      assertThat(cluster.leader().id()).isNotEqualTo(odd.id());
+      assertThat(cluster.leader().id()).isNotEqualTo(diverged.id());
     }
   }
 
   @Test
   void divergenceSurvivesSnapshotsAndRestarts() {
-    try (TurnedCluster cluster = cluster(3, 13, OFTEN)) {
+    try (SteppedCluster cluster = cluster(3, 13, OFTEN)) {
       writes(cluster, 2 * BETWEEN);
-      Member odd = cluster.follower();
-      long other = 6 - odd.id() - cluster.leader().id();
+      Member diverged = cluster.follower();
+      long other = 6 - diverged.id() - cluster.leader().id();
       // Without a majority no member stops, so the differing one takes a snapshot of its state.
       cluster.kill(other);
-      bend(cluster, odd.id());
-      while (odd.log().start().index() < bentAt.get(odd.id())) {
+      injectFault(cluster, diverged.id());
+      while (diverged.log().start().index() < faultIndexes.get(diverged.id())) {
         writes(cluster, 1);
       }
-      assertThat(odd.failure()).isNull();
-      cluster.kill(odd.id());
+      assertThat(diverged.failure()).isNull();
+      cluster.kill(diverged.id());
       cluster.start(other);
-      Member again = cluster.start(odd.id());
+      Member again = cluster.start(diverged.id());
       while (again.failure() == null) {
         writes(cluster, 1);
-        cluster.pass(100);
+        cluster.advance(100);
       }
       assertThat(again.failure())
           .isInstanceOfSatisfying(
               DivergedException.class,
-              e -> assertThat(e.divergence().oddOnes()).containsExactly(odd.id()));
+              e -> assertThat(e.divergence().divergedMembers()).containsExactly(diverged.id()));
     }
   }
 
   @Test
   void noMemberStopsWithoutMajority() {
-    try (TurnedCluster cluster = cluster(3, 14, SnapshotLimits.STANDARD)) {
+    try (SteppedCluster cluster = cluster(3, 14, SnapshotLimits.DEFAULT)) {
       writes(cluster, 2 * BETWEEN);
-      bentAt.put(1L, 0L);
-      bentAt.put(2L, 0L);
+      faultIndexes.put(1L, 0L);
+      faultIndexes.put(2L, 0L);
       write(cluster, "bent twice");
       writes(cluster, 3 * BETWEEN);
-      cluster.pass(2000);
+      cluster.advance(2000);
       cluster.members.values().forEach(each -> assertThat(each.failure()).isNull());
     }
   }

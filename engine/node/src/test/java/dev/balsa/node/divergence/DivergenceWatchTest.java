@@ -29,17 +29,17 @@ class DivergenceWatchTest {
   private static final Configuration THREE = new Configuration(List.of(1L, 2L, 3L));
 
   private final RecordingTransport transport = new RecordingTransport();
-  private final List<Divergence> said = new ArrayList<>();
+  private final List<Divergence> reported = new ArrayList<>();
   private final Observers observers =
       Observers.of(event -> {
         if (event instanceof NodeEvent.Diverged(Divergence divergence)) {
-          said.add(divergence);
+          reported.add(divergence);
         }
       });
   private final Lifecycle lifecycle = new Lifecycle(1, observers);
   private final StateHashes own = new StateHashes();
-  private final DivergenceWatch watch =
-      new DivergenceWatch(
+  private final DivergenceDetector watch =
+      new DivergenceDetector(
           NodeSettings.of(1, THREE, 1), THREE, own, transport, observers, lifecycle);
 
   private static PeerMessage.StateHashes hashes(long... indexesAndHashes) {
@@ -59,7 +59,7 @@ class DivergenceWatchTest {
     return new Divergence(equalIndex, index, hashes, agreed);
   }
 
-  private static Sent tells(long to, Divergence divergence) {
+  private static Sent notification(long to, Divergence divergence) {
     return new Sent(to, new StateDiffers(divergence));
   }
 
@@ -100,27 +100,27 @@ class DivergenceWatchTest {
   void reportsNothingForEqualStates() {
     leads();
     has(10, 7, 20, 8);
-    watch.take(2, hashes(10, 7));
-    watch.take(3, hashes(20, 8, 30, 9));
+    watch.handle(2, hashes(10, 7));
+    watch.handle(3, hashes(20, 8, 30, 9));
     assertThat(transport.taken()).isEmpty();
-    assertThat(said).isEmpty();
+    assertThat(reported).isEmpty();
   }
 
   @Test
   void notifiesAllAndStopsNoneWithoutMajority() {
     leads();
     has(10, 7, 20, 8, 30, 9);
-    watch.take(3, hashes(10, 7, 20, 66, 30, 67));
+    watch.handle(3, hashes(10, 7, 20, 66, 30, 67));
     Divergence open = divergence(10, 20, null, 1, 8, 3, 66);
-    assertThat(said).containsExactly(open);
-    assertThat(transport.taken()).containsExactly(tells(3, open));
-    watch.take(2, hashes(10, 7, 20, 77));
+    assertThat(reported).containsExactly(open);
+    assertThat(transport.taken()).containsExactly(notification(3, open));
+    watch.handle(2, hashes(10, 7, 20, 77));
     Divergence all = divergence(10, 20, null, 1, 8, 2, 77, 3, 66);
-    assertThat(transport.taken()).containsExactly(tells(2, all), tells(3, all));
-    assertThat(said).containsExactly(open, all);
-    watch.take(2, hashes(10, 7, 20, 77));
-    assertThat(said).as("once per pair").hasSize(2);
-    assertThat(open.oddOnes()).isEmpty();
+    assertThat(transport.taken()).containsExactly(notification(2, all), notification(3, all));
+    assertThat(reported).containsExactly(open, all);
+    watch.handle(2, hashes(10, 7, 20, 77));
+    assertThat(reported).as("once per pair").hasSize(2);
+    assertThat(open.divergedMembers()).isEmpty();
     assertThat(lifecycle.isRunning()).isTrue();
   }
 
@@ -128,12 +128,12 @@ class DivergenceWatchTest {
   void identifiesDivergedMemberOnceMajorityAgrees() {
     leads();
     has(10, 7, 20, 8, 30, 9);
-    watch.take(2, hashes(10, 7, 20, 8));
-    watch.take(3, hashes(10, 7, 20, 66, 30, 67));
+    watch.handle(2, hashes(10, 7, 20, 8));
+    watch.handle(3, hashes(10, 7, 20, 66, 30, 67));
     Divergence found = divergence(10, 20, 8L, 1, 8, 2, 8, 3, 66);
-    assertThat(found.oddOnes()).containsExactly(3L);
-    assertThat(said).containsExactly(found);
-    assertThat(transport.taken()).containsExactly(tells(2, found), tells(3, found));
+    assertThat(found.divergedMembers()).containsExactly(3L);
+    assertThat(reported).containsExactly(found);
+    assertThat(transport.taken()).containsExactly(notification(2, found), notification(3, found));
     assertThat(lifecycle.isRunning()).isTrue();
   }
 
@@ -141,52 +141,54 @@ class DivergenceWatchTest {
   void reportsOnlyNewDivergences() {
     leads();
     has(20, 8);
-    watch.take(3, hashes(20, 66));
+    watch.handle(3, hashes(20, 66));
     has(30, 9);
-    watch.take(3, hashes(30, 67));
-    assertThat(said).extracting(Divergence::index).containsExactly(20L);
-    watch.take(3, hashes(20, 8, 30, 9));
+    watch.handle(3, hashes(30, 67));
+    assertThat(reported).extracting(Divergence::index).containsExactly(20L);
+    watch.handle(3, hashes(20, 8, 30, 9));
     has(40, 10);
-    watch.take(3, hashes(30, 9, 40, 68));
-    assertThat(said).extracting(Divergence::equalIndex).containsExactly(0L, 30L);
+    watch.handle(3, hashes(30, 9, 40, 68));
+    assertThat(reported).extracting(Divergence::equalIndex).containsExactly(0L, 30L);
   }
 
   @Test
   void findsSecondDivergenceAfterUndecidedOne() {
     leads();
     has(10, 7, 20, 8);
-    watch.take(2, hashes(10, 66, 20, 67));
-    assertThat(said).hasSize(1);
+    watch.handle(2, hashes(10, 66, 20, 67));
+    assertThat(reported).hasSize(1);
     transport.taken();
-    watch.take(3, hashes(20, 77));
+    watch.handle(3, hashes(20, 77));
     Divergence all = divergence(0, 20, null, 1, 8, 2, 67, 3, 77);
     assertThat(transport.taken())
         .containsExactly(
-            tells(2, divergence(0, 10, null, 1, 7, 2, 66)), tells(2, all), tells(3, all));
-    assertThat(said).hasSize(2).contains(all);
+            notification(2, divergence(0, 10, null, 1, 7, 2, 66)),
+            notification(2, all),
+            notification(3, all));
+    assertThat(reported).hasSize(2).contains(all);
   }
 
   @Test
   void findsMajorityAfterFirstDifference() {
     leads();
     has(10, 7, 20, 8);
-    watch.take(3, hashes(10, 66, 20, 67));
+    watch.handle(3, hashes(10, 66, 20, 67));
     transport.taken();
-    watch.take(2, hashes(20, 8));
+    watch.handle(2, hashes(20, 8));
     Divergence found = divergence(0, 20, 8L, 1, 8, 2, 8, 3, 67);
-    assertThat(transport.taken()).contains(tells(3, found));
+    assertThat(transport.taken()).contains(notification(3, found));
   }
 
   @Test
   void divergedLeaderNotifiesOthersAndStops() {
     leads();
     has(10, 66);
-    watch.take(2, hashes(10, 7));
+    watch.handle(2, hashes(10, 7));
     assertThat(lifecycle.isRunning()).isTrue();
     transport.taken();
-    watch.take(3, hashes(10, 7));
+    watch.handle(3, hashes(10, 7));
     Divergence found = divergence(0, 10, 7L, 1, 66, 2, 7, 3, 7);
-    assertThat(transport.taken()).containsExactly(tells(2, found), tells(3, found));
+    assertThat(transport.taken()).containsExactly(notification(2, found), notification(3, found));
     assertThat(lifecycle.failure())
         .isInstanceOfSatisfying(
             DivergedException.class, e -> assertThat(e.divergence()).isEqualTo(found));
@@ -196,16 +198,16 @@ class DivergenceWatchTest {
   void countsOnlyCurrentVoters() {
     leads();
     has(10, 7);
-    watch.take(2, hashes(10, 66));
-    watch.take(4, hashes(10, 7));
-    watch.take(5, hashes(10, 7));
-    assertThat(said).hasSize(3).allSatisfy(each -> assertThat(each.agreed()).isNull());
+    watch.handle(2, hashes(10, 66));
+    watch.handle(4, hashes(10, 7));
+    watch.handle(5, hashes(10, 7));
+    assertThat(reported).hasSize(3).allSatisfy(each -> assertThat(each.majorityHash()).isNull());
     transport.taken();
     watch.changed(
         new Effect.ConfigurationChanged(9, new Configuration(List.of(1L, 4L, 5L)), false));
-    watch.take(5, hashes(10, 7));
+    watch.handle(5, hashes(10, 7));
     Divergence found = divergence(0, 10, 7L, 1, 7, 2, 66, 4, 7, 5, 7);
-    assertThat(transport.taken()).contains(tells(2, found));
+    assertThat(transport.taken()).contains(notification(2, found));
   }
 
   @Test
@@ -218,29 +220,29 @@ class DivergenceWatchTest {
             false));
     leads();
     has(10, 7);
-    watch.take(2, hashes(10, 7));
-    watch.take(4, hashes(10, 66));
-    watch.take(5, hashes(10, 67));
-    assertThat(said).hasSize(2).allSatisfy(each -> assertThat(each.agreed()).isNull());
+    watch.handle(2, hashes(10, 7));
+    watch.handle(4, hashes(10, 66));
+    watch.handle(5, hashes(10, 67));
+    assertThat(reported).hasSize(2).allSatisfy(each -> assertThat(each.majorityHash()).isNull());
     transport.taken();
-    watch.take(5, hashes(10, 7));
+    watch.handle(5, hashes(10, 7));
     assertThat(transport.taken())
-        .contains(tells(4, divergence(0, 10, 7L, 1, 7, 2, 7, 4, 66, 5, 7)));
+        .contains(notification(4, divergence(0, 10, 7L, 1, 7, 2, 7, 4, 66, 5, 7)));
   }
 
   @Test
   void notifiedMemberStopsOnlyIfHashStillMatches() {
     has(10, 66);
     follows();
-    watch.take(3, new StateDiffers(divergence(0, 10, 7L, 1, 66, 2, 7, 3, 7)));
-    watch.take(2, new StateDiffers(divergence(0, 10, 7L, 1, 65, 2, 7, 3, 7)));
-    watch.take(2, new StateDiffers(divergence(0, 20, 7L, 1, 66, 2, 7, 3, 7)));
-    assertThat(said).isEmpty();
-    watch.take(2, new StateDiffers(divergence(0, 10, null, 1, 66, 2, 7)));
-    watch.take(2, new StateDiffers(divergence(0, 10, 66L, 1, 66, 2, 66, 3, 7)));
-    assertThat(said).hasSize(2);
+    watch.handle(3, new StateDiffers(divergence(0, 10, 7L, 1, 66, 2, 7, 3, 7)));
+    watch.handle(2, new StateDiffers(divergence(0, 10, 7L, 1, 65, 2, 7, 3, 7)));
+    watch.handle(2, new StateDiffers(divergence(0, 20, 7L, 1, 66, 2, 7, 3, 7)));
+    assertThat(reported).isEmpty();
+    watch.handle(2, new StateDiffers(divergence(0, 10, null, 1, 66, 2, 7)));
+    watch.handle(2, new StateDiffers(divergence(0, 10, 66L, 1, 66, 2, 66, 3, 7)));
+    assertThat(reported).hasSize(2);
     assertThat(lifecycle.isRunning()).isTrue();
-    watch.take(2, new StateDiffers(divergence(5, 10, 7L, 1, 66, 2, 7, 3, 7)));
+    watch.handle(2, new StateDiffers(divergence(5, 10, 7L, 1, 66, 2, 7, 3, 7)));
     assertThat(lifecycle.failure())
         .isInstanceOf(DivergedException.class)
         .hasMessageContaining("member 1 has diverged from the majority")
@@ -252,14 +254,14 @@ class DivergenceWatchTest {
   void ignoresHashesFromDisconnectedMembersAndEarlierTerms() {
     leads();
     has(10, 7);
-    watch.take(2, hashes(10, 66));
+    watch.handle(2, hashes(10, 66));
     watch.disconnected(2);
-    watch.take(3, hashes(10, 66));
+    watch.handle(3, hashes(10, 66));
     assertThat(lifecycle.isRunning()).isTrue();
     watch.changed(new Effect.RoleChanged(RoleName.FOLLOWER, 2));
-    watch.take(2, hashes(10, 66));
+    watch.handle(2, hashes(10, 66));
     watch.changed(new Effect.RoleChanged(RoleName.LEADER, 3));
-    watch.take(2, hashes(10, 66));
+    watch.handle(2, hashes(10, 66));
     assertThat(lifecycle.isRunning()).isTrue();
   }
 

@@ -20,10 +20,10 @@ class HashedMachineTest {
   private static final int EVERY = 10;
 
   /** A stateless state machine that computes its results with the given function. */
-  private record Answering(UnaryOperator<Bytes> answer) implements StateMachine {
+  private record FunctionMachine(UnaryOperator<Bytes> response) implements StateMachine {
     @Override
     public Bytes apply(Entry entry) {
-      return answer.apply(entry.payload());
+      return response.apply(entry.payload());
     }
 
     @Override
@@ -40,8 +40,8 @@ class HashedMachineTest {
   private final StateHashes hashes = new StateHashes();
   private final HashedMachine machine = machine(command -> command, hashes);
 
-  private static HashedMachine machine(UnaryOperator<Bytes> answer, StateHashes hashes) {
-    return new HashedMachine(new Answering(answer), EVERY, hashes);
+  private static HashedMachine machine(UnaryOperator<Bytes> response, StateHashes hashes) {
+    return new HashedMachine(new FunctionMachine(response), EVERY, hashes);
   }
 
   private static Entry command(long index) {

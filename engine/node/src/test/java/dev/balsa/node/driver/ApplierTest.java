@@ -1,7 +1,7 @@
 package dev.balsa.node.driver;
 
-import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
+import static dev.balsa.node.Requests.assertResult;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.Requests.proposal;
 import static dev.balsa.node.Requests.query;
@@ -26,11 +26,11 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.Requests;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ApplierMail.Committed;
-import dev.balsa.node.turns.ApplierMail.Ended;
-import dev.balsa.node.turns.ApplierMail.Filed;
-import dev.balsa.node.turns.ApplierMail.Ready;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ApplierMessage.Appended;
+import dev.balsa.node.turns.ApplierMessage.Committed;
+import dev.balsa.node.turns.ApplierMessage.Failed;
+import dev.balsa.node.turns.ApplierMessage.Ready;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
@@ -69,12 +69,12 @@ class ApplierTest {
   @BeforeEach
   void open() throws IOException {
     log =
-        SegmentedLog.open(FileDisk.at(directory), LogSettings.STANDARD.withSizes(1 << 16, 1 << 12));
+        SegmentedLog.open(FileDisk.at(directory), LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12));
     NodeSettings settings =
         NodeSettings.of(1, new Configuration(List.of(1L)), 7)
             .withLimits(
                 new NodeLimits(
-                    NodeLimits.STANDARD.queues(),
+                    NodeLimits.DEFAULT.queues(),
                     1024,
                     new NodeLimits.Timeouts(1000, 10_000, 50, 1000, 2000)));
     applier =
@@ -101,7 +101,7 @@ class ApplierTest {
     log.sync();
   }
 
-  private void hand(ApplierMail... mail) {
+  private void hand(ApplierMessage... mail) {
     mailboxes.applier().addAll(List.of(mail), true);
   }
 
@@ -148,20 +148,20 @@ class ApplierTest {
     append(1, 1, "", "a", "b");
     Proposal a = proposal("a");
     Proposal b = proposal("b");
-    hand(new Filed(2, 1, List.of(a, b)), new Committed(2));
+    hand(new Appended(2, 1, List.of(a, b)), new Committed(2));
     turnUntilIdle();
-    assertAnswer(a, "1");
+    assertResult(a, "1");
     assertThat(b).isNotDone();
     hand(new Committed(3));
     turnUntilIdle();
-    assertAnswer(b, "2");
+    assertResult(b, "2");
   }
 
   @Test
   void proposalOverwrittenByAnotherTermIsLost() throws IOException {
     append(2, 1, "other");
     Proposal proposal = proposal("mine");
-    hand(new Filed(1, 1, List.of(proposal)), new Committed(1));
+    hand(new Appended(1, 1, List.of(proposal)), new Committed(1));
     turnUntilIdle();
     assertNotDone(proposal, Reason.LOST);
   }
@@ -209,7 +209,7 @@ class ApplierTest {
   void b51ApplyExceptionPropagatesWithoutAcknowledgment() throws IOException {
     append(1, 1, "a", "poison", "b");
     Proposal poison = proposal("poison");
-    hand(new Filed(2, 1, List.of(poison)), new Committed(3));
+    hand(new Appended(2, 1, List.of(poison)), new Committed(3));
     assertThatThrownBy(applier::doWork)
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("the state machine cannot apply entry 2 of term 1: poisoned")
@@ -227,7 +227,7 @@ class ApplierTest {
     append(1, 1, "a");
     Proposal proposal = proposal("a", clock.nanos() + 1_000_000_000);
     Query<String> read = query("r", clock.nanos() + 1_000_000_000);
-    hand(new Filed(1, 1, List.of(proposal)), new Ready(1, List.of(read)));
+    hand(new Appended(1, 1, List.of(proposal)), new Ready(1, List.of(read)));
     turnUntilIdle();
     assertThat(applier.deadlineNanos()).isEqualTo(clock.nanos() + 50_000_000);
     clock.advanceMillis(999);
@@ -242,7 +242,7 @@ class ApplierTest {
   @Test
   void completesRequestsThatFailedEarlier() {
     Proposal proposal = proposal("a");
-    hand(new Ended(List.of(proposal), new NotDone(Reason.NO_LEADER, "there is no leader")));
+    hand(new Failed(List.of(proposal), new NotDone(Reason.NO_LEADER, "there is no leader")));
     turnUntilIdle();
     assertNotDone(proposal, Reason.NO_LEADER);
   }
@@ -259,15 +259,15 @@ class ApplierTest {
   void closeCompletesAllRequests() {
     Proposal filed = proposal("filed");
     Query<String> waiting = query("waiting");
-    hand(new Filed(1, 1, List.of(filed)), new Ready(1, List.of(waiting)));
+    hand(new Appended(1, 1, List.of(filed)), new Ready(1, List.of(waiting)));
     turnUntilIdle();
     Proposal unread = proposal("unread");
     Query<String> local = query("local");
     Proposal ended = proposal("ended");
     hand(
-        new Filed(2, 1, List.of(unread)),
+        new Appended(2, 1, List.of(unread)),
         local,
-        new Ended(List.of(ended), new NotDone(Reason.OVERLOADED, "too much")));
+        new Failed(List.of(ended), new NotDone(Reason.OVERLOADED, "too much")));
     lifecycle.stop();
     applier.close();
     assertUnknown(filed);

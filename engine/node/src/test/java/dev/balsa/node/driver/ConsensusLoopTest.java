@@ -12,7 +12,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeEvent;
@@ -29,10 +29,10 @@ import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.Requests;
 import dev.balsa.node.ScriptedCore;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.divergence.DivergenceWatch;
+import dev.balsa.node.divergence.DivergenceDetector;
 import dev.balsa.node.divergence.StateHashes;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
@@ -61,7 +61,7 @@ class ConsensusLoopTest {
   private final RecordingTransport transport = new RecordingTransport();
   private final Mailboxes mailboxes =
       new Mailboxes(
-          new Mailbox<>(new Mailbox.Bounds(100, 1 << 20), new Mailbox.Bounds(100, 1 << 20)),
+          new Mailbox<>(new Mailbox.Limits(100, 1 << 20), new Mailbox.Limits(100, 1 << 20)),
           new Mailbox<>(),
           new Mailbox<>(),
           new Mailbox<>());
@@ -91,7 +91,7 @@ class ConsensusLoopTest {
               lifecycle),
           new AtomicLong(1)::getAndIncrement,
           new ListMachine(),
-          new DivergenceWatch(
+          new DivergenceDetector(
               NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7),
               new Configuration(List.of(1L, 2L, 3L)),
               new StateHashes(),
@@ -123,7 +123,7 @@ class ConsensusLoopTest {
   }
 
   private void arrive(long from, PeerMessage message) {
-    mailboxes.consensus().offer(Mailbox.Lane.PEER, new ConsensusMail.Arrived(from, message), 1);
+    mailboxes.consensus().offer(Mailbox.Lane.PEER, new ConsensusMessage.Arrived(from, message), 1);
   }
 
   private static <T> List<T> drained(Mailbox<T> mailbox) {
@@ -147,7 +147,7 @@ class ConsensusLoopTest {
   void oneTurnProcessesAllMessages() {
     Message grant = new Message.RequestVoteResponse(2, 1, 5, true);
     arrive(2, new PeerMessage.Consensus(grant));
-    mailboxes.consensus().add(new ConsensusMail.Done(new Event.Persisted(3)));
+    mailboxes.consensus().add(new ConsensusMessage.Done(new Event.Persisted(3)));
     turn();
     assertThat(core.turns).hasSize(2);
     assertThat(core.lastTurn()).containsExactly(new Event.Received(grant), new Event.Persisted(3));
@@ -175,7 +175,9 @@ class ConsensusLoopTest {
     turn(new Effect.Proposed(2, 11, 1, 5));
     assertThat(drained(mailboxes.applier()).stream().map(Object::getClass))
         .containsExactly(
-            ApplierMail.Committed.class, ApplierMail.Filed.class, ApplierMail.Filed.class);
+            ApplierMessage.Committed.class,
+            ApplierMessage.Appended.class,
+            ApplierMessage.Appended.class);
   }
 
   @Test
@@ -183,7 +185,7 @@ class ConsensusLoopTest {
     lead();
     client(proposal("a"));
     AtomicInteger woken = new AtomicInteger();
-    mailboxes.applier().wakes(new RecordingRunner(woken::incrementAndGet));
+    mailboxes.applier().setRunner(new RecordingRunner(woken::incrementAndGet));
     turn(new Effect.Commit(9), new Effect.Proposed(1, 10, 1, 5));
     assertThat(woken).hasPositiveValue();
   }
@@ -201,7 +203,7 @@ class ConsensusLoopTest {
           askedNanos[0] = clock.nanos();
           client(query("answer"));
         };
-    while (askedNanos[0] == 0 || mailboxes.consensus().hasMail()) {
+    while (askedNanos[0] == 0 || mailboxes.consensus().hasMessages()) {
       loop.doWork();
     }
     assertThat(core.lastTurn()).containsExactly(new Event.Read(1));
@@ -218,7 +220,7 @@ class ConsensusLoopTest {
     clock.advanceMillis(50);
     turn(new Effect.ReadReady(1, 12));
     assertThat(drained(mailboxes.applier()))
-        .containsExactly(new ApplierMail.Ready(12, List.of(query)));
+        .containsExactly(new ApplierMessage.Ready(12, List.of(query)));
   }
 
   @Test
@@ -240,7 +242,7 @@ class ConsensusLoopTest {
     assertThat(core.lastTurn()).isEmpty();
     assertThat(transport.taken())
         .containsExactly(
-            new Sent(3, new ForwardedProposalResponse(77, Refusal.UNREADABLE, 0, 0, 0)));
+            new Sent(3, new ForwardedProposalResponse(77, Rejection.UNREADABLE, 0, 0, 0)));
   }
 
   @Test
@@ -248,11 +250,12 @@ class ConsensusLoopTest {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"))));
     arrive(3, new ForwardedRead(78));
     turn(
-        new Effect.Refused(1, Refusal.NOT_LEADER, 2), new Effect.Refused(2, Refusal.NOT_LEADER, 2));
+        new Effect.Refused(1, Rejection.NOT_LEADER, 2),
+        new Effect.Refused(2, Rejection.NOT_LEADER, 2));
     assertThat(transport.taken())
         .containsExactly(
-            new Sent(3, new ForwardedProposalResponse(77, Refusal.NOT_LEADER, 0, 0, 2)),
-            new Sent(3, new ForwardedReadResponse(78, Refusal.NOT_LEADER, 0, 2)));
+            new Sent(3, new ForwardedProposalResponse(77, Rejection.NOT_LEADER, 0, 0, 2)),
+            new Sent(3, new ForwardedReadResponse(78, Rejection.NOT_LEADER, 0, 2)));
   }
 
   @Test

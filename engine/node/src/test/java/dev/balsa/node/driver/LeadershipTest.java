@@ -1,7 +1,7 @@
 package dev.balsa.node.driver;
 
-import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
+import static dev.balsa.node.Requests.assertResult;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +16,7 @@ import dev.balsa.node.NodeLimits;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.ReadResult;
 import dev.balsa.node.RequestException.NotDone.Reason;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LeadershipTest {
   @TempDir Path directory;
 
-  private TurnedCluster cluster(int size) {
-    return new TurnedCluster(directory, size, 4711);
+  private SteppedCluster cluster(int size) {
+    return new SteppedCluster(directory, size, 4711);
   }
 
   private static CompletableFuture<ReadResult<List<String>>> read(Member member, Consistency how) {
@@ -41,21 +41,21 @@ class LeadershipTest {
 
   @Test
   void transfersLeadershipToTarget() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       long next = cluster.follower().id();
       CompletableFuture<Long> over = leader.node().transferLeadership(next);
       CompletableFuture<Bytes> held = leader.propose("held");
       cluster.until("both requests complete", () -> over.isDone() && held.isDone());
       assertThat(over).isCompletedWithValue(next);
-      assertAnswer(held, "1");
+      assertResult(held, "1");
       assertThat(cluster.leader().id()).isEqualTo(next);
     }
   }
 
   @Test
   void rejectedTransferReportsReason() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       CompletableFuture<Long> elsewhere = follower.node().transferLeadership(leader.id());
@@ -71,7 +71,7 @@ class LeadershipTest {
 
   @Test
   void failedTransferIsUnknownAndLeaderContinues() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       cluster.kill(follower.id());
@@ -80,13 +80,13 @@ class LeadershipTest {
       cluster.until("both requests complete", () -> over.isDone() && held.isDone());
       assertUnknown(over);
       assertThat(Await.failure(over)).hasMessageContaining("is accepting proposals again");
-      assertAnswer(held, "1");
+      assertResult(held, "1");
     }
   }
 
   @Test
   void stoppingNodeFailsTransfers() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       CompletableFuture<Long> over = leader.node().transferLeadership(follower.id());
@@ -96,11 +96,11 @@ class LeadershipTest {
     }
   }
 
-  private static Predicate<PeerMessage> counts(AtomicInteger words) {
+  private static Predicate<PeerMessage> counts(AtomicInteger timeoutNowCount) {
     return message -> {
       if (message instanceof PeerMessage.Consensus consensus
           && consensus.message() instanceof Message.TimeoutNow) {
-        words.incrementAndGet();
+        timeoutNowCount.incrementAndGet();
       }
       return false;
     };
@@ -121,12 +121,12 @@ class LeadershipTest {
   @Test
   @SystemTest
   void transferOnCloseCanBeDisabled() {
-    NodeLimits never = RealTimers.LIMITS.withHandOver(0);
+    NodeLimits never = RealTimers.LIMITS.withTransferTimeout(0);
     try (ThreadCluster cluster = ThreadCluster.of(directory, 3, RealTimers.STABLE_LEADER, never)) {
-      AtomicInteger words = new AtomicInteger();
-      cluster.network.lose(counts(words));
+      AtomicInteger timeoutNowCount = new AtomicInteger();
+      cluster.network.lose(counts(timeoutNowCount));
       cluster.stop(cluster.leader().id());
-      assertThat(words).hasValue(0);
+      assertThat(timeoutNowCount).hasValue(0);
     }
   }
 
@@ -135,7 +135,7 @@ class LeadershipTest {
   void singleMemberClosesWithoutTransfer() {
     try (ThreadCluster cluster = ThreadCluster.of(directory, 1)) {
       RaftNode only = cluster.leader().node();
-      assertThat(only.handOver()).isCompleted();
+      assertThat(only.transferBeforeClose()).isCompleted();
       only.close();
     }
   }
@@ -143,7 +143,7 @@ class LeadershipTest {
   /** Uses voters 1 to 3 and learner 4, with one follower stalled. */
   @Test
   void stalledFollowerDoesNotDelayReads() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       cluster.join(4);
       CompletableFuture<MembershipView> added =
@@ -151,7 +151,7 @@ class LeadershipTest {
       cluster.until("the learner is added", added::isDone);
       cluster.until("the learner follows the leader", () -> cluster.agreed() == leader.id());
       Member still = cluster.member(leader.id() % 3 + 1);
-      cluster.still.add(still.id());
+      cluster.stalled.add(still.id());
       long before = cluster.clock.nanos();
       for (Member member : cluster.members.values()) {
         if (!member.equals(still)) {
@@ -161,13 +161,13 @@ class LeadershipTest {
         }
       }
       assertThat(cluster.clock.nanos()).isEqualTo(before);
-      cluster.still.clear();
+      cluster.stalled.clear();
     }
   }
 
   @Test
   void rejectsLeaseReadsByDefault() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       CompletableFuture<?> atLeader = read(cluster.leader(), Consistency.LEASE);
       CompletableFuture<?> atFollower = read(cluster.follower(), Consistency.LEASE);
       cluster.settle();
@@ -179,7 +179,7 @@ class LeadershipTest {
 
   @Test
   void linearizableReadIsNotStale() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       var read = read(cluster.follower(), Consistency.LINEARIZABLE);
       cluster.until("answered", read::isDone);
       assertThat(read).isCompletedWithValue(new ReadResult<>(List.of(), 0));
@@ -188,14 +188,14 @@ class LeadershipTest {
 
   @Test
   void localReadReportsKnownStaleness() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       var early = read(follower, Consistency.LOCAL);
       cluster.settle();
       assertThat(early).isCompletedWithValue(new ReadResult<>(List.of(), ReadResult.UNKNOWN));
       var fresh = read(follower, Consistency.LINEARIZABLE);
       cluster.until("answered", fresh::isDone);
-      cluster.pass(70);
+      cluster.advance(70);
       var late = read(follower, Consistency.LOCAL);
       cluster.settle();
       assertThat(resultOf(late).staleMillis()).isBetween(70L, 100L);
@@ -204,16 +204,16 @@ class LeadershipTest {
 
   @Test
   void boundedReadIsLocalWithinBoundAndConfirmedBeyondIt() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member follower = cluster.follower();
       var first = read(follower, Consistency.bounded(100));
       cluster.until("confirmed", first::isDone);
       cluster.network.isolate(follower.id());
-      cluster.pass(50);
+      cluster.advance(50);
       var alone = read(follower, Consistency.bounded(100));
       cluster.settle();
       assertThat(resultOf(alone).staleMillis()).isBetween(50L, 100L);
-      cluster.pass(60);
+      cluster.advance(60);
       var late = read(follower, Consistency.bounded(100));
       cluster.until("ended", late::isDone);
       assertNotDone(late, Reason.NO_LEADER);

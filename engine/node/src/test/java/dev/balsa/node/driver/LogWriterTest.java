@@ -16,7 +16,7 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.FaultyDisk;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.RecordingTransport;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogWriterTest {
   private static final LogSettings SETTINGS =
-      LogSettings.STANDARD.withSizes(1 << 16, 1 << 12).withMemory(1 << 16, 0);
+      LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12).withMemory(1 << 16, 0);
 
   private static final long PAUSE_NANOS = 800_000_000;
 
@@ -95,8 +95,8 @@ class LogWriterTest {
         sequence, sequence == 1 ? new HardState(1, 2) : null, entries, thenSend);
   }
 
-  private List<ConsensusMail> done() {
-    List<ConsensusMail> mail = new ArrayList<>();
+  private List<ConsensusMessage> done() {
+    List<ConsensusMessage> mail = new ArrayList<>();
     mailboxes.consensus().drain(mail);
     return mail;
   }
@@ -124,7 +124,7 @@ class LogWriterTest {
             RecordingTransport.sent(answer(3)),
             "persisted 3",
             RecordingTransport.sent(answer(4)));
-    assertThat(done()).containsExactly(new ConsensusMail.Done(new Event.Persisted(3)));
+    assertThat(done()).containsExactly(new ConsensusMessage.Done(new Event.Persisted(3)));
     assertThat(log.durableIndex()).isEqualTo(4);
   }
 
@@ -164,10 +164,10 @@ class LogWriterTest {
     assertThat(writer.doWork()).isEqualTo(4);
     assertThat(done())
         .containsExactly(
-            new ConsensusMail.Done(new Event.Persisted(2)),
-            new ConsensusMail.Done(new Event.LogRead(3, 2, List.of(entry(2, 1)))),
-            new ConsensusMail.Done(new Event.LogRead(2, 4, List.of(entry(4, 1)))),
-            new ConsensusMail.Done(new Event.LogRead(2, 9, List.of())));
+            new ConsensusMessage.Done(new Event.Persisted(2)),
+            new ConsensusMessage.Done(new Event.LogRead(3, 2, List.of(entry(2, 1)))),
+            new ConsensusMessage.Done(new Event.LogRead(2, 4, List.of(entry(4, 1)))),
+            new ConsensusMessage.Done(new Event.LogRead(2, 9, List.of())));
   }
 
   @Test
@@ -178,7 +178,7 @@ class LogWriterTest {
     writer.doWork();
     assertThat(disk.syncs).hasValue(syncs);
     assertThat(record).containsExactly("persisted 1", RecordingTransport.sent(answer(1)));
-    assertThat(done()).containsExactly(new ConsensusMail.Done(new Event.Persisted(1)));
+    assertThat(done()).containsExactly(new ConsensusMessage.Done(new Event.Persisted(1)));
   }
 
   @Test
@@ -208,10 +208,10 @@ class LogWriterTest {
   void reportsFullDiskWhileSpaceRemains() {
     long last = fillDisk();
     assertThat(log.durableIndex()).isEqualTo(last);
-    ConsensusMail told = done().getLast();
-    assertThat(told).isInstanceOf(ConsensusMail.Done.class);
-    Event.DiskFull full = (Event.DiskFull) ((ConsensusMail.Done) told).event();
-    assertThat(full.spareBytes()).isEqualTo(log.roomBytes() / 4).isGreaterThan(4096);
+    ConsensusMessage told = done().getLast();
+    assertThat(told).isInstanceOf(ConsensusMessage.Done.class);
+    Event.DiskFull full = (Event.DiskFull) ((ConsensusMessage.Done) told).event();
+    assertThat(full.spareBytes()).isEqualTo(log.remainingBytes() / 4).isGreaterThan(4096);
     assertThat(record).endsWith("persisted " + last, RecordingTransport.sent(answer(last)), "full");
     assertThat(writer.deadlineNanos()).isEqualTo(PAUSE_NANOS);
   }
@@ -227,14 +227,14 @@ class LogWriterTest {
       writer.doWork();
     } while (log.durableIndex() == last);
     assertThat(record).isEmpty();
-    assertThat(done()).containsExactly(new ConsensusMail.Done(new Event.DiskFull(0)));
+    assertThat(done()).containsExactly(new ConsensusMessage.Done(new Event.DiskFull(0)));
 
     nowNanos += PAUSE_NANOS;
     mailboxes.logWriter().add(new Effect.ReadLog(2, 1, 1));
     assertThat(writer.doWork()).isEqualTo(1);
     assertThat(record).isEmpty();
     assertThat(done())
-        .containsExactly(new ConsensusMail.Done(new Event.LogRead(2, 1, List.of(entry(1, 1)))));
+        .containsExactly(new ConsensusMessage.Done(new Event.LogRead(2, 1, List.of(entry(1, 1)))));
 
     disk.full = false;
     assertThat(writer.doWork()).isZero();
@@ -244,8 +244,8 @@ class LogWriterTest {
         .containsExactly("persisted " + last, RecordingTransport.sent(answer(last)), "room");
     assertThat(done())
         .containsExactly(
-            new ConsensusMail.Done(new Event.Persisted(last)),
-            new ConsensusMail.Done(new Event.DiskHasRoom()));
+            new ConsensusMessage.Done(new Event.Persisted(last)),
+            new ConsensusMessage.Done(new Event.DiskHasRoom()));
     assertThat(writer.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
     log.close();
     log = SegmentedLog.open(disk, SETTINGS);

@@ -1,7 +1,7 @@
 package dev.balsa.node.driver;
 
-import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
+import static dev.balsa.node.Requests.assertResult;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +13,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RemovedException;
 import dev.balsa.node.RequestException.NotDone.Reason;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -28,24 +28,24 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipTest {
   @TempDir Path directory;
 
-  private TurnedCluster cluster(int size) {
-    return new TurnedCluster(directory, size, 815);
+  private SteppedCluster cluster(int size) {
+    return new SteppedCluster(directory, size, 815);
   }
 
   private static MembershipView changed(
-      TurnedCluster cluster, UnaryOperator<MembershipTarget> change) {
+      SteppedCluster cluster, UnaryOperator<MembershipTarget> change) {
     CompletableFuture<MembershipView> done = leading(cluster).node().changeMembers(change);
     cluster.until("the change completes", done::isDone);
     return resultOf(done);
   }
 
   /** Returns the leader, which a new member may not have discovered yet. */
-  private static Member leading(TurnedCluster cluster) {
+  private static Member leading(SteppedCluster cluster) {
     cluster.until("a leader is elected", () -> leader(cluster).isPresent());
     return leader(cluster).orElseThrow();
   }
 
-  private static Optional<Member> leader(TurnedCluster cluster) {
+  private static Optional<Member> leader(SteppedCluster cluster) {
     return cluster.members.values().stream()
         .filter(each -> each.node().status().role() == RoleName.LEADER)
         .max(Comparator.comparingLong(each -> each.node().status().term()));
@@ -57,7 +57,7 @@ class MembershipTest {
 
   @Test
   void newMemberCatchesUpAndBecomesVoter() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> before = cluster.leader().propose("before");
       cluster.until("written", before::isDone);
       Member fourth = cluster.join(4);
@@ -70,19 +70,19 @@ class MembershipTest {
       cluster.kill(cluster.follower().id() == 4 ? 1 : cluster.follower().id());
       CompletableFuture<Bytes> after = cluster.leader().propose("after");
       cluster.until("written by three of four", after::isDone);
-      assertAnswer(after, "2");
+      assertResult(after, "2");
     }
   }
 
   @Test
   void learnerCatchesUpAndIsPromoted() {
-    try (TurnedCluster cluster = cluster(1)) {
+    try (SteppedCluster cluster = cluster(1)) {
       Member learner = cluster.join(2);
       assertThat(changed(cluster, now -> now.withLearner(2, "b:1")).configuration().learners())
           .containsExactly(2L);
       CompletableFuture<Bytes> write = cluster.member(1).propose("x");
       cluster.until("the learner has it", () -> learner.machine().applied().contains("x"));
-      assertAnswer(write, "1");
+      assertResult(write, "1");
       assertThat(changed(cluster, now -> now.withVoter(2, "")).configuration().voters())
           .containsExactly(1L, 2L);
     }
@@ -90,7 +90,7 @@ class MembershipTest {
 
   @Test
   void replacesDeadMemberInOneCall() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       long dead = cluster.follower().id();
       cluster.kill(dead);
       cluster.join(4);
@@ -101,7 +101,7 @@ class MembershipTest {
 
   @Test
   void removedMemberStops() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leaving = cluster.follower();
       changed(cluster, now -> now.without(leaving.id()));
       cluster.until(
@@ -116,7 +116,7 @@ class MembershipTest {
 
   @Test
   void leaderCanRemoveItself() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> done =
           leader.node().changeMembers(now -> now.without(leader.id()));
@@ -127,13 +127,13 @@ class MembershipTest {
       cluster.kill(leader.id());
       CompletableFuture<Bytes> write = cluster.leader().propose("after");
       cluster.until("the others continue", write::isDone);
-      assertAnswer(write, "1");
+      assertResult(write, "1");
     }
   }
 
   @Test
   void onlyLeaderAcceptsChange() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> elsewhere =
           cluster.follower().node().changeMembers(now -> now.withLearner(4, ""));
@@ -146,7 +146,7 @@ class MembershipTest {
 
   @Test
   void followerDoesNotValidateChange() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> wrong =
           cluster.follower().node().changeMembers(now -> now.withVoter(2, ""));
@@ -159,19 +159,19 @@ class MembershipTest {
 
   @Test
   void invalidChangeReportsReason() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<Bytes> own = leader.propose("own");
       cluster.until("the leader is ready", own::isDone);
-      assertRefused(cluster, now -> now.withVoter(2, ""), "member 2 is already a voter");
-      assertRefused(
+      assertRejected(cluster, now -> now.withVoter(2, ""), "member 2 is already a voter");
+      assertRejected(
           cluster,
           now -> now.withVoter(4, "a:1").withVoter(5, "a:1"),
           "members 4 and 5 would have the same address a:1");
       long dead = cluster.follower().id();
       cluster.kill(dead);
-      cluster.pass(1000);
-      assertRefused(
+      cluster.advance(1000);
+      assertRejected(
           cluster,
           now -> new MembershipTarget(pair(leader.id(), dead), List.of(), List.of()),
           "no majority of the new voters has responded");
@@ -182,17 +182,17 @@ class MembershipTest {
     return List.of(Math.min(one, other), Math.max(one, other));
   }
 
-  private static void assertRefused(
-      TurnedCluster cluster, UnaryOperator<MembershipTarget> change, String why) {
+  private static void assertRejected(
+      SteppedCluster cluster, UnaryOperator<MembershipTarget> change, String reason) {
     CompletableFuture<MembershipView> done = cluster.leader().node().changeMembers(change);
     cluster.settle();
     assertNotDone(done, Reason.REFUSED);
-    assertThat(Await.failure(done)).hasMessageContaining(why);
+    assertThat(Await.failure(done)).hasMessageContaining(reason);
   }
 
   @Test
   void noOpChangeSucceeds() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> own = cluster.leader().propose("own");
       cluster.until("the leader is ready", own::isDone);
       assertThat(changed(cluster, now -> now).configuration().voters()).containsExactly(1L, 2L, 3L);
@@ -201,11 +201,11 @@ class MembershipTest {
 
   @Test
   void supersedesChangeWhoseMemberNeverStarts() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> first =
           leader.node().changeMembers(now -> now.withVoter(4, "nowhere:1"));
-      cluster.pass(1000);
+      cluster.advance(1000);
       assertThat(first).isNotDone();
       assertThat(changed(cluster, now -> now.without(4)).configuration().voters())
           .containsExactly(1L, 2L, 3L);
@@ -217,14 +217,14 @@ class MembershipTest {
 
   @Test
   void laterChangeIncludesChangeInProgress() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> first =
           leader.node().changeMembers(now -> now.withVoter(4, "late:1"));
-      cluster.pass(100);
+      cluster.advance(100);
       CompletableFuture<MembershipView> second =
           leader.node().changeMembers(now -> now.withVoter(5, "late:2"));
-      cluster.pass(100);
+      cluster.advance(100);
       assertThat(first).isNotDone();
       cluster.join(4);
       cluster.join(5);
@@ -236,11 +236,11 @@ class MembershipTest {
 
   @Test
   void timedOutChangeIsUnknownAndContinues() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> slow =
           leader.node().changeMembers(now -> now.withVoter(4, "late:1"));
-      cluster.pass(TurnedCluster.LIMITS.timeouts().changeTimeoutMillis() + 100);
+      cluster.advance(SteppedCluster.LIMITS.timeouts().changeTimeoutMillis() + 100);
       assertUnknown(slow);
       assertThat(Await.failure(slow)).hasMessageContaining("it is still in progress");
       cluster.join(4);
@@ -250,7 +250,7 @@ class MembershipTest {
 
   @Test
   void changeIsUnknownAfterLeadershipLoss() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> open =
           leader.node().changeMembers(now -> now.withVoter(4, "nowhere:1"));
@@ -264,7 +264,7 @@ class MembershipTest {
 
   @Test
   void stoppingNodeFailsChanges() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       Member leader = cluster.leader();
       CompletableFuture<MembershipView> open =
           leader.node().changeMembers(now -> now.withVoter(4, "nowhere:1"));

@@ -1,10 +1,10 @@
 package dev.balsa.node.driver;
 
-import static dev.balsa.node.Requests.assertAnswer;
+import static dev.balsa.node.Requests.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,26 +19,26 @@ class MessagesPerWriteTest {
 
   @Test
   void leaderWriteUsesFourMessages() {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 4711)) {
       assertThat(messages(cluster, cluster.leader())).isEqualTo(4 * WRITES);
     }
   }
 
   @Test
   void followerWriteUsesAtMostEightMessages() {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 4711)) {
       assertThat(messages(cluster, cluster.follower())).isLessThanOrEqualTo(8 * WRITES);
     }
   }
 
-  private static int messages(TurnedCluster cluster, Member member) {
-    cluster.pass(100);
+  private static int messages(SteppedCluster cluster, Member member) {
+    cluster.advance(100);
     AtomicInteger sent = new AtomicInteger();
     cluster.network.watch(message -> sent.incrementAndGet());
     for (int i = 1; i <= WRITES; i++) {
       CompletableFuture<Bytes> write = member.propose("x");
       cluster.settle();
-      assertAnswer(write, Integer.toString(i));
+      assertResult(write, Integer.toString(i));
     }
     return sent.get();
   }

@@ -277,7 +277,7 @@ class RaftNodeTest {
 
   @Test
   void failedTransportStartClosesResources() throws IOException {
-    SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), LogSettings.STANDARD);
+    SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), LogSettings.DEFAULT);
     CountDownLatch transportClosed = new CountDownLatch(1);
     Transport busy =
         new Transport() {

@@ -11,15 +11,15 @@ import java.util.List;
 /** Timeouts for nodes on real threads, long enough that a paused JVM causes no election. */
 public final class RealTimers {
   /** For tests that need no election timeout. Use {@link #elect} to get the first leader. */
-  public static final Settings STABLE_LEADER = Settings.STANDARD.withTimes(60_000, 100);
+  public static final Settings STABLE_LEADER = Settings.DEFAULT.withTimes(60_000, 100);
 
   /** For tests that wait for an election timeout. */
-  static final Settings FAILOVER = Settings.STANDARD.withTimes(5_000, 100);
+  static final Settings FAILOVER = Settings.DEFAULT.withTimes(5_000, 100);
 
   public static final int TIMEOUT_MILLIS = 120_000;
 
   public static final NodeLimits LIMITS =
-      NodeLimits.STANDARD.withTimeouts(TIMEOUT_MILLIS, TIMEOUT_MILLIS).withHandOver(60_000);
+      NodeLimits.DEFAULT.withTimeouts(TIMEOUT_MILLIS, TIMEOUT_MILLIS).withTransferTimeout(60_000);
 
   private RealTimers() {}
 

@@ -9,7 +9,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.ScrubLimits;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.node.snapshots.Scrubber;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ class ScrubTest {
 
   @TempDir Path directory;
 
-  private static void write(TurnedCluster cluster, int count) {
+  private static void write(SteppedCluster cluster, int count) {
     for (int i = 0; i < count; i++) {
       CompletableFuture<Bytes> write = cluster.leader().propose("c" + i + "x".repeat(1000));
       cluster.until("written", write::isDone);
@@ -47,23 +47,23 @@ class ScrubTest {
 
   @Test
   void detectsFlippedBitAndRejectsRestart() throws IOException {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 21)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 21)) {
       write(cluster, 100);
-      cluster.pass(3000);
-      Member rotten = cluster.follower();
-      assertThat(rotten.failure()).as("nothing is wrong yet").isNull();
-      flip(directory.resolve("member-" + rotten.id()).resolve(FIRST_SEGMENT), 20_000);
-      cluster.until("the corruption is detected", () -> rotten.failure() != null);
-      assertThat(rotten.failure())
+      cluster.advance(3000);
+      Member corrupted = cluster.follower();
+      assertThat(corrupted.failure()).as("nothing is wrong yet").isNull();
+      flip(directory.resolve("member-" + corrupted.id()).resolve(FIRST_SEGMENT), 20_000);
+      cluster.until("the corruption is detected", () -> corrupted.failure() != null);
+      assertThat(corrupted.failure())
           .hasMessageStartingWith("scrubbing found corrupt data: The log is corrupt")
           .hasMessageContaining(FIRST_SEGMENT)
           .cause()
           .isInstanceOfSatisfying(
               DamagedLogException.class,
               damage -> assertThat(damage.offset()).isBetween(15_000L, 20_000L));
-      cluster.kill(rotten.id());
+      cluster.kill(corrupted.id());
       write(cluster, 5);
-      assertThatThrownBy(() -> cluster.start(rotten.id()))
+      assertThatThrownBy(() -> cluster.start(corrupted.id()))
           .hasMessageContaining(FIRST_SEGMENT)
           .hasCauseInstanceOf(DamagedLogException.class);
     }
@@ -82,22 +82,22 @@ class ScrubTest {
 
   @Test
   void respectsReadRateAndRoundInterval() throws IOException {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 1, 22)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 1, 22)) {
       write(cluster, 100);
       long start = cluster.clock.nanos();
       Scrubber scrubber =
           new Scrubber(cluster.member(1).log().scrub(), new ScrubLimits(4096, 60_000), start);
-      assertThat(scrubber.goOn(start)).isZero();
+      assertThat(scrubber.step(start)).isZero();
       long first = start + 60_000_000_000L;
       assertThat(scrubber.deadlineNanos()).isEqualTo(first);
-      assertThat(scrubber.goOn(first)).isPositive();
+      assertThat(scrubber.step(first)).isPositive();
       // One 64 KiB chunk at 4 KiB/s.
       assertThat(scrubber.deadlineNanos()).isEqualTo(first + 16_000_000_000L);
-      assertThat(scrubber.goOn(scrubber.deadlineNanos() - 1)).isZero();
+      assertThat(scrubber.step(scrubber.deadlineNanos() - 1)).isZero();
       long last = first;
       while (scrubber.deadlineNanos() < first + 60_000_000_000L) {
         last = scrubber.deadlineNanos();
-        assertThat(scrubber.goOn(last)).isPositive();
+        assertThat(scrubber.step(last)).isPositive();
       }
       assertThat(scrubber.deadlineNanos()).isEqualTo(first + 60_000_000_000L);
       scrubber.close();

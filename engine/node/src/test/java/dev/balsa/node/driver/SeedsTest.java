@@ -9,7 +9,7 @@ import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,9 +45,9 @@ class SeedsTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
   void reportedOutcomesAreCorrect(long seed) {
     SnapshotLimits snapshots =
-        seed % 3 == 0 ? SnapshotLimits.STANDARD : new SnapshotLimits(1024, 0, 1024, 2, 100, 1000);
-    try (TurnedCluster cluster =
-        new TurnedCluster(directory, seed % 2 == 0 ? 3 : 5, seed, snapshots)) {
+        seed % 3 == 0 ? SnapshotLimits.DEFAULT : new SnapshotLimits(1024, 0, 1024, 2, 100, 1000);
+    try (SteppedCluster cluster =
+        new SteppedCluster(directory, seed % 2 == 0 ? 3 : 5, seed, snapshots)) {
       random = cluster.random;
       for (int step = 0; step < STEPS; step++) {
         step(cluster, step);
@@ -69,7 +69,7 @@ class SeedsTest {
     }
   }
 
-  private void step(TurnedCluster cluster, int step) {
+  private void step(SteppedCluster cluster, int step) {
     int dice = random.nextInt(100);
     if (dice < 30) {
       write(some(cluster), "w" + step);
@@ -98,7 +98,7 @@ class SeedsTest {
     cluster.clock.advanceMillis(random.nextInt(60));
   }
 
-  private Member some(TurnedCluster cluster) {
+  private Member some(SteppedCluster cluster) {
     List<Member> members = List.copyOf(cluster.members.values());
     return members.get(random.nextInt(members.size()));
   }
@@ -121,7 +121,7 @@ class SeedsTest {
    * Kills a member if a majority remains, or else restarts one. Requests on the killed member are
    * abandoned.
    */
-  private void killOrStart(TurnedCluster cluster) {
+  private void killOrStart(SteppedCluster cluster) {
     int size = cluster.configuration.voters().size();
     if (cluster.members.size() > size / 2 + 1) {
       Member victim = some(cluster);
@@ -136,7 +136,7 @@ class SeedsTest {
     }
   }
 
-  private void heal(TurnedCluster cluster) {
+  private void heal(SteppedCluster cluster) {
     cluster.network.heal();
     orphaned.forEach(cluster::start);
     orphaned.clear();

@@ -27,7 +27,7 @@ class StartTest {
   private static final NodeSettings SETTINGS =
       NodeSettings.of(77, new Configuration(List.of(76L, 77L)), 1).withLimits(RealTimers.LIMITS);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   /**
    * The core may send in its first turn, and a transport need not accept messages before it starts.
@@ -55,7 +55,7 @@ class StartTest {
   }
 
   private RaftNode start(Transport transport) throws IOException {
-    SegmentedLog log = SegmentedLog.open(FileDisk.at(folder), LogSettings.STANDARD);
+    SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), LogSettings.DEFAULT);
     return RaftNode.start(SETTINGS, log, transport, entry -> entry.payload());
   }
 

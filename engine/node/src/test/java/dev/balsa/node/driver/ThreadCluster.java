@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 
 /** A cluster with real threads, real files and an in-memory network. */
 final class ThreadCluster implements AutoCloseable {
-  private static final LogSettings LOG = LogSettings.STANDARD.withSizes(1 << 20, 1 << 18);
+  private static final LogSettings LOG = LogSettings.DEFAULT.withSizes(1 << 20, 1 << 18);
 
   final MemoryNetwork network = new MemoryNetwork();
   final Map<Long, Member> members = new ConcurrentHashMap<>();

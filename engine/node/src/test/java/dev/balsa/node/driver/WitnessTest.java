@@ -16,7 +16,7 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Witness;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,9 +36,9 @@ class WitnessTest {
 
   @TempDir Path directory;
 
-  private TurnedCluster cluster() {
-    TurnedCluster cluster =
-        new TurnedCluster(directory, 3, 4711, OFTEN, 16, id -> new ListMachine());
+  private SteppedCluster cluster() {
+    SteppedCluster cluster =
+        new SteppedCluster(directory, 3, 4711, OFTEN, 16, id -> new ListMachine());
     cluster.kill(WITNESS);
     cluster.witnesses.add(WITNESS);
     cluster.start(WITNESS);
@@ -46,7 +46,7 @@ class WitnessTest {
   }
 
   /** Waits for a full member to become leader, since the witness only leads temporarily. */
-  private static Member leader(TurnedCluster cluster) {
+  private static Member leader(SteppedCluster cluster) {
     cluster.until(
         "a full member is the leader", () -> cluster.agreed() != 0 && cluster.agreed() != WITNESS);
     return cluster.leader();
@@ -56,7 +56,7 @@ class WitnessTest {
     return leader.id() == 1 ? 2 : 1;
   }
 
-  private static void write(TurnedCluster cluster, Member at, int count) {
+  private static void write(SteppedCluster cluster, Member at, int count) {
     for (int i = 0; i < count; i++) {
       CompletableFuture<Bytes> write = at.propose("c" + i + FILLER);
       cluster.until("written", write::isDone);
@@ -66,7 +66,7 @@ class WitnessTest {
 
   @Test
   void majorityWithWitnessCommits() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       cluster.kill(other(leader));
       write(cluster, leader, 10);
@@ -81,7 +81,7 @@ class WitnessTest {
 
   @Test
   void witnessReplicatesItsEntriesAndTransfersLeadership() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member first = leader(cluster);
       long second = other(first);
       cluster.kill(second);
@@ -99,7 +99,7 @@ class WitnessTest {
 
   @Test
   void fullMemberServesClientsWhileWitnessLeads() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member first = leader(cluster);
       long second = other(first);
       cluster.kill(second);
@@ -116,7 +116,7 @@ class WitnessTest {
 
   @Test
   void witnessRejectsClientRequests() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       leader(cluster);
       RaftNode witness = cluster.member(WITNESS).node();
       for (CompletableFuture<?> each :
@@ -125,22 +125,22 @@ class WitnessTest {
               witness.read(() -> "b"),
               witness.readLocal(() -> "c"),
               witness.read(new Consistency.Bounded(1000), () -> "d"))) {
-        assertThat(refusal(each)).isEqualTo(NotDone.Reason.NOT_LEADER);
+        assertThat(rejection(each)).isEqualTo(NotDone.Reason.NOT_LEADER);
       }
-      assertThat(refusal(witness.takeSnapshot())).isEqualTo(NotDone.Reason.REFUSED);
+      assertThat(rejection(witness.takeSnapshot())).isEqualTo(NotDone.Reason.REFUSED);
       assertThatThrownBy(witness.propose(Bytes.utf8("a"))::join)
           .hasMessageContaining("member 3 is a witness and has no state");
     }
   }
 
-  private static NotDone.Reason refusal(CompletableFuture<?> request) {
+  private static NotDone.Reason rejection(CompletableFuture<?> request) {
     assertThat(request).isCompletedExceptionally();
     return ((NotDone) request.exceptionNow()).reason();
   }
 
   @Test
   void witnessHandlesRequestsThatNeedNoState() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       CompletableFuture<Long> handed = leader.node().transferLeadership(HardState.NONE);
       cluster.until("leadership is transferred", handed::isDone);
@@ -148,13 +148,13 @@ class WitnessTest {
       CompletableFuture<MembershipView> change =
           cluster.member(WITNESS).node().changeMembers(now -> now.without(2));
       cluster.until("the change is rejected", change::isDone);
-      assertThat(refusal(change)).isEqualTo(NotDone.Reason.NOT_LEADER);
+      assertThat(rejection(change)).isEqualTo(NotDone.Reason.NOT_LEADER);
     }
   }
 
   @Test
   void witnessCompactsLogWithFetchedSnapshots() throws IOException {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 400);
       Member witness = cluster.member(WITNESS);
@@ -162,14 +162,14 @@ class WitnessTest {
           "the witness has compacted half of its log", () -> witness.log().start().index() > 200);
       assertThat(witness.log().snapshots().newest()).isNotNull();
       assertThat(witness.log().read(1, 1)).isEmpty();
-      cluster.pass(3000);
+      cluster.advance(3000);
       assertThat(witness.failure()).isNull();
     }
   }
 
   @Test
   void witnessTriesNextMemberForSnapshot() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       cluster.kill(other(leader));
       write(cluster, leader, 100);
@@ -180,7 +180,7 @@ class WitnessTest {
 
   @Test
   void sendsNoSnapshotToUpToDateWitness() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 40);
       cluster.until("the leader has a snapshot", () -> leader.log().snapshots().newest() != null);
@@ -191,10 +191,10 @@ class WitnessTest {
         sent.add(message);
         return false;
       });
-      leader.node().received(WITNESS, new PeerMessage.SnapshotWanted(newest));
+      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest));
       cluster.settle();
       assertThat(sent).noneMatch(PeerMessage.SnapshotChunk.class::isInstance);
-      leader.node().received(WITNESS, new PeerMessage.SnapshotWanted(newest - 1));
+      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest - 1));
       cluster.settle();
       assertThat(sent).anyMatch(PeerMessage.SnapshotChunk.class::isInstance);
     }
@@ -202,7 +202,7 @@ class WitnessTest {
 
   @Test
   void witnessCanRestartAsFullMember() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       Member leader = leader(cluster);
       write(cluster, leader, 400);
       cluster.until(
@@ -213,16 +213,16 @@ class WitnessTest {
       cluster.until(
           "it has the whole state",
           () -> full.machine().applied().equals(leader.machine().applied()));
-      cluster.pass(3000);
+      cluster.advance(3000);
       assertThat(full.failure()).isNull();
     }
   }
 
   @Test
   void witnessIsExcludedFromDivergenceChecks() {
-    try (TurnedCluster cluster = cluster()) {
+    try (SteppedCluster cluster = cluster()) {
       write(cluster, leader(cluster), 100);
-      cluster.pass(5000);
+      cluster.advance(5000);
       assertThat(cluster.members.values()).allMatch(each -> each.failure() == null);
       assertThat(cluster.member(WITNESS).node().status().role()).isEqualTo(RoleName.FOLLOWER);
     }

@@ -29,7 +29,7 @@ class OpenChangesTest {
     OpenChanges changes =
         new OpenChanges(1, new MembershipView(now, 5, true), transport, new ArrayList<>());
     MemberChange request = new MemberChange(change, Long.MAX_VALUE, new Quota(1));
-    return catchThrowable(() -> changes.judge(request, true, 1));
+    return catchThrowable(() -> changes.prepare(request, true, 1));
   }
 
   @Test

@@ -8,7 +8,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.core.TransferOutcome;
@@ -24,10 +24,10 @@ import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.Requests;
-import dev.balsa.node.turns.ApplierMail;
-import dev.balsa.node.turns.ApplierMail.Ended;
-import dev.balsa.node.turns.ApplierMail.Filed;
-import dev.balsa.node.turns.ApplierMail.Ready;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.ApplierMessage.Appended;
+import dev.balsa.node.turns.ApplierMessage.Failed;
+import dev.balsa.node.turns.ApplierMessage.Ready;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
@@ -46,7 +46,7 @@ class OpenRequestsTest {
   private static final long MILLIS = 1_000_000;
 
   private final RecordingTransport transport = new RecordingTransport();
-  private final List<ApplierMail> toApplier = new ArrayList<>();
+  private final List<ApplierMessage> toApplier = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final NodeSettings settings =
       NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7);
@@ -75,8 +75,8 @@ class OpenRequestsTest {
     return proposal;
   }
 
-  private Query<String> read(String answer, long deadlineMillis) {
-    Query<String> query = query(answer, deadlineMillis * MILLIS);
+  private Query<String> read(String response, long deadlineMillis) {
+    Query<String> query = query(response, deadlineMillis * MILLIS);
     requests.add(query, events);
     return query;
   }
@@ -91,8 +91,8 @@ class OpenRequestsTest {
 
   /** Asserts that exactly these requests failed, and returns the cause. */
   private RequestException ended(Request<?>... requests) {
-    assertThat(toApplier).singleElement().isInstanceOf(Ended.class);
-    Ended ended = (Ended) toApplier.removeFirst();
+    assertThat(toApplier).singleElement().isInstanceOf(Failed.class);
+    Failed ended = (Failed) toApplier.removeFirst();
     assertThat(ended.requests()).isEqualTo(List.of(requests));
     return ended.cause();
   }
@@ -115,7 +115,7 @@ class OpenRequestsTest {
     dispatch(1);
     assertThat(events).containsExactly(new Event.Propose(1, commands("a", "b")));
     requests.proposed(1, 10, 5);
-    assertThat(toApplier).containsExactly(new Filed(10, 5, List.of(a, b)));
+    assertThat(toApplier).containsExactly(new Appended(10, 5, List.of(a, b)));
   }
 
   @Test
@@ -155,8 +155,8 @@ class OpenRequestsTest {
     Proposal b = propose("b");
     dispatch(1);
     assertThat(transport.taken()).containsExactly(forwarded(2, 1, "a", "b"));
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
-    assertThat(toApplier).containsExactly(new Filed(10, 5, List.of(a, b)));
+    requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
+    assertThat(toApplier).containsExactly(new Appended(10, 5, List.of(a, b)));
     assertThat(events).isEmpty();
   }
 
@@ -166,9 +166,9 @@ class OpenRequestsTest {
     Query<String> a = read("a", 5000);
     dispatch(1);
     assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1)));
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
     assertThat(toApplier).as("after a response of another kind").isEmpty();
-    requests.answered(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 0));
     assertThat(toApplier).containsExactly(new Ready(10, List.of(a)));
   }
 
@@ -177,11 +177,11 @@ class OpenRequestsTest {
     leader(0, 2);
     propose("a");
     dispatch(1);
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
     toApplier.clear();
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(99, null, 11, 5, 0));
-    requests.answered(2 * MILLIS, new ForwardedReadResponse(99, null, 11, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(99, null, 11, 5, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(99, null, 11, 0));
     assertThat(toApplier).isEmpty();
   }
 
@@ -229,8 +229,8 @@ class OpenRequestsTest {
     dispatch(1);
     dispatch(100);
     assertEndedUnknown(early);
-    requests.answered(150 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
-    assertThat(toApplier).containsExactly(new Filed(10, 5, Arrays.asList(null, late)));
+    requests.handleResponse(150 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
+    assertThat(toApplier).containsExactly(new Appended(10, 5, Arrays.asList(null, late)));
   }
 
   @Test
@@ -257,7 +257,7 @@ class OpenRequestsTest {
     Proposal b = propose("b");
     dispatch(2);
     assertThat(transport.taken()).isEmpty();
-    requests.heard(2);
+    requests.messageReceived(2);
     dispatch(3);
     assertThat(transport.taken())
         .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4)));
@@ -307,7 +307,8 @@ class OpenRequestsTest {
     propose("a");
     dispatch(1);
     transport.taken();
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, Refusal.NOT_LEADER, 0, 0, 3));
+    requests.handleResponse(
+        2 * MILLIS, new ForwardedProposalResponse(1, Rejection.NOT_LEADER, 0, 0, 3));
     dispatch(2);
     assertThat(transport.taken()).isEmpty();
     assertThat(requests.deadlineNanos()).isEqualTo(52 * MILLIS);
@@ -324,7 +325,8 @@ class OpenRequestsTest {
     propose("a");
     dispatch(1);
     transport.taken();
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, Refusal.NOT_LEADER, 0, 0, 3));
+    requests.handleResponse(
+        2 * MILLIS, new ForwardedProposalResponse(1, Rejection.NOT_LEADER, 0, 0, 3));
     leader(2, 3);
     dispatch(2);
     assertThat(transport.taken()).containsExactly(forwarded(3, 2, "a"));
@@ -336,7 +338,8 @@ class OpenRequestsTest {
     propose("a");
     dispatch(1);
     propose("b");
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, Refusal.NOT_LEADER, 0, 0, 3));
+    requests.handleResponse(
+        2 * MILLIS, new ForwardedProposalResponse(1, Rejection.NOT_LEADER, 0, 0, 3));
     leader(3, 3);
     transport.taken();
     dispatch(3);
@@ -348,7 +351,8 @@ class OpenRequestsTest {
     leader(0, 2);
     Proposal a = propose("a");
     dispatch(1);
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, Refusal.OVERLOADED, 0, 0, 2));
+    requests.handleResponse(
+        2 * MILLIS, new ForwardedProposalResponse(1, Rejection.OVERLOADED, 0, 0, 2));
     assertEndedNotDone(Reason.OVERLOADED, a);
   }
 
@@ -357,7 +361,8 @@ class OpenRequestsTest {
     leader(0, 2);
     Proposal a = propose("a");
     dispatch(1);
-    requests.answered(2 * MILLIS, new ForwardedProposalResponse(1, Refusal.TOO_LARGE, 0, 0, 2));
+    requests.handleResponse(
+        2 * MILLIS, new ForwardedProposalResponse(1, Rejection.TOO_LARGE, 0, 0, 2));
     assertEndedNotDone(Reason.TOO_LARGE, a);
   }
 
@@ -369,8 +374,8 @@ class OpenRequestsTest {
     dispatch(1);
     role(1, RoleName.FOLLOWER);
     leader(1, 3);
-    requests.refused(1 * MILLIS, 1, Refusal.NOT_LEADER, 3);
-    requests.refused(1 * MILLIS, 2, Refusal.LEADERSHIP_LOST, 3);
+    requests.rejected(1 * MILLIS, 1, Rejection.NOT_LEADER, 3);
+    requests.rejected(1 * MILLIS, 2, Rejection.LEADERSHIP_LOST, 3);
     dispatch(2);
     assertThat(transport.taken())
         .containsExactly(forwarded(3, 3, "a"), new Sent(3, new ForwardedRead(4)));
@@ -381,7 +386,7 @@ class OpenRequestsTest {
   void ignoresUnknownId() {
     requests.proposed(77, 1, 1);
     requests.ready(77, 1);
-    requests.refused(0, 77, Refusal.NOT_LEADER, 0);
+    requests.rejected(0, 77, Rejection.NOT_LEADER, 0);
     requests.transferred(new Effect.Transferred(77, TransferOutcome.DONE, 2));
     assertThat(toApplier).isEmpty();
     assertThat(transport.taken()).isEmpty();
@@ -397,7 +402,7 @@ class OpenRequestsTest {
     Proposal waiting = propose("waiting");
     requests.close("member 1 was stopped");
     assertThat(toApplier)
-        .flatExtracting(piece -> List.<Object>copyOf(((Ended) piece).requests()))
+        .flatExtracting(piece -> List.<Object>copyOf(((Failed) piece).requests()))
         .containsExactlyInAnyOrder(sent, asked, waiting);
     toApplier.forEach(piece -> piece.drop("stopped"));
     Requests.assertUnknown(sent);

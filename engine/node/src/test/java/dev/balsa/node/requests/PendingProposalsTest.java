@@ -1,7 +1,7 @@
 package dev.balsa.node.requests;
 
-import static dev.balsa.node.Requests.assertAnswer;
 import static dev.balsa.node.Requests.assertNotDone;
+import static dev.balsa.node.Requests.assertResult;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.Requests.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,7 +25,7 @@ class PendingProposalsTest {
 
   private Proposal file(long index, long term, long deadlineNanos) {
     Proposal proposal = proposal("command", deadlineNanos);
-    pending.file(index, term, List.of(proposal));
+    pending.add(index, term, List.of(proposal));
     return proposal;
   }
 
@@ -37,24 +37,24 @@ class PendingProposalsTest {
   void completesBatchIndexByIndex() {
     Proposal a = proposal("a");
     Proposal b = proposal("b");
-    pending.file(5, 2, List.of(a, b));
+    pending.add(5, 2, List.of(a, b));
     applied(5, 2);
-    assertAnswer(a, "r5");
+    assertResult(a, "r5");
     assertThat(b).isNotDone();
     applied(6, 2);
-    assertAnswer(b, "r6");
+    assertResult(b, "r6");
     assertThat(pending.count()).isZero();
   }
 
   @Test
   void skipsExpiredSlotsInBatch() {
     Proposal c = proposal("c");
-    pending.file(5, 2, Arrays.asList(null, null, c));
+    pending.add(5, 2, Arrays.asList(null, null, c));
     applied(5, 2);
     applied(6, 2);
     assertThat(c).isNotDone();
     applied(7, 2);
-    assertAnswer(c, "r7");
+    assertResult(c, "r7");
   }
 
   @Test
@@ -82,7 +82,7 @@ class PendingProposalsTest {
     applied(5, 3);
     assertThat(proposal).isNotDone();
     applied(6, 4);
-    assertAnswer(proposal, "r6");
+    assertResult(proposal, "r6");
   }
 
   @Test
@@ -98,7 +98,7 @@ class PendingProposalsTest {
     applied(4, 2);
     applied(5, 4);
     assertNotDone(older, Reason.LOST);
-    assertAnswer(newer, "r5");
+    assertResult(newer, "r5");
   }
 
   @Test
@@ -106,7 +106,7 @@ class PendingProposalsTest {
     Proposal older = file(5, 2);
     Proposal newer = file(5, 4);
     applied(5, 2);
-    assertAnswer(older, "r5");
+    assertResult(older, "r5");
     assertNotDone(newer, Reason.LOST);
   }
 
@@ -114,7 +114,7 @@ class PendingProposalsTest {
   void completesProposalAppliedBeforeResponse() {
     applied(5, 2);
     applied(6, 3);
-    assertAnswer(file(5, 2), "r5");
+    assertResult(file(5, 2), "r5");
     assertNotDone(file(6, 2), Reason.LOST);
   }
 
@@ -124,7 +124,7 @@ class PendingProposalsTest {
       applied(i, 1);
     }
     assertUnknown(file(1, 1));
-    assertAnswer(file(2, 1), "r2");
+    assertResult(file(2, 1), "r2");
   }
 
   @Test
@@ -147,7 +147,7 @@ class PendingProposalsTest {
     assertThat(late).isNotDone();
     applied(5, 2);
     applied(6, 2);
-    assertAnswer(late, "r6");
+    assertResult(late, "r6");
   }
 
   @Test
@@ -159,7 +159,7 @@ class PendingProposalsTest {
     assertUnknown(early);
     assertUnknown(late);
     applied(5, 4);
-    assertAnswer(later, "r5");
+    assertResult(later, "r5");
   }
 
   @Test
@@ -168,11 +168,11 @@ class PendingProposalsTest {
     for (int i = 0; i < 10_000; i++) {
       all.add(proposal("p" + i));
     }
-    pending.file(3001, 2, new ArrayList<>(all.subList(0, 100)));
-    pending.file(3101, 2, new ArrayList<>(all.subList(100, 10_000)));
+    pending.add(3001, 2, new ArrayList<>(all.subList(0, 100)));
+    pending.add(3101, 2, new ArrayList<>(all.subList(100, 10_000)));
     for (int i = 0; i < 10_000; i++) {
       applied(3001 + i, 2);
-      assertAnswer(all.get(i), "r" + (3001 + i));
+      assertResult(all.get(i), "r" + (3001 + i));
     }
   }
 
@@ -181,9 +181,9 @@ class PendingProposalsTest {
     Proposal high = file(5000, 2);
     Proposal low = file(4000, 2);
     applied(4000, 2);
-    assertAnswer(low, "r4000");
+    assertResult(low, "r4000");
     applied(5000, 2);
-    assertAnswer(high, "r5000");
+    assertResult(high, "r5000");
   }
 
   @Test

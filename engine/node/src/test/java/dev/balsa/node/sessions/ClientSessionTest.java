@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Test;
 /** Tests a client session against a node whose responses and failures the test controls. */
 class ClientSessionTest {
   private static final SessionLimits LIMITS = new SessionLimits(1_000, 4, 1 << 20, 1 << 28, 4_000);
-  private static final NodeLimits TIMES = NodeLimits.STANDARD.withTimeouts(5000, 1000);
+  private static final NodeLimits TIMES = NodeLimits.DEFAULT.withTimeouts(5000, 1000);
 
-  private record Asked(Bytes command, CompletableFuture<Bytes> answer) {}
+  private record Pending(Bytes command, CompletableFuture<Bytes> respond) {}
 
   private final TestClock clock = new TestClock();
   private final ListMachine machine = new ListMachine();
   private final Sessions sessions = new Sessions(machine);
-  private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+  private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final List<SessionCommand> seen = new ArrayList<>();
   private final ClientSession session =
-      new ClientSession(this::ask, LIMITS, TIMES, clock, SessionTicker.NONE);
+      new ClientSession(this::submit, LIMITS, TIMES, clock, SessionTicker.NONE);
   private long index;
 
-  private CompletableFuture<Bytes> ask(Bytes command) {
-    CompletableFuture<Bytes> answer = new CompletableFuture<>();
-    asked.add(new Asked(command, answer));
+  private CompletableFuture<Bytes> submit(Bytes command) {
+    CompletableFuture<Bytes> response = new CompletableFuture<>();
+    pending.add(new Pending(command, response));
     seen.add(SessionCommand.decode(command));
-    return answer;
+    return response;
   }
 
   private Bytes apply(Bytes command) {
@@ -57,24 +57,24 @@ class ClientSessionTest {
   }
 
   /** Applies and completes the oldest pending command. */
-  private void answer() {
-    Asked one = asked.remove();
-    one.answer().complete(apply(one.command()));
+  private void respond() {
+    Pending one = pending.remove();
+    one.respond().complete(apply(one.command()));
   }
 
-  private void answerAll() {
-    while (!asked.isEmpty()) {
-      answer();
+  private void respondToAll() {
+    while (!pending.isEmpty()) {
+      respond();
     }
   }
 
   /** Fails the oldest pending command, optionally after applying it. */
   private void fail(boolean applied, RequestException failure) {
-    Asked one = asked.remove();
+    Pending one = pending.remove();
     if (applied) {
       apply(one.command());
     }
-    one.answer().completeExceptionally(failure);
+    one.respond().completeExceptionally(failure);
   }
 
   private static Unknown unknown() {
@@ -87,7 +87,7 @@ class ClientSessionTest {
 
   private void openSession() {
     CompletableFuture<Bytes> first = propose("first");
-    answerAll();
+    respondToAll();
     assertThat(first).isCompletedWithValue(Bytes.utf8("1"));
     seen.clear();
   }
@@ -95,11 +95,11 @@ class ClientSessionTest {
   @Test
   void opensSessionOnFirstCommand() {
     session.tick();
-    assertThat(asked).isEmpty();
+    assertThat(pending).isEmpty();
     CompletableFuture<Bytes> first = propose("a");
     CompletableFuture<Bytes> second = propose("b");
     assertThat(seen).containsExactly(new Open(LIMITS));
-    answerAll();
+    respondToAll();
     assertThat(first).isCompletedWithValue(Bytes.utf8("1"));
     assertThat(second).isCompletedWithValue(Bytes.utf8("2"));
   }
@@ -109,7 +109,7 @@ class ClientSessionTest {
     openSession();
     CompletableFuture<Bytes> write = propose("a");
     fail(true, unknown());
-    answer();
+    respond();
     assertThat(write).isCompletedWithValue(Bytes.utf8("2"));
     assertThat(machine.applied()).containsExactly("first", "a");
   }
@@ -120,9 +120,9 @@ class ClientSessionTest {
     CompletableFuture<Bytes> a = propose("a");
     CompletableFuture<Bytes> b = propose("b");
     CompletableFuture<Bytes> c = propose("c");
-    answer();
+    respond();
     fail(false, unknown());
-    answerAll();
+    respondToAll();
     assertThat(List.of(resultOf(a), resultOf(b), resultOf(c)))
         .containsExactly(Bytes.utf8("2"), Bytes.utf8("3"), Bytes.utf8("4"));
     assertThat(numbers()).containsExactly(2L, 3L, 4L, 3L, 4L);
@@ -137,13 +137,13 @@ class ClientSessionTest {
   void resendsLostCommandWhenLaterOnesAreRejected() {
     openSession();
     CompletableFuture<Bytes> lost = propose("lost");
-    Asked never = asked.remove();
+    Pending never = pending.remove();
     CompletableFuture<Bytes> next = propose("next");
-    answerAll();
+    respondToAll();
     assertThat(lost).isCompletedWithValue(Bytes.utf8("2"));
     assertThat(next).isCompletedWithValue(Bytes.utf8("3"));
-    never.answer().completeExceptionally(unknown());
-    assertThat(asked).isEmpty();
+    never.respond().completeExceptionally(unknown());
+    assertThat(pending).isEmpty();
   }
 
   @Test
@@ -153,9 +153,9 @@ class ClientSessionTest {
     fail(false, notDone(Reason.OVERLOADED));
     fail(false, notDone(Reason.OVERLOADED));
     CompletableFuture<Bytes> b = propose("b");
-    assertThat(asked).isEmpty();
+    assertThat(pending).isEmpty();
     session.tick();
-    answerAll();
+    respondToAll();
     assertThat(a).isCompletedWithValue(Bytes.utf8("2"));
     assertThat(b).isCompletedWithValue(Bytes.utf8("3"));
     assertThat(numbers()).containsExactly(2L, 2L, 2L, 3L);
@@ -168,9 +168,9 @@ class ClientSessionTest {
     CompletableFuture<Bytes> before = propose("before");
     CompletableFuture<Bytes> large = propose("large");
     CompletableFuture<Bytes> after = propose("after");
-    answer();
+    respond();
     fail(false, notDone(Reason.TOO_LARGE));
-    answerAll();
+    respondToAll();
     Requests.assertNotDone(large, Reason.TOO_LARGE);
     assertThat(before).isCompletedWithValue(Bytes.utf8("2"));
     assertThat(after).isCompletedWithValue(Bytes.utf8("3"));
@@ -184,7 +184,7 @@ class ClientSessionTest {
     CompletableFuture<Bytes> young = propose("young");
     clock.advanceMillis(1000);
     fail(false, unknown());
-    answerAll();
+    respondToAll();
     assertThat(Await.failure(old)).isInstanceOf(Unknown.class);
     assertThat(young).isCompletedWithValue(Bytes.utf8("2"));
   }
@@ -195,9 +195,9 @@ class ClientSessionTest {
     CompletableFuture<Bytes> write = propose("a");
     fail(false, notDone(Reason.OVERLOADED));
     fail(false, notDone(Reason.OVERLOADED));
-    assertThat(asked).isEmpty();
+    assertThat(pending).isEmpty();
     session.tick();
-    answer();
+    respond();
     assertThat(write).isCompleted();
   }
 
@@ -218,14 +218,14 @@ class ClientSessionTest {
   @Test
   void reportsFullDiskImmediatelyUnlessOutcomeIsUnknown() {
     openSession();
-    CompletableFuture<Bytes> refused = propose("a");
+    CompletableFuture<Bytes> rejected = propose("a");
     fail(false, notDone(Reason.NO_SPACE));
-    Requests.assertNotDone(refused, Reason.NO_SPACE);
+    Requests.assertNotDone(rejected, Reason.NO_SPACE);
     CompletableFuture<Bytes> maybe = propose("b");
     fail(true, unknown());
     fail(false, notDone(Reason.NO_SPACE));
     session.tick();
-    answer();
+    respond();
     assertThat(maybe).isCompletedWithValue(Bytes.utf8("2"));
   }
 
@@ -243,12 +243,12 @@ class ClientSessionTest {
   void abandonedCommandIsNotAppliedLater() {
     openSession();
     CompletableFuture<Bytes> write = propose("late");
-    Bytes late = asked.element().command();
+    Bytes late = pending.element().command();
     clock.advanceMillis(5000);
     fail(false, unknown());
     assertThat(Await.failure(write)).isInstanceOf(Unknown.class);
     CompletableFuture<Bytes> next = propose("next");
-    answerAll();
+    respondToAll();
     apply(late);
     assertThat(next).isCompleted();
     assertThat(machine.applied()).containsExactly("first", "next");
@@ -261,13 +261,13 @@ class ClientSessionTest {
     for (int i = 0; i < 20; i++) {
       writes.add(propose("w" + i));
     }
-    assertThat(asked).hasSize(LIMITS.resultsMax());
+    assertThat(pending).hasSize(LIMITS.resultsMax());
     fail(false, unknown());
     for (int i = 1; i < LIMITS.resultsMax(); i++) {
-      answer();
+      respond();
     }
-    assertThat(asked).as("the oldest command blocks the others").hasSize(LIMITS.resultsMax());
-    answerAll();
+    assertThat(pending).as("the oldest command blocks the others").hasSize(LIMITS.resultsMax());
+    respondToAll();
     assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
     assertThat(machine.applied()).hasSize(21).doesNotHaveDuplicates();
   }
@@ -276,14 +276,14 @@ class ClientSessionTest {
   void limitsPendingBytes() {
     NodeLimits.Queues queues = new NodeLimits.Queues(64 << 10, 1, 16, 1 << 20);
     NodeLimits times = new NodeLimits(queues, TIMES.applyBytesMax(), TIMES.timeouts());
-    ClientSession small = new ClientSession(this::ask, LIMITS, times, clock, SessionTicker.NONE);
+    ClientSession small = new ClientSession(this::submit, LIMITS, times, clock, SessionTicker.NONE);
     CompletableFuture<Bytes> taken = small.propose(Bytes.wrap(new byte[60 << 10]));
     CompletableFuture<Bytes> tooMuch = small.propose(Bytes.wrap(new byte[60 << 10]));
     Requests.assertNotDone(tooMuch, Reason.OVERLOADED);
-    answerAll();
+    respondToAll();
     assertThat(taken).isCompleted();
     CompletableFuture<Bytes> again = small.propose(Bytes.wrap(new byte[60 << 10]));
-    answerAll();
+    respondToAll();
     assertThat(again).isCompleted();
   }
 
@@ -297,10 +297,10 @@ class ClientSessionTest {
       writes.add(propose("w" + i));
     }
     apply(new SessionCommand.Close(1).encode());
-    answer();
+    respond();
     CompletableFuture<Bytes> late = propose("late");
     assertThat(maybe).as("other commands are still in flight").isNotDone();
-    answerAll();
+    respondToAll();
     assertThat(Await.failure(maybe)).isInstanceOf(Unknown.class);
     assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
     assertThat(late).isCompleted();
@@ -314,7 +314,7 @@ class ClientSessionTest {
     CompletableFuture<Bytes> write = propose("a");
     apply(new SessionCommand.Close(1).encode());
     clock.advanceMillis(5000);
-    answerAll();
+    respondToAll();
     Requests.assertNotDone(write, Reason.SESSION_EXPIRED);
     assertThat(machine.applied()).containsExactly("first");
   }
@@ -329,16 +329,16 @@ class ClientSessionTest {
     session.tick();
     session.tick();
     assertThat(seen).containsExactly(new KeepAlive(1, 2, 1000));
-    answerAll();
+    respondToAll();
     apply(new SessionCommand.Close(1).encode());
     clock.advanceMillis(1000);
     session.tick();
-    answerAll();
+    respondToAll();
     seen.clear();
     CompletableFuture<Bytes> next = propose("next");
     session.tick();
     assertThat(seen).as("the client has detected the expiry").containsExactly(new Open(LIMITS));
-    answerAll();
+    respondToAll();
     assertThat(next).isCompleted();
   }
 
@@ -349,7 +349,7 @@ class ClientSessionTest {
     session.tick();
     fail(false, notDone(Reason.NO_LEADER));
     session.tick();
-    answerAll();
+    respondToAll();
     assertThat(write).isCompletedWithValue(Bytes.utf8("1"));
   }
 
@@ -365,7 +365,7 @@ class ClientSessionTest {
   @Test
   void detectsClusterWithoutSessions() {
     CompletableFuture<Bytes> write = propose("a");
-    asked.remove().answer().complete(Bytes.utf8("what?"));
+    pending.remove().respond().complete(Bytes.utf8("what?"));
     Requests.assertNotDone(write, Reason.STOPPED);
   }
 
@@ -378,10 +378,10 @@ class ClientSessionTest {
     }
     // The cluster does not respond yet, so this returns after its timeout.
     session.close();
-    assertThat(asked).hasSize(LIMITS.resultsMax() + 1);
+    assertThat(pending).hasSize(LIMITS.resultsMax() + 1);
     Requests.assertNotDone(writes.getLast(), Reason.STOPPED);
-    answerAll();
-    assertThat(session.end()).isCompleted();
+    respondToAll();
+    assertThat(session.closeAsync()).isCompleted();
     assertThat(writes.getFirst()).isCompleted();
     assertThat(sessions.openSessions()).isZero();
     Requests.assertNotDone(propose("late"), Reason.STOPPED);

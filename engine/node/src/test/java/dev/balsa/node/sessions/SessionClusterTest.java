@@ -8,8 +8,8 @@ import dev.balsa.node.NodeLimits;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.node.driver.TurnedCluster;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public class SessionClusterTest {
   @TempDir Path directory;
 
   /** Proposes a command on a random running member. */
-  private static CompletableFuture<Bytes> anyone(TurnedCluster cluster, Bytes command) {
+  private static CompletableFuture<Bytes> anyone(SteppedCluster cluster, Bytes command) {
     List<Member> running = List.copyOf(cluster.members.values());
     if (running.isEmpty()) {
       return CompletableFuture.failedFuture(new NotDone(Reason.LOST, "no member runs"));
@@ -43,7 +43,7 @@ public class SessionClusterTest {
         : failure;
   }
 
-  private static void dies(TurnedCluster cluster, long id) {
+  private static void dies(SteppedCluster cluster, long id) {
     Member member = cluster.member(id);
     cluster.kill(id);
     member.abandon();
@@ -51,12 +51,12 @@ public class SessionClusterTest {
 
   @Test
   void appliesCommandsOnceDespiteLeaderFailures() {
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711, OFTEN)) {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 4711, OFTEN)) {
       ClientSession session =
           new ClientSession(
               command -> anyone(cluster, command),
-              SessionLimits.STANDARD,
-              NodeLimits.STANDARD.withTimeouts(600_000, 1000),
+              SessionLimits.DEFAULT,
+              NodeLimits.DEFAULT.withTimeouts(600_000, 1000),
               cluster.clock,
               SessionTicker.NONE);
       List<CompletableFuture<Bytes>> writes = new ArrayList<>();
@@ -69,7 +69,7 @@ public class SessionClusterTest {
           cluster.turn();
         }
         dies(cluster, leader);
-        cluster.pass(50);
+        cluster.advance(50);
         cluster.start(leader);
         cluster.until(
             "answers",

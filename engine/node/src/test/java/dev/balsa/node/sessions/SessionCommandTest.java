@@ -18,7 +18,7 @@ class SessionCommandTest {
 
   private static final List<SessionCommand> ALL =
       List.of(
-          new Open(SessionLimits.STANDARD),
+          new Open(SessionLimits.DEFAULT),
           new Open(new SessionLimits(100_000, 65_536, 1 << 30, 16L << 30, 86_400_000)),
           new Close(MOST),
           new KeepAlive(1, 2, 3),
@@ -57,7 +57,7 @@ class SessionCommandTest {
 
   @Test
   void rejectsMalformedCommands() {
-    Bytes open = new Open(SessionLimits.STANDARD).encode();
+    Bytes open = new Open(SessionLimits.DEFAULT).encode();
     for (int end = 4; end < open.length(); end++) {
       Bytes cut = open.slice(0, end);
       assertThatThrownBy(() -> SessionCommand.decode(cut))
@@ -75,20 +75,21 @@ class SessionCommandTest {
 
   @Test
   void resultsRoundTrip() {
-    List<SessionAnswer> all =
+    List<SessionResult> all =
         List.of(
-            new SessionAnswer.Opened(MOST),
-            new SessionAnswer.Done(Bytes.EMPTY, false),
-            new SessionAnswer.Done(Bytes.utf8("result"), true),
-            new SessionAnswer.Refused(SessionAnswer.Reason.EXPIRED),
-            new SessionAnswer.Refused(SessionAnswer.Reason.ANSWERED),
-            new SessionAnswer.Refused(SessionAnswer.Reason.TOO_MANY_RESULTS),
-            new SessionAnswer.Refused(SessionAnswer.Reason.TOO_MANY_BYTES));
+            new SessionResult.Opened(MOST),
+            new SessionResult.Done(Bytes.EMPTY, false),
+            new SessionResult.Done(Bytes.utf8("result"), true),
+            new SessionResult.Rejected(SessionResult.Reason.EXPIRED),
+            new SessionResult.Rejected(SessionResult.Reason.ANSWERED),
+            new SessionResult.Rejected(SessionResult.Reason.TOO_MANY_RESULTS),
+            new SessionResult.Rejected(SessionResult.Reason.TOO_MANY_BYTES));
     assertThat(all)
-        .allSatisfy(answer -> assertThat(SessionAnswer.decode(answer.encode())).isEqualTo(answer));
-    assertThatThrownBy(() -> SessionAnswer.decode(Bytes.EMPTY))
+        .allSatisfy(
+            response -> assertThat(SessionResult.decode(response.encode())).isEqualTo(response));
+    assertThatThrownBy(() -> SessionResult.decode(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> SessionAnswer.decode(Bytes.wrap(new byte[] {3, 99})))
+    assertThatThrownBy(() -> SessionResult.decode(Bytes.wrap(new byte[] {3, 99})))
         .hasMessageContaining("reason 99");
   }
 

@@ -8,14 +8,14 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.ListMachine;
-import dev.balsa.node.sessions.SessionAnswer.Done;
-import dev.balsa.node.sessions.SessionAnswer.Opened;
-import dev.balsa.node.sessions.SessionAnswer.Reason;
-import dev.balsa.node.sessions.SessionAnswer.Refused;
 import dev.balsa.node.sessions.SessionCommand.Close;
 import dev.balsa.node.sessions.SessionCommand.KeepAlive;
 import dev.balsa.node.sessions.SessionCommand.Numbered;
 import dev.balsa.node.sessions.SessionCommand.Open;
+import dev.balsa.node.sessions.SessionResult.Done;
+import dev.balsa.node.sessions.SessionResult.Opened;
+import dev.balsa.node.sessions.SessionResult.Reason;
+import dev.balsa.node.sessions.SessionResult.Rejected;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that each command of a session is applied once (dissertation §6.3). */
 class SessionsTest {
-  private static final SessionLimits LIMITS = SessionLimits.STANDARD.withTimeout(1000);
+  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeout(1000);
 
   private static SessionLimits sessions(int sessionsMax) {
     return new SessionLimits(
@@ -37,7 +37,7 @@ class SessionsTest {
   }
 
   /** The state of one member. */
-  private static final class One {
+  private static final class Replica {
     final ListMachine machine = new ListMachine();
     final Sessions sessions = new Sessions(machine);
     long index;
@@ -47,15 +47,15 @@ class SessionsTest {
       return sessions.apply(new Entry(index, 1, EntryKind.COMMAND, command));
     }
 
-    SessionAnswer apply(SessionCommand command) {
-      return SessionAnswer.decode(apply(command.encode()));
+    SessionResult apply(SessionCommand command) {
+      return SessionResult.decode(apply(command.encode()));
     }
 
     long open(SessionLimits limits) {
       return ((Opened) apply(new Open(limits))).session();
     }
 
-    SessionAnswer ask(long session, long number, long below, long millis, String command) {
+    SessionResult ask(long session, long number, long below, long millis, String command) {
       return apply(new Numbered(session, number, below, millis, Bytes.utf8(command)));
     }
 
@@ -70,8 +70,8 @@ class SessionsTest {
     return out.toByteArray();
   }
 
-  private static One restored(byte[] snapshot, long index) throws IOException {
-    One one = new One();
+  private static Replica restored(byte[] snapshot, long index) throws IOException {
+    Replica one = new Replica();
     one.sessions.restore(new ByteArrayInputStream(snapshot));
     one.index = index;
     return one;
@@ -91,13 +91,13 @@ class SessionsTest {
     Sessions sessions = new Sessions(entry -> null);
     sessions.apply(new Entry(1, 1, EntryKind.COMMAND, new Open(LIMITS).encode()));
     Bytes command = new Numbered(1, 1, 1, 0, Bytes.utf8("a")).encode();
-    assertThat(SessionAnswer.decode(sessions.apply(new Entry(2, 1, EntryKind.COMMAND, command))))
+    assertThat(SessionResult.decode(sessions.apply(new Entry(2, 1, EntryKind.COMMAND, command))))
         .isEqualTo(new Done(Bytes.EMPTY, false));
   }
 
   @Test
   void duplicateCommandReturnsStoredResult() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(done(1));
     assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(done(2));
@@ -107,39 +107,39 @@ class SessionsTest {
 
   @Test
   void rejectsOutOfOrderCommand() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
-    assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(new Refused(Reason.OUT_OF_ORDER));
+    assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(new Rejected(Reason.OUT_OF_ORDER));
     assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(done(1));
-    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Refused(Reason.OUT_OF_ORDER));
+    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Rejected(Reason.OUT_OF_ORDER));
     assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(done(2));
     assertThat(one.machine.applied()).containsExactly("a", "b");
   }
 
   @Test
   void abandonedCommandDoesNotBlockLaterOnes() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
     assertThat(one.ask(session, 4, 4, 0, "d")).isEqualTo(done(2));
-    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Refused(Reason.ANSWERED));
+    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Rejected(Reason.ANSWERED));
     assertThat(one.ask(session, 5, 1, 0, "e")).isEqualTo(done(3));
   }
 
   @Test
   void acknowledgedCommandIsNeverReapplied() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
     one.ask(session, 2, 2, 0, "b");
-    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Refused(Reason.ANSWERED));
+    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.ANSWERED));
     assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(again(2));
     assertThat(one.machine.applied()).containsExactly("a", "b");
   }
 
   @Test
   void sessionsAreIndependent() {
-    One one = new One();
+    Replica one = new Replica();
     long first = one.open(LIMITS);
     long second = one.open(LIMITS);
     assertThat(second).isNotEqualTo(first);
@@ -149,7 +149,7 @@ class SessionsTest {
 
   @Test
   void plainCommandsPassThrough() {
-    One one = new One();
+    Replica one = new Replica();
     assertThat(one.apply(Bytes.utf8("a"))).isEqualTo(Bytes.utf8("1"));
     assertThat(one.apply(Bytes.utf8("a"))).isEqualTo(Bytes.utf8("2"));
     Bytes looksLikeOne = new Close(1).encode();
@@ -159,18 +159,18 @@ class SessionsTest {
 
   @Test
   void closedSessionRejectsCommands() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     assertThat(one.apply(new Close(session))).isEqualTo(new Done(Bytes.EMPTY, false));
-    assertThat(one.apply(new Close(session))).isEqualTo(new Refused(Reason.EXPIRED));
-    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Refused(Reason.EXPIRED));
+    assertThat(one.apply(new Close(session))).isEqualTo(new Rejected(Reason.EXPIRED));
+    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.EXPIRED));
     assertThat(one.machine.applied()).isEmpty();
     assertThat(one.sessions.openSessions()).isZero();
   }
 
   @Test
   void idleSessionExpiresByLogTime() {
-    One one = new One();
+    Replica one = new Replica();
     long idle = one.open(LIMITS);
     long busy = one.open(LIMITS);
     for (int millis = 250; millis < 1000; millis += 250) {
@@ -179,13 +179,13 @@ class SessionsTest {
     assertThat(one.sessions.openSessions()).isEqualTo(2);
     one.apply(new KeepAlive(busy, 1, 1000));
     assertThat(one.sessions.openSessions()).isEqualTo(1);
-    assertThat(one.ask(idle, 1, 1, 1000, "a")).isEqualTo(new Refused(Reason.EXPIRED));
+    assertThat(one.ask(idle, 1, 1, 1000, "a")).isEqualTo(new Rejected(Reason.EXPIRED));
     assertThat(one.machine.applied()).isEmpty();
   }
 
   @Test
   void keepAlivePreventsExpiry() {
-    One one = new One();
+    Replica one = new Replica();
     long first = one.open(LIMITS);
     long second = one.open(LIMITS);
     for (int millis = 250; millis < 10_000; millis += 250) {
@@ -199,7 +199,7 @@ class SessionsTest {
 
   @Test
   void commandAdvancesTimeByAtMostQuarterTimeout() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     one.apply(new KeepAlive(session, 1, Long.MAX_VALUE));
     assertThat(one.sessions.logTimeMillis()).isEqualTo(250);
@@ -209,7 +209,7 @@ class SessionsTest {
 
   @Test
   void sessionAgeCountsFromOpening() {
-    One one = new One();
+    Replica one = new Replica();
     long first = one.open(LIMITS);
     one.apply(new KeepAlive(first, 1, 200));
     long second = one.open(LIMITS);
@@ -221,59 +221,59 @@ class SessionsTest {
 
   @Test
   void evictsLeastRecentlyUsedSession() {
-    One one = new One();
+    Replica one = new Replica();
     SessionLimits two = sessions(2);
     long first = one.open(two);
     long second = one.open(two);
     one.ask(first, 1, 1, 0, "a");
     long third = one.open(two);
-    assertThat(one.ask(second, 1, 1, 0, "b")).isEqualTo(new Refused(Reason.EXPIRED));
+    assertThat(one.ask(second, 1, 1, 0, "b")).isEqualTo(new Rejected(Reason.EXPIRED));
     assertThat(one.ask(first, 1, 1, 0, "a")).isEqualTo(again(1));
     assertThat(one.ask(third, 1, 1, 0, "c")).isEqualTo(done(2));
   }
 
   @Test
   void rejectsCommandsUntilResultsAreAcknowledged() {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(results(2, 1 << 20));
     one.ask(session, 1, 1, 0, "a");
     one.ask(session, 2, 1, 0, "b");
-    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Refused(Reason.TOO_MANY_RESULTS));
+    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Rejected(Reason.TOO_MANY_RESULTS));
     assertThat(one.machine.applied()).containsExactly("a", "b");
     assertThat(one.ask(session, 3, 2, 0, "c")).isEqualTo(done(3));
   }
 
   @Test
   void limitsResultBytesPerSessionAndInTotal() {
-    One one = new One();
+    Replica one = new Replica();
     long large = one.open(results(1000, 1024));
     int kept = 0;
     while (one.ask(large, kept + 1, 1, 0, "a") instanceof Done) {
       kept++;
     }
     assertThat(kept).isBetween(1024 / 66, 1024 / 64);
-    assertThat(one.ask(large, kept + 1, 1, 0, "a")).isEqualTo(new Refused(Reason.TOO_MANY_BYTES));
+    assertThat(one.ask(large, kept + 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.TOO_MANY_BYTES));
     long other = one.open(new SessionLimits(10, 1000, 1 << 20, 1024, 1000));
-    assertThat(one.ask(other, 1, 1, 0, "b")).isEqualTo(new Refused(Reason.TOO_MANY_BYTES));
+    assertThat(one.ask(other, 1, 1, 0, "b")).isEqualTo(new Rejected(Reason.TOO_MANY_BYTES));
     one.apply(new KeepAlive(large, kept + 1, 0));
     assertThat(one.ask(other, 1, 1, 0, "b")).isEqualTo(done(kept + 1));
   }
 
   @Test
   void snapshotIncludesSessions() throws IOException {
-    One one = new One();
+    Replica one = new Replica();
     long first = one.open(LIMITS);
     long second = one.open(sessions(7));
     one.ask(second, 2, 2, 100, "b");
     one.ask(first, 1, 1, 30, "a");
-    One other = restored(one.snapshot(), one.index);
+    Replica other = restored(one.snapshot(), one.index);
     assertThat(other.sessions.stateHash()).isEqualTo(one.sessions.stateHash());
     assertThat(other.machine.applied()).isEqualTo(one.machine.applied());
     assertThat(other.snapshot()).isEqualTo(one.snapshot());
-    for (One each : new One[] {one, other}) {
+    for (Replica each : new Replica[] {one, other}) {
       assertThat(each.ask(first, 1, 1, 40, "a")).isEqualTo(again(2));
-      assertThat(each.ask(second, 1, 1, 110, "x")).isEqualTo(new Refused(Reason.ANSWERED));
-      assertThat(each.ask(second, 4, 2, 350, "x")).isEqualTo(new Refused(Reason.OUT_OF_ORDER));
+      assertThat(each.ask(second, 1, 1, 110, "x")).isEqualTo(new Rejected(Reason.ANSWERED));
+      assertThat(each.ask(second, 4, 2, 350, "x")).isEqualTo(new Rejected(Reason.OUT_OF_ORDER));
       assertThat(each.ask(second, 3, 2, 350, "c")).isEqualTo(done(3));
     }
     assertThat(other.sessions.stateHash()).isEqualTo(one.sessions.stateHash());
@@ -281,7 +281,7 @@ class SessionsTest {
 
   @Test
   void frozenStateIsImmutable() throws IOException {
-    One one = new One();
+    Replica one = new Replica();
     long first = one.open(LIMITS);
     one.ask(first, 1, 1, 0, "a");
     FrozenState frozen = Objects.requireNonNull(one.sessions.freeze());
@@ -298,18 +298,18 @@ class SessionsTest {
   void restoresSnapshotWithoutSessions() throws IOException {
     ListMachine alone = new ListMachine();
     alone.apply(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a")));
-    One one = restored(written(alone.freeze()), 1);
+    Replica one = restored(written(alone.freeze()), 1);
     assertThat(one.machine.applied()).containsExactly("a");
     assertThat(one.sessions.openSessions()).isZero();
   }
 
   @Test
   void corruptSnapshotLeavesStateUnchanged() throws IOException {
-    One one = new One();
+    Replica one = new Replica();
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
     byte[] good = one.snapshot();
-    One other = new One();
+    Replica other = new Replica();
     long kept = other.open(LIMITS);
     for (int at = 8; at < good.length - 7; at += 3) {
       byte[] flipped = good.clone();
@@ -334,7 +334,7 @@ class SessionsTest {
 
   @Test
   void hashCoversAllState() {
-    One one = new One();
+    Replica one = new Replica();
     long before = one.sessions.stateHash();
     long session = one.open(LIMITS);
     for (SessionCommand command :

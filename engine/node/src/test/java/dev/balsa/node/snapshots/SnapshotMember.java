@@ -15,13 +15,13 @@ import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 public record SnapshotMember(
     SegmentedLog log, Mailboxes mailboxes, RecordingTransport transport, Snapshotter snapshotter) {
   public void take(SnapshotMeta meta, byte[] content) {
-    hand(new SnapshotMail.Take(meta, out -> out.write(content), 0));
+    hand(new SnapshotterMessage.Take(meta, out -> out.write(content), 0));
   }
 
-  public void hand(SnapshotMail mail) {
+  public void hand(SnapshotterMessage mail) {
     mailboxes.snapshotter().add(mail);
     turn();
   }
@@ -48,9 +48,9 @@ public record SnapshotMember(
   }
 
   public List<Event> events() {
-    List<ConsensusMail> mail = new ArrayList<>();
+    List<ConsensusMessage> mail = new ArrayList<>();
     mailboxes.consensus().drain(mail);
-    return mail.stream().map(piece -> ((ConsensusMail.Done) piece).event()).toList();
+    return mail.stream().map(piece -> ((ConsensusMessage.Done) piece).event()).toList();
   }
 
   public byte[] content() throws IOException {
@@ -85,7 +85,7 @@ public record SnapshotMember(
     SegmentedLog log =
         SegmentedLog.open(
             FileDisk.at(Files.createDirectories(home)),
-            LogSettings.STANDARD.withSizes(1 << 16, 1 << 12).withSnapshotChunkBytes(2048));
+            LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12).withSnapshotChunkBytes(2048));
     log.append(
         new HardState(1, 1),
         LongStream.rangeClosed(1, 9)

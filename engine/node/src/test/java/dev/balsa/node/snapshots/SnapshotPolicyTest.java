@@ -10,7 +10,7 @@ class SnapshotPolicyTest {
   private static final long SECOND = 1_000_000_000;
 
   private static final SnapshotLimits LIMITS =
-      SnapshotLimits.STANDARD.withLog(1 << 20, 4096).withFree(1000, 2048, 1_000);
+      SnapshotLimits.DEFAULT.withLog(1 << 20, 4096).withFree(1000, 2048, 1_000);
 
   private long free = Long.MAX_VALUE;
   private int looks;
@@ -51,7 +51,7 @@ class SnapshotPolicyTest {
   void lowSpaceSnapshotsSoonerAndKeepsNoLog() {
     policy.applied(2048);
     free = 999;
-    assertThat(policy.findsScarcity(0)).isTrue();
+    assertThat(policy.checkLowSpace(0)).isTrue();
     assertThat(policy.isDue()).isTrue();
     assertThat(policy.keptBytes()).isZero();
     policy.begin();
@@ -62,9 +62,9 @@ class SnapshotPolicyTest {
   @Test
   void revertsWhenSpaceIsFreed() {
     free = 999;
-    assertThat(policy.findsScarcity(0)).isTrue();
+    assertThat(policy.checkLowSpace(0)).isTrue();
     free = 1000;
-    assertThat(policy.findsScarcity(SECOND)).isFalse();
+    assertThat(policy.checkLowSpace(SECOND)).isFalse();
     policy.applied(2048);
     assertThat(policy.isDue()).isFalse();
     assertThat(policy.keptBytes()).isEqualTo(4096);
@@ -76,20 +76,20 @@ class SnapshotPolicyTest {
         new SnapshotPolicy(
             LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
     free = 0;
-    assertThat(policy.findsScarcity(0)).isTrue();
+    assertThat(policy.checkLowSpace(0)).isTrue();
     policy.applied(1 << 20);
     assertThat(policy.isDue()).isTrue();
   }
 
   @Test
   void checksOncePerInterval() {
-    assertThat(policy.findsScarcity(0)).isFalse();
+    assertThat(policy.checkLowSpace(0)).isFalse();
     free = 0;
-    assertThat(policy.findsScarcity(SECOND - 1)).isFalse();
+    assertThat(policy.checkLowSpace(SECOND - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(SECOND);
     assertThat(policy.idleDeadlineNanos()).isEqualTo(60 * SECOND);
     assertThat(looks).isEqualTo(1);
-    assertThat(policy.findsScarcity(SECOND)).isTrue();
+    assertThat(policy.checkLowSpace(SECOND)).isTrue();
     assertThat(looks).isEqualTo(2);
   }
 
@@ -97,7 +97,7 @@ class SnapshotPolicyTest {
   void zeroThresholdDisablesChecks() {
     policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
     free = 0;
-    assertThat(policy.findsScarcity(Long.MAX_VALUE - 1)).isFalse();
+    assertThat(policy.checkLowSpace(Long.MAX_VALUE - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(policy.idleDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(looks).isZero();
@@ -106,7 +106,7 @@ class SnapshotPolicyTest {
   @Test
   void failedCheckIsNotLowSpace() {
     free = -1;
-    assertThat(policy.findsScarcity(0)).isFalse();
+    assertThat(policy.checkLowSpace(0)).isFalse();
     assertThat(looks).isEqualTo(1);
   }
 }

@@ -11,7 +11,7 @@ import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -95,7 +95,7 @@ public class SnapshotReuseTest {
   /** Runs a transfer to completion, and returns whether the snapshot arrived. */
   private boolean send() {
     leader.events();
-    leader.hand(new SnapshotMail.Send(2));
+    leader.hand(new SnapshotterMessage.Send(2));
     for (int millis = 0; millis < 60_000; millis++) {
       while (deliver()) {}
       List<Event> events = leader.events();
@@ -115,14 +115,14 @@ public class SnapshotReuseTest {
       PeerMessage message = ((RecordingTransport.Sent) sent).message();
       sentBytes += ((PeerMessage.SnapshotChunk) message).bytes().length();
       if (!lost.test(message) && wire.apply(message) instanceof PeerMessage.SnapshotChunk chunk) {
-        follower.hand(new SnapshotMail.Chunk(1, chunk));
+        follower.hand(new SnapshotterMessage.Chunk(1, chunk));
         any = true;
       }
     }
     for (Object sent : follower.transport().taken()) {
       PeerMessage message = ((RecordingTransport.Sent) sent).message();
       if (!lost.test(message) && message instanceof PeerMessage.SnapshotChunkResponse response) {
-        leader.hand(new SnapshotMail.Response(2, response));
+        leader.hand(new SnapshotterMessage.Response(2, response));
         any = true;
       }
     }
@@ -187,11 +187,11 @@ public class SnapshotReuseTest {
     System.arraycopy(half, 0, other, 0, CONTENT / 2);
     leader.take(meta(5), other);
     leader.events();
-    leader.hand(new SnapshotMail.Send(2));
+    leader.hand(new SnapshotterMessage.Send(2));
     while (sentBytes < CONTENT / 3) {
       deliver();
     }
-    leader.hand(new SnapshotMail.Lost(2));
+    leader.hand(new SnapshotterMessage.Lost(2));
     assertThat(leader.events()).containsExactly(new Event.SnapshotSent(2, 5, false));
     assertThat(send()).isTrue();
     assertThat(follower.content()).isEqualTo(other);
@@ -205,11 +205,11 @@ public class SnapshotReuseTest {
     byte[] content = content();
     leader.take(meta(5), content);
     leader.events();
-    leader.hand(new SnapshotMail.Send(2));
+    leader.hand(new SnapshotterMessage.Send(2));
     while (sentBytes < CONTENT * 3 / 4) {
       deliver();
     }
-    leader.hand(new SnapshotMail.Lost(2));
+    leader.hand(new SnapshotterMessage.Lost(2));
     leader.take(meta(7), changed(content));
     assertThat(send()).isTrue();
     assertThat(follower.content()).isEqualTo(changed(content));
@@ -223,7 +223,7 @@ public class SnapshotReuseTest {
   @Test
   void doesNotFloodSlowLinkWithResends() throws IOException {
     leader.take(meta(5), content());
-    leader.hand(new SnapshotMail.Send(2));
+    leader.hand(new SnapshotterMessage.Send(2));
     Queue<PeerMessage.SnapshotChunk> connection = new ArrayDeque<>();
     for (int millis = 1; millis < 20_000 && arrivals.isEmpty(); millis++) {
       for (Object sent : leader.transport().taken()) {
@@ -233,11 +233,12 @@ public class SnapshotReuseTest {
       if (millis % 40 == 0 && !pauses && !connection.isEmpty()) {
         PeerMessage.SnapshotChunk chunk = connection.remove();
         sentBytes += chunk.bytes().length();
-        follower.hand(new SnapshotMail.Chunk(1, chunk));
+        follower.hand(new SnapshotterMessage.Chunk(1, chunk));
       }
       for (Object sent : follower.transport().taken()) {
-        PeerMessage answer = ((RecordingTransport.Sent) sent).message();
-        leader.hand(new SnapshotMail.Response(2, (PeerMessage.SnapshotChunkResponse) answer));
+        PeerMessage response = ((RecordingTransport.Sent) sent).message();
+        leader.hand(
+            new SnapshotterMessage.Response(2, (PeerMessage.SnapshotChunkResponse) response));
       }
       clock.advanceMillis(1);
       leader.turn();
@@ -258,7 +259,7 @@ public class SnapshotReuseTest {
         List.of(new ArrayDeque<>(), new ArrayDeque<>());
     for (SnapshotMember sender : senders) {
       sender.take(meta(5), content);
-      sender.hand(new SnapshotMail.Send(2));
+      sender.hand(new SnapshotterMessage.Send(2));
     }
     for (int millis = 0; millis < 2_000 && arrivals.isEmpty(); millis++) {
       for (int i = 0; i < senders.size(); i++) {
@@ -269,15 +270,16 @@ public class SnapshotReuseTest {
         }
         PeerMessage.SnapshotChunk arrived = connections.get(i).poll();
         if (arrived != null) {
-          follower.hand(new SnapshotMail.Chunk(i + 1, arrived));
+          follower.hand(new SnapshotterMessage.Chunk(i + 1, arrived));
         }
       }
       for (Object sent : follower.transport().taken()) {
-        RecordingTransport.Sent answer = (RecordingTransport.Sent) sent;
+        RecordingTransport.Sent response = (RecordingTransport.Sent) sent;
         senders
-            .get((int) answer.to() - 1)
+            .get((int) response.to() - 1)
             .hand(
-                new SnapshotMail.Response(2, (PeerMessage.SnapshotChunkResponse) answer.message()));
+                new SnapshotterMessage.Response(
+                    2, (PeerMessage.SnapshotChunkResponse) response.message()));
       }
       clock.advanceMillis(1);
       senders.forEach(SnapshotMember::turn);
@@ -308,7 +310,7 @@ public class SnapshotReuseTest {
     wire = UnaryOperator.identity();
     assertThat(send()).isTrue();
     assertThat(follower.content()).isEqualTo(changed(content));
-    assertThat(arrivals).extracting(NodeEvent.SnapshotArrived::whole).containsExactly(false, true);
+    assertThat(arrivals).extracting(NodeEvent.SnapshotArrived::valid).containsExactly(false, true);
     assertThat(arrivals.getFirst().reusedBytes()).isPositive();
     assertThat(arrivals.getLast())
         .isEqualTo(new NodeEvent.SnapshotArrived(meta(5), leader.sizeBytes(), 0, true));
@@ -341,12 +343,12 @@ public class SnapshotReuseTest {
   /** A follower copies a limited amount per turn, so that its other work is not delayed. */
   @Test
   void copiesInBoundedSteps() throws IOException {
-    byte[] content = new byte[2 * SnapshotReceiving.TAKEN_BYTES_MAX];
+    byte[] content = new byte[2 * IncomingSnapshots.COPIED_BYTES_MAX];
     random.nextBytes(content);
     follower.take(meta(3), content);
     leader.take(meta(5), content);
     leader.events();
-    leader.hand(new SnapshotMail.Send(2));
+    leader.hand(new SnapshotterMessage.Send(2));
     int[] pauses = {0};
     lost =
         message -> {

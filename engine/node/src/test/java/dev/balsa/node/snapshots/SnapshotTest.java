@@ -11,8 +11,8 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.driver.SnapshotContent;
-import dev.balsa.node.driver.TurnedCluster;
-import dev.balsa.node.driver.TurnedCluster.Member;
+import dev.balsa.node.driver.SteppedCluster;
+import dev.balsa.node.driver.SteppedCluster.Member;
 import dev.balsa.node.sessions.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,11 +32,11 @@ public class SnapshotTest {
 
   @TempDir Path directory;
 
-  private TurnedCluster cluster(int size) {
-    return new TurnedCluster(directory, size, 4711, OFTEN);
+  private SteppedCluster cluster(int size) {
+    return new SteppedCluster(directory, size, 4711, OFTEN);
   }
 
-  private static void write(TurnedCluster cluster, int count) {
+  private static void write(SteppedCluster cluster, int count) {
     Member leader = cluster.leader();
     for (int i = 0; i < count; i++) {
       CompletableFuture<Bytes> write = leader.propose("c" + i + FILLER);
@@ -45,7 +45,7 @@ public class SnapshotTest {
     }
   }
 
-  private static void assertEqual(TurnedCluster cluster) {
+  private static void assertEqual(SteppedCluster cluster) {
     List<String> expected = cluster.leader().machine().applied();
     cluster.until(
         "all members have the same state",
@@ -56,9 +56,9 @@ public class SnapshotTest {
 
   @Test
   void everyMemberSnapshotsAndCompactsLog() throws Exception {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       write(cluster, 400);
-      cluster.pass(1000);
+      cluster.advance(1000);
       for (Member member : cluster.members.values()) {
         assertThat(member.log().snapshots().newest()).isNotNull();
         assertThat(member.log().read(1, 1)).isEmpty();
@@ -68,7 +68,7 @@ public class SnapshotTest {
 
   @Test
   void requestedSnapshotIsReadableOutsideNode() throws IOException {
-    try (TurnedCluster cluster = cluster(1)) {
+    try (SteppedCluster cluster = cluster(1)) {
       write(cluster, 3);
       Member member = cluster.member(1);
       CompletableFuture<Long> taken = member.node().takeSnapshot();
@@ -85,7 +85,7 @@ public class SnapshotTest {
 
   @Test
   void laggingMemberCatchesUpFromSnapshot() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
       write(cluster, 400);
@@ -100,9 +100,9 @@ public class SnapshotTest {
 
   @Test
   void sendsOnlyChunksMissingFromOlderSnapshot() throws IOException {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       write(cluster, 300);
-      cluster.pass(1000);
+      cluster.advance(1000);
       long away = cluster.follower().id();
       cluster.kill(away);
       write(cluster, 100);
@@ -116,7 +116,7 @@ public class SnapshotTest {
 
   @Test
   void restartFromSnapshotAppliesNothingTwice() {
-    try (TurnedCluster cluster = cluster(1)) {
+    try (SteppedCluster cluster = cluster(1)) {
       write(cluster, 100);
       List<String> before = cluster.member(1).machine().applied();
       cluster.settle();
@@ -132,7 +132,7 @@ public class SnapshotTest {
 
   @Test
   void transferToleratesLostChunks() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
       write(cluster, 400);
@@ -145,7 +145,7 @@ public class SnapshotTest {
 
   @Test
   void resumesInterruptedTransfer() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
       write(cluster, 400);
@@ -186,15 +186,15 @@ public class SnapshotTest {
   @Test
   void lowSpaceCompactsEntireLog() throws Exception {
     SnapshotLimits seldom =
-        SnapshotLimits.STANDARD.withLog(1 << 20, 1 << 20).withFree(1 << 20, 4096, 1000);
-    try (TurnedCluster cluster = new TurnedCluster(directory, 3, 4711, seldom)) {
+        SnapshotLimits.DEFAULT.withLog(1 << 20, 1 << 20).withFree(1 << 20, 4096, 1000);
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 4711, seldom)) {
       write(cluster, 100);
-      cluster.pass(2000);
+      cluster.advance(2000);
       for (Member member : cluster.members.values()) {
         assertThat(member.log().snapshots().newest()).isNull();
         member.disk().freeBytes = (1 << 20) - 1;
       }
-      cluster.pass(2000);
+      cluster.advance(2000);
       long applied = cluster.leader().node().status().appliedIndex();
       for (Member member : cluster.members.values()) {
         assertThat(member.log().snapshots().newest()).isNotNull();
@@ -205,7 +205,7 @@ public class SnapshotTest {
 
   @Test
   void transferSurvivesReceiverCrashes() {
-    try (TurnedCluster cluster = cluster(3)) {
+    try (SteppedCluster cluster = cluster(3)) {
       long away = cluster.follower().id();
       cluster.kill(away);
       write(cluster, 400);

@@ -12,9 +12,9 @@ import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
+import dev.balsa.node.turns.DedicatedThreads;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.OwnThreads;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -105,7 +105,7 @@ class SnapshotWritingTest {
     member.take(meta(2), content(2));
     writeNext();
     member.take(meta(5), content(5));
-    member.hand(new SnapshotMail.Send(2));
+    member.hand(new SnapshotterMessage.Send(2));
     assertThat(member.transport().taken())
         .isNotEmpty()
         .allMatch(sent -> sent.toString().contains("index=2"));
@@ -117,7 +117,7 @@ class SnapshotWritingTest {
     member.take(meta(3), content(3));
     SnapshotMember leader = open("leader", LIMITS, null);
     leader.take(meta(9), content(9));
-    leader.hand(new SnapshotMail.Send(1));
+    leader.hand(new SnapshotterMessage.Send(1));
     while (member.log().snapshots().newest() == null) {
       carry(leader, 2, member);
       carry(member, 1, leader);
@@ -139,7 +139,7 @@ class SnapshotWritingTest {
       }
     }
     member.hand(
-        new SnapshotMail.Response(
+        new SnapshotterMessage.Response(
             2,
             new PeerMessage.SnapshotChunkResponse(
                 sent.index(), 0, 0, List.of(new ByteRange(sizeBytes - 1000, sizeBytes)), false)));
@@ -156,12 +156,12 @@ class SnapshotWritingTest {
     open(null);
     member.take(meta(2), content(2));
     long sizeBytes = member.sizeBytes();
-    member.hand(new SnapshotMail.Send(2));
+    member.hand(new SnapshotterMessage.Send(2));
     member.take(meta(5), content(5));
     member.events();
     continueWithDamage(meta(2), sizeBytes);
     assertThat(member.events()).containsExactly(new Event.SnapshotSent(2, 2, false));
-    member.hand(new SnapshotMail.Send(2));
+    member.hand(new SnapshotterMessage.Send(2));
     assertThat(member.transport().taken().getLast().toString()).contains("index=5");
   }
 
@@ -169,7 +169,7 @@ class SnapshotWritingTest {
   void corruptLatestSnapshotFailsNode() throws IOException {
     open(null);
     member.take(meta(2), content(2));
-    member.hand(new SnapshotMail.Send(2));
+    member.hand(new SnapshotterMessage.Send(2));
     assertThatThrownBy(() -> continueWithDamage(meta(2), member.sizeBytes()))
         .hasCauseInstanceOf(DamagedSnapshotException.class);
   }
@@ -179,9 +179,9 @@ class SnapshotWritingTest {
     assertThat(all).as("messages in flight").isNotEmpty();
     for (Object one : all) {
       switch (((RecordingTransport.Sent) one).message()) {
-        case PeerMessage.SnapshotChunk piece -> to.hand(new SnapshotMail.Chunk(id, piece));
-        case PeerMessage.SnapshotChunkResponse answer ->
-            to.hand(new SnapshotMail.Response(id, answer));
+        case PeerMessage.SnapshotChunk piece -> to.hand(new SnapshotterMessage.Chunk(id, piece));
+        case PeerMessage.SnapshotChunkResponse response ->
+            to.hand(new SnapshotterMessage.Response(id, response));
         default -> throw new AssertionError(one);
       }
     }
@@ -198,7 +198,7 @@ class SnapshotWritingTest {
     open(begun::add);
     RuntimeException broken = new IllegalArgumentException("broken");
     member.hand(
-        new SnapshotMail.Take(
+        new SnapshotterMessage.Take(
             meta(2),
             out -> {
               throw broken;
@@ -206,7 +206,7 @@ class SnapshotWritingTest {
             0));
     assertThatThrownBy(this::writeNext).isSameAs(broken);
     member.hand(
-        new SnapshotMail.Take(
+        new SnapshotterMessage.Take(
             meta(3),
             out -> {
               throw new IOException("unreadable");
@@ -224,14 +224,14 @@ class SnapshotWritingTest {
         open(
             "member",
             LIMITS.withWriteBytesPerSecond(64 << 10),
-            OwnThreads.snapshotWriter("a-snapshot-writer"));
+            DedicatedThreads.snapshotWriter("a-snapshot-writer"));
     member.hand(
-        new SnapshotMail.Take(
+        new SnapshotterMessage.Take(
             meta(2),
             out -> {
               while (true) {
                 // A full chunk would cause a 16-second pause before the countdown.
-                out.write(new byte[ThrottledOutputStream.PIECE_BYTES / 2]);
+                out.write(new byte[ThrottledOutputStream.CHUNK_BYTES / 2]);
                 writes.countDown();
               }
             },

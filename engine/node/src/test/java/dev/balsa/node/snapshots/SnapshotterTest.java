@@ -19,13 +19,13 @@ import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
-import dev.balsa.node.turns.ConsensusMail;
+import dev.balsa.node.turns.ConsensusMessage;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.SnapshotMail;
+import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ class SnapshotterTest {
   @BeforeEach
   void open() throws IOException {
     log =
-        SegmentedLog.open(FileDisk.at(directory), LogSettings.STANDARD.withSizes(1 << 16, 1 << 12));
+        SegmentedLog.open(FileDisk.at(directory), LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12));
     log.append(
         new HardState(1, 1),
         List.of(
@@ -82,11 +82,11 @@ class SnapshotterTest {
             new NodeContext(
                 mailboxes, transport, Observers.of(), clock, new Lifecycle(1, Observers.of())),
             null);
-    hand(new SnapshotMail.Take(META, out -> out.write(new byte[CONTENT]), 0));
+    hand(new SnapshotterMessage.Take(META, out -> out.write(new byte[CONTENT]), 0));
     assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2));
   }
 
-  private void hand(SnapshotMail mail) {
+  private void hand(SnapshotterMessage mail) {
     mailboxes.snapshotter().add(mail);
     turn();
   }
@@ -96,9 +96,9 @@ class SnapshotterTest {
   }
 
   private List<Event> events() {
-    List<ConsensusMail> mail = new ArrayList<>();
+    List<ConsensusMessage> mail = new ArrayList<>();
     mailboxes.consensus().drain(mail);
-    return mail.stream().map(piece -> ((ConsensusMail.Done) piece).event()).toList();
+    return mail.stream().map(piece -> ((ConsensusMessage.Done) piece).event()).toList();
   }
 
   private List<PeerMessage.SnapshotChunk> sentTo(long member) {
@@ -131,7 +131,7 @@ class SnapshotterTest {
     // One byte is too little to verify the chunk.
     Bytes bytes = Bytes.wrap(new byte[1]);
     hand(
-        new SnapshotMail.Chunk(
+        new SnapshotterMessage.Chunk(
             from, new PeerMessage.SnapshotChunk(1, meta, CONTENT, position, bytes)));
   }
 
@@ -150,7 +150,7 @@ class SnapshotterTest {
   private void answer(long from, long position, boolean durable) {
     List<ByteRange> wanted = durable ? List.of() : List.of(new ByteRange(position, sizeBytes()));
     hand(
-        new SnapshotMail.Response(
+        new SnapshotterMessage.Response(
             from,
             new PeerMessage.SnapshotChunkResponse(
                 META.index(), position, position, wanted, durable)));
@@ -192,7 +192,7 @@ class SnapshotterTest {
   @Test
   void unlimitedTransferCompletesImmediately() {
     start(FAST);
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     assertThat(exchange(1).get(2L)).isGreaterThan(CONTENT);
     assertThat(events()).containsExactly(new Event.SnapshotSent(2, 2, true));
   }
@@ -200,7 +200,7 @@ class SnapshotterTest {
   @Test
   void respectsSendRate() {
     start(FAST.withSendBytesPerSecond(20 * CHUNK));
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     assertThat(exchange(1000).get(2L)).isBetween(20L * CHUNK, 21L * CHUNK);
     assertThat(exchange(1000).get(2L)).isBetween(19L * CHUNK, 21L * CHUNK);
     exchange(3500);
@@ -210,8 +210,8 @@ class SnapshotterTest {
   @Test
   void followersShareRateEqually() {
     start(FAST.withSendBytesPerSecond(40 * CHUNK));
-    hand(new SnapshotMail.Send(2));
-    hand(new SnapshotMail.Send(3));
+    hand(new SnapshotterMessage.Send(2));
+    hand(new SnapshotterMessage.Send(3));
     Map<Long, Long> bytes = exchange(1000);
     assertThat(bytes.get(2L) + bytes.get(3L)).isBetween(40L * CHUNK, 41L * CHUNK);
     assertThat(bytes.get(2L)).isBetween(19L * CHUNK, 21L * CHUNK);
@@ -220,7 +220,7 @@ class SnapshotterTest {
   @Test
   void throttlingIsNotStall() {
     start(FAST.withSendBytesPerSecond(8 * CHUNK));
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     exchange(10_000);
     assertThat(events()).isEmpty();
   }
@@ -228,7 +228,7 @@ class SnapshotterTest {
   @Test
   void abandonsUnresponsiveFollowerAtLowRate() {
     start(FAST.withSendBytesPerSecond(8 * CHUNK));
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     for (int millis = 0; millis < 1100; millis++) {
       clock.advanceMillis(1);
       turn();
@@ -239,13 +239,13 @@ class SnapshotterTest {
   @Test
   void resumesAfterLostConnection() {
     start(FAST);
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     assertThat(sentTo(2)).hasSize(1);
     answer(2, 50 * CHUNK, false);
     assertThat(sentTo(2)).extracting(PeerMessage.SnapshotChunk::position).contains(50L * CHUNK);
-    hand(new SnapshotMail.Lost(2));
+    hand(new SnapshotterMessage.Lost(2));
     assertThat(events()).containsExactly(new Event.SnapshotSent(2, 2, false));
-    hand(new SnapshotMail.Send(2));
+    hand(new SnapshotterMessage.Send(2));
     assertThat(sentTo(2)).extracting(PeerMessage.SnapshotChunk::position).containsExactly(0L);
     answer(2, 50 * CHUNK, false);
     assertThat(sentTo(2))
@@ -256,9 +256,9 @@ class SnapshotterTest {
   @Test
   void lowSpaceDiscardsAllCoveredEntries() {
     start(FAST);
-    hand(new SnapshotMail.Discard(1));
+    hand(new SnapshotterMessage.Discard(1));
     assertThat(events()).isEmpty();
-    hand(new SnapshotMail.Discard(2));
+    hand(new SnapshotterMessage.Discard(2));
     assertThat(events()).containsExactly(new Event.SnapshotTaken(META, 2));
   }
 }

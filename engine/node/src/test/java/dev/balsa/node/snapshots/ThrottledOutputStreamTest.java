@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ThrottledOutputStreamTest {
-  private static final int PIECE = ThrottledOutputStream.PIECE_BYTES;
+  private static final int PIECE = ThrottledOutputStream.CHUNK_BYTES;
   private static final long SECOND = 1_000_000_000;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -44,8 +44,8 @@ class CoreThreadTest {
     }
 
     @Override
-    public boolean hasMail() {
-      return mailbox.hasMail();
+    public boolean hasWork() {
+      return mailbox.hasMessages();
     }
 
     @Override
@@ -66,15 +66,15 @@ class CoreThreadTest {
             new GuardedAgent(new Core(), lifecycle, ended::countDown),
             lifecycle,
             clock);
-    mailbox.wakes(made);
-    lifecycle.wakes(List.of(made));
+    mailbox.setRunner(made);
+    lifecycle.setRunners(List.of(made));
     made.start();
     Await.until("the first turn has completed", () -> turns.get() > 0 && inside.get() == 0);
     return made;
   }
 
   @AfterEach
-  void itsThreadEndsWithTheNode() throws InterruptedException {
+  void stopNode() throws InterruptedException {
     lifecycle.stop();
     ended.await();
     assertThat(lifecycle.failure()).isNull();

@@ -3,8 +3,8 @@ package dev.balsa.node.turns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RecordingRunner;
-import dev.balsa.node.turns.Mailbox.Bounds;
 import dev.balsa.node.turns.Mailbox.Lane;
+import dev.balsa.node.turns.Mailbox.Limits;
 import dev.balsa.node.turns.Mailbox.Outcome;
 import dev.balsa.testing.Await;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ class MailboxStressTest {
   @Test
   void deliversEveryMessageOnceInOrder() throws Exception {
     Parker parker = new Parker();
-    Mailbox<Piece> mailbox = new Mailbox<>(new Bounds(500, 1 << 20), new Bounds(100, 1000));
-    mailbox.wakes(new RecordingRunner(parker::wake));
+    Mailbox<Piece> mailbox = new Mailbox<>(new Limits(500, 1 << 20), new Limits(100, 1000));
+    mailbox.setRunner(new RecordingRunner(parker::wake));
     List<CompletableFuture<Void>> producers = new ArrayList<>();
     for (int producer = 0; producer < PRODUCERS; producer++) {
       int who = producer;

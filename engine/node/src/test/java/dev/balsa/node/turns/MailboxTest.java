@@ -3,8 +3,8 @@ package dev.balsa.node.turns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RecordingRunner;
-import dev.balsa.node.turns.Mailbox.Bounds;
 import dev.balsa.node.turns.Mailbox.Lane;
+import dev.balsa.node.turns.Mailbox.Limits;
 import dev.balsa.node.turns.Mailbox.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MailboxTest {
-  private final Mailbox<String> mailbox = new Mailbox<>(new Bounds(3, 100), new Bounds(2, 1000));
+  private final Mailbox<String> mailbox = new Mailbox<>(new Limits(3, 100), new Limits(2, 1000));
 
   private List<String> drained() {
     List<String> mail = new ArrayList<>();
@@ -24,18 +24,18 @@ class MailboxTest {
   @Test
   void heldMessagesDoNotWakeConsumer() {
     AtomicInteger woken = new AtomicInteger();
-    mailbox.wakes(new RecordingRunner(woken::incrementAndGet));
+    mailbox.setRunner(new RecordingRunner(woken::incrementAndGet));
     mailbox.hold("later"::equals);
     mailbox.offer(Lane.CLIENT, "later", 1);
     assertThat(woken).hasValue(0);
-    assertThat(mailbox.hasMail()).isFalse();
+    assertThat(mailbox.hasMessages()).isFalse();
     mailbox.offer(Lane.PEER, "now", 1);
     assertThat(woken).hasValue(1);
-    assertThat(mailbox.hasMail()).isTrue();
+    assertThat(mailbox.hasMessages()).isTrue();
     assertThat(drained()).containsExactly("later", "now");
     mailbox.offer(Lane.CLIENT, "later", 1);
     mailbox.hold(null);
-    assertThat(mailbox.hasMail()).as("after the hold is lifted").isTrue();
+    assertThat(mailbox.hasMessages()).as("after the hold is lifted").isTrue();
   }
 
   @Test
@@ -61,25 +61,25 @@ class MailboxTest {
   @Test
   void limitsLaneByCount() {
     for (int i = 0; i < 3; i++) {
-      assertThat(mailbox.offer(Lane.PEER, "m" + i, 1)).isEqualTo(Outcome.TAKEN);
+      assertThat(mailbox.offer(Lane.PEER, "m" + i, 1)).isEqualTo(Outcome.ACCEPTED);
     }
     assertThat(mailbox.offer(Lane.PEER, "m3", 1)).isEqualTo(Outcome.FULL);
     assertThat(drained()).containsExactly("m0", "m1", "m2");
-    assertThat(mailbox.offer(Lane.PEER, "m4", 1)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "m4", 1)).isEqualTo(Outcome.ACCEPTED);
   }
 
   @Test
   void limitsLaneByBytes() {
-    assertThat(mailbox.offer(Lane.PEER, "a", 60)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "a", 60)).isEqualTo(Outcome.ACCEPTED);
     assertThat(mailbox.offer(Lane.PEER, "b", 41)).isEqualTo(Outcome.FULL);
-    assertThat(mailbox.offer(Lane.PEER, "c", 40)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "c", 40)).isEqualTo(Outcome.ACCEPTED);
     assertThat(drained()).containsExactly("a", "c");
-    assertThat(mailbox.offer(Lane.PEER, "d", 100)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "d", 100)).isEqualTo(Outcome.ACCEPTED);
   }
 
   @Test
   void emptyLaneAcceptsOversizedMessage() {
-    assertThat(mailbox.offer(Lane.PEER, "large", 5000)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "large", 5000)).isEqualTo(Outcome.ACCEPTED);
     assertThat(mailbox.offer(Lane.PEER, "small", 1)).isEqualTo(Outcome.FULL);
   }
 
@@ -88,7 +88,7 @@ class MailboxTest {
     mailbox.offer(Lane.CLIENT, "c0", 1);
     mailbox.offer(Lane.CLIENT, "c1", 1);
     assertThat(mailbox.offer(Lane.CLIENT, "c2", 1)).isEqualTo(Outcome.FULL);
-    assertThat(mailbox.offer(Lane.PEER, "p", 1)).isEqualTo(Outcome.TAKEN);
+    assertThat(mailbox.offer(Lane.PEER, "p", 1)).isEqualTo(Outcome.ACCEPTED);
   }
 
   @Test

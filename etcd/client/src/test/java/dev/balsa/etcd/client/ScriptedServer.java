@@ -95,7 +95,7 @@ final class ScriptedServer implements AutoCloseable {
 
   private final class AllMethods extends HandlerRegistry {
     @Override
-    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String ca) {
       var marshaller = new ProtobufMarshaller<Message>(Empty.getDefaultInstance());
       return ServerMethodDefinition.create(
           MethodDescriptor.newBuilder(marshaller, marshaller)

@@ -60,12 +60,12 @@ public final class AdminService {
     methods.add(
         "Admin/Status",
         MemberStatusRequest.getDefaultInstance(),
-        (call, _) -> call.answer(StatusMessages.status(member, watches.watcherCount())));
+        (call, _) -> call.respond(StatusMessages.status(member, watches.watcherCount())));
     methods.add("Admin/Explain", ExplainRequest.getDefaultInstance(), (call, _) -> explain(call));
     methods.add(
         "Admin/Members",
         MembersRequest.getDefaultInstance(),
-        (call, _) -> call.answer(StatusMessages.membership(member.node().status().members())));
+        (call, _) -> call.respond(StatusMessages.membership(member.node().status().members())));
     methods.add("Admin/AddMember", AddMemberRequest.getDefaultInstance(), this::add);
     methods.add("Admin/PromoteMember", PromoteMemberRequest.getDefaultInstance(), this::promote);
     methods.add("Admin/RemoveMember", RemoveMemberRequest.getDefaultInstance(), this::remove);
@@ -82,7 +82,7 @@ public final class AdminService {
 
   private void explain(Call call) {
     NodeStatus status = member.node().status();
-    call.answer(
+    call.respond(
         Explanation.newBuilder()
             .setMember(status.member())
             .addAllLines(Diagnosis.lines(status, member.links().get()))
@@ -117,7 +117,7 @@ public final class AdminService {
   private void change(Call call, ClusterChange change) {
     if (call.propose()) {
       call.when(
-          cluster.changeAsLeader(change), done -> call.answer(StatusMessages.membership(done)));
+          cluster.changeAsLeader(change), done -> call.respond(StatusMessages.membership(done)));
     }
   }
 
@@ -125,7 +125,8 @@ public final class AdminService {
     if (call.propose()) {
       call.when(
           member.node().transferLeadership(resolve(request.getTo())),
-          leader -> call.answer(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
+          leader ->
+              call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
     }
   }
 
@@ -133,22 +134,22 @@ public final class AdminService {
     if (call.propose()) {
       call.when(
           member.node().takeSnapshot(),
-          index -> call.answer(TakeSnapshotResponse.newBuilder().setIndex(index).build()));
+          index -> call.respond(TakeSnapshotResponse.newBuilder().setIndex(index).build()));
     }
   }
 
   private void events(Call call, EventsRequest request) {
     if (settings.services().events() == ServiceSettings.Events.DISABLED) {
-      call.answer(EVENTS_DISABLED);
+      call.respond(EVENTS_DISABLED);
     } else if (request.getAfter() < 0 || request.getAfter() == Long.MAX_VALUE) {
       throw invalid("after must be a sequence number, not " + request.getAfter());
     } else if (!call.isLocal()) {
-      call.answer(
+      call.respond(
           ApiError.of(
               ApiError.PERMISSION_DENIED, "balsa: /events is available only to local clients"));
     } else if (!eventStreams.tryAcquire()) {
       int max = settings.connections().eventStreamsMax();
-      call.answer(
+      call.respond(
           ApiError.of(
               ApiError.RESOURCE_EXHAUSTED,
               "balsa: /events is at its limit of " + max + " readers"));

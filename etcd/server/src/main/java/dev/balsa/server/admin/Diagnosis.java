@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 final class Diagnosis {
   /** The time without a response after which a peer is reported. */
-  private static final long SILENT_MILLIS = 1_000;
+  private static final long UNRESPONSIVE_MILLIS = 1_000;
 
   /** The time without progress after which a member that lacks committed entries is reported. */
   private static final long STUCK_MILLIS = 5_000;
@@ -147,7 +147,7 @@ final class Diagnosis {
   }
 
   private boolean mayBeReachable(long member) {
-    return isConnected(member) && pendingMillis(member) <= SILENT_MILLIS;
+    return isConnected(member) && pendingMillis(member) <= UNRESPONSIVE_MILLIS;
   }
 
   private long pendingMillis(long member) {
@@ -179,7 +179,7 @@ final class Diagnosis {
     long waiting = status.lastIndex() - status.commitIndex();
     List<FollowerStatus> voters =
         status.followers().stream().filter(each -> members.votes(each.member())).toList();
-    List<Long> neverHeard =
+    List<Long> unresponsive =
         members.electorate().stream()
             .filter(id ->
                 id != status.member() && voters.stream().noneMatch(each -> each.member() == id))
@@ -194,16 +194,16 @@ final class Diagnosis {
               + "member up to "
               + status.durableIndex()
               + "; "
-              + voters.stream().map(Diagnosis::holds).collect(Collectors.joining("; "))
+              + voters.stream().map(Diagnosis::describeMatchIndex).collect(Collectors.joining("; "))
               + ".");
     }
     for (FollowerStatus each : voters) {
-      if (status.heardMillis(each.member()) > SILENT_MILLIS) {
+      if (status.millisSinceResponse(each.member()) > UNRESPONSIVE_MILLIS) {
         lines.add(
             "Member "
                 + MemberId.text(each.member())
                 + " has not responded for "
-                + status.heardMillis(each.member())
+                + status.millisSinceResponse(each.member())
                 + " ms.");
       }
       if (each.diskFull()) {
@@ -220,11 +220,11 @@ final class Diagnosis {
                 + "its log.");
       }
     }
-    if (!neverHeard.isEmpty()) {
-      neverHeard.forEach(
+    if (!unresponsive.isEmpty()) {
+      unresponsive.forEach(
           id -> lines.add("Member " + MemberId.text(id) + " has not responded in this term."));
       links.stream()
-          .filter(link -> neverHeard.contains(link.member()) && !isConnected(link.member()))
+          .filter(link -> unresponsive.contains(link.member()) && !isConnected(link.member()))
           .forEach(link -> lines.add(unreachable(link)));
     }
     boolean confirms =
@@ -232,20 +232,21 @@ final class Diagnosis {
             id == status.member()
                 || voters.stream()
                     .anyMatch(each ->
-                        each.member() == id && status.heardMillis(each.member()) <= SILENT_MILLIS));
+                        each.member() == id
+                            && status.millisSinceResponse(each.member()) <= UNRESPONSIVE_MILLIS));
     if (!confirms) {
       lines.add(
           "Reads are blocked: this leader has had no response from a majority for "
-              + SILENT_MILLIS
+              + UNRESPONSIVE_MILLIS
               + " ms.");
     }
   }
 
-  private static String holds(FollowerStatus follower) {
+  private static String describeMatchIndex(FollowerStatus follower) {
     return "on member " + MemberId.text(follower.member()) + " up to " + follower.matchIndex();
   }
 
-  private String lacks(long newcomer) {
+  private String describeLag(long newcomer) {
     Optional<FollowerStatus> heard =
         status.followers().stream().filter(each -> each.member() == newcomer).findFirst();
     if (heard.isEmpty()) {
@@ -253,13 +254,13 @@ final class Diagnosis {
       return " has not responded to this leader"
           + (address.isEmpty() ? "." : "; its configured address is " + address + ".");
     }
-    long silentMillis = status.heardMillis(newcomer);
+    long silentMillis = status.millisSinceResponse(newcomer);
     return " lacks "
         + Math.max(0, status.commitIndex() - heard.get().matchIndex())
         + " of "
         + status.commitIndex()
         + " committed entries"
-        + (silentMillis > SILENT_MILLIS
+        + (silentMillis > UNRESPONSIVE_MILLIS
             ? ", and has not responded for " + silentMillis + " ms."
             : ".");
   }
@@ -269,14 +270,14 @@ final class Diagnosis {
       return;
     }
     if (members.isStaging()) {
-      List<Long> coming = members.next().stream().filter(id -> !members.votes(id)).toList();
+      List<Long> joining = members.next().stream().filter(id -> !members.votes(id)).toList();
       lines.add(
           "A membership change is in progress: "
-              + coming
+              + joining
               + " must catch up before voting, which does not delay other members. To "
               + "cancel the change, use 'balsa member remove'.");
       if (status.role() == RoleName.LEADER) {
-        coming.forEach(id -> lines.add("Member " + MemberId.text(id) + lacks(id)));
+        joining.forEach(id -> lines.add("Member " + MemberId.text(id) + describeLag(id)));
       }
     } else if (members.isJoint()) {
       lines.add(

@@ -77,7 +77,7 @@ final class StatusMessages {
     return MemberStatus.Follower.newBuilder()
         .setMember(follower.member())
         .setMatchIndex(follower.matchIndex())
-        .setHeardMillis(status.heardMillis(follower.member()))
+        .setHeardMillis(status.millisSinceResponse(follower.member()))
         .setDiskFull(follower.diskFull())
         .setStuckMillis(follower.stuckMillis())
         .build();

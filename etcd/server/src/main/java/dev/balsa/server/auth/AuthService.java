@@ -50,7 +50,7 @@ import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.LineRate;
+import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
@@ -81,7 +81,7 @@ public final class AuthService implements AutoCloseable {
   private final AuthSettings settings;
   private final Passwords passwords;
   private final WorkerPool hashers;
-  private final LineRate lines = new LineRate();
+  private final LogRateLimiter lines = new LogRateLimiter();
 
   /**
    * Creates the service. Passwords are hashed on dedicated threads, a quarter of the cores, so that
@@ -100,12 +100,12 @@ public final class AuthService implements AutoCloseable {
     methods.add(
         "Auth/AuthEnable",
         AuthEnableRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(call, new AuthRequest.Enable(), AuthEnableResponse.newBuilder()::setHeader));
     methods.add(
         "Auth/AuthDisable",
         AuthDisableRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(call, new AuthRequest.Disable(), AuthDisableResponse.newBuilder()::setHeader));
     methods.add("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), this::status);
     methods.add("Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), this::authenticate);
@@ -124,26 +124,26 @@ public final class AuthService implements AutoCloseable {
     methods.add(
         "Auth/UserDelete",
         AuthUserDeleteRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
-                new AuthRequest.UserDelete(asked.getName()),
+                new AuthRequest.UserDelete(request.getName()),
                 AuthUserDeleteResponse.newBuilder()::setHeader));
     methods.add(
         "Auth/UserGrantRole",
         AuthUserGrantRoleRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
-                new AuthRequest.UserGrantRole(asked.getUser(), asked.getRole()),
+                new AuthRequest.UserGrantRole(request.getUser(), request.getRole()),
                 AuthUserGrantRoleResponse.newBuilder()::setHeader));
     methods.add(
         "Auth/UserRevokeRole",
         AuthUserRevokeRoleRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
-                new AuthRequest.UserRevokeRole(asked.getName(), asked.getRole()),
+                new AuthRequest.UserRevokeRole(request.getName(), request.getRole()),
                 AuthUserRevokeRoleResponse.newBuilder()::setHeader));
   }
 
@@ -157,33 +157,33 @@ public final class AuthService implements AutoCloseable {
     methods.add(
         "Auth/RoleAdd",
         AuthRoleAddRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
-                new AuthRequest.RoleAdd(asked.getName()),
+                new AuthRequest.RoleAdd(request.getName()),
                 AuthRoleAddResponse.newBuilder()::setHeader));
     methods.add(
         "Auth/RoleDelete",
         AuthRoleDeleteRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
-                new AuthRequest.RoleDelete(asked.getRole()),
+                new AuthRequest.RoleDelete(request.getRole()),
                 AuthRoleDeleteResponse.newBuilder()::setHeader));
     methods.add(
         "Auth/RoleRevokePermission",
         AuthRoleRevokePermissionRequest.getDefaultInstance(),
-        (call, asked) ->
+        (call, request) ->
             change(
                 call,
                 new AuthRequest.RoleRevokePermission(
-                    asked.getRole(),
-                    Protos.bytes(asked.getKey()),
-                    Protos.bytes(asked.getRangeEnd())),
+                    request.getRole(),
+                    Protos.bytes(request.getKey()),
+                    Protos.bytes(request.getRangeEnd())),
                 AuthRoleRevokePermissionResponse.newBuilder()::setHeader));
   }
 
-  private void authenticate(Call call, AuthenticateRequest asked) {
+  private void authenticate(Call call, AuthenticateRequest request) {
     store.view(
         call,
         false,
@@ -191,7 +191,7 @@ public final class AuthService implements AutoCloseable {
           if (!view.auth().enabled()) {
             throw new KvException(KvError.AUTH_NOT_ENABLED);
           }
-          User user = view.auth().user(asked.getName());
+          User user = view.auth().user(request.getName());
           if (user == null) {
             throw failedLogin("an unknown user");
           }
@@ -199,7 +199,7 @@ public final class AuthService implements AutoCloseable {
             throw new ApiException(NO_PASSWORD);
           }
           long authRevision = view.auth().revision();
-          String password = Passwords.significant(asked.getPassword());
+          String password = Passwords.significant(request.getPassword());
           hashers.run(
               call,
               () ->
@@ -228,15 +228,15 @@ public final class AuthService implements AutoCloseable {
     JsonWebTokens jwt = settings.jwt();
     String token =
         jwt == null
-            ? Secrets.draw()
+            ? Secrets.generate()
             : jwt.sign(new Caller.Signed(user.name(), authRevision), Instant.now());
     if (token == null) {
       throw new ApiException(
           ApiError.of(ApiError.UNKNOWN, "auth: token signing attempted with verify-only key"));
     }
-    AuthenticateResponse.Builder answer = AuthenticateResponse.newBuilder().setToken(token);
+    AuthenticateResponse.Builder response = AuthenticateResponse.newBuilder().setToken(token);
     if (jwt != null) {
-      call.answer(answer.setHeader(store.header()).build());
+      call.respond(response.setHeader(store.header()).build());
       return;
     }
     Request login =
@@ -248,8 +248,8 @@ public final class AuthService implements AutoCloseable {
     call.when(
         store.propose(login),
         done ->
-            call.answer(
-                answer
+            call.respond(
+                response
                     .setHeader(store.header(done.as(RevisionResponse.class).revision()))
                     .build()));
   }
@@ -258,32 +258,32 @@ public final class AuthService implements AutoCloseable {
    * Adds a user. As in etcd, {@code hashedPassword} is ignored here and applies only to password
    * changes.
    */
-  private void addUser(Call call, AuthUserAddRequest asked) {
-    boolean noPassword = asked.getOptions().getNoPassword();
+  private void addUser(Call call, AuthUserAddRequest request) {
+    boolean noPassword = request.getOptions().getNoPassword();
     Consumer<Bytes> add =
         hash ->
             change(
                 call,
-                new AuthRequest.UserAdd(asked.getName(), hash, noPassword),
+                new AuthRequest.UserAdd(request.getName(), hash, noPassword),
                 AuthUserAddResponse.newBuilder()::setHeader);
     if (noPassword) {
       add.accept(Bytes.EMPTY);
     } else {
-      hash(call, asked.getPassword(), add);
+      hash(call, request.getPassword(), add);
     }
   }
 
-  private void changePassword(Call call, AuthUserChangePasswordRequest asked) {
+  private void changePassword(Call call, AuthUserChangePasswordRequest request) {
     Consumer<Bytes> set =
         hash ->
             change(
                 call,
-                new AuthRequest.UserChangePassword(asked.getName(), hash),
+                new AuthRequest.UserChangePassword(request.getName(), hash),
                 AuthUserChangePasswordResponse.newBuilder()::setHeader);
-    if (asked.getPassword().isEmpty()) {
-      set.accept(decodeHash(asked.getHashedPassword()));
+    if (request.getPassword().isEmpty()) {
+      set.accept(decodeHash(request.getHashedPassword()));
     } else {
-      hash(call, asked.getPassword(), set);
+      hash(call, request.getPassword(), set);
     }
   }
 
@@ -303,17 +303,18 @@ public final class AuthService implements AutoCloseable {
     hashers.run(call, () -> call.run(() -> then.accept(passwords.hash(password))));
   }
 
-  private void grantPermission(Call call, AuthRoleGrantPermissionRequest asked) {
-    if (!asked.hasPerm()) {
+  private void grantPermission(Call call, AuthRoleGrantPermissionRequest request) {
+    if (!request.hasPerm()) {
       throw new KvException(KvError.PERMISSION_NOT_GIVEN);
     }
     change(
         call,
-        new AuthRequest.RoleGrantPermission(asked.getName(), Protos.permission(asked.getPerm())),
+        new AuthRequest.RoleGrantPermission(
+            request.getName(), Protos.permission(request.getPerm())),
         AuthRoleGrantPermissionResponse.newBuilder()::setHeader);
   }
 
-  private void status(Call call, AuthStatusRequest asked) {
+  private void status(Call call, AuthStatusRequest request) {
     read(
         call,
         (auth, header) ->
@@ -323,16 +324,16 @@ public final class AuthService implements AutoCloseable {
                 .setAuthRevision(auth.revision()));
   }
 
-  private void getUser(Call call, AuthUserGetRequest asked) {
+  private void getUser(Call call, AuthUserGetRequest request) {
     read(
         call,
         (auth, header) ->
             AuthUserGetResponse.newBuilder()
                 .setHeader(header)
-                .addAllRoles(auth.requireUser(asked.getName()).roles()));
+                .addAllRoles(auth.requireUser(request.getName()).roles()));
   }
 
-  private void listUsers(Call call, AuthUserListRequest asked) {
+  private void listUsers(Call call, AuthUserListRequest request) {
     read(
         call,
         (auth, header) ->
@@ -341,11 +342,11 @@ public final class AuthService implements AutoCloseable {
                 .addAllUsers(auth.users().stream().map(User::name).toList()));
   }
 
-  private void getRole(Call call, AuthRoleGetRequest asked) {
+  private void getRole(Call call, AuthRoleGetRequest request) {
     read(
         call,
         (auth, header) -> {
-          Role role = auth.requireRole(asked.getRole());
+          Role role = auth.requireRole(request.getRole());
           List<Permission> permissions =
               role.name().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.permissions();
           return AuthRoleGetResponse.newBuilder()
@@ -354,7 +355,7 @@ public final class AuthService implements AutoCloseable {
         });
   }
 
-  private void listRoles(Call call, AuthRoleListRequest asked) {
+  private void listRoles(Call call, AuthRoleListRequest request) {
     read(
         call,
         (auth, header) ->
@@ -363,20 +364,20 @@ public final class AuthService implements AutoCloseable {
                 .addAllRoles(auth.roles().stream().map(Role::name).toList()));
   }
 
-  private void read(Call call, BiFunction<AuthState, ResponseHeader, Message.Builder> answer) {
+  private void read(Call call, BiFunction<AuthState, ResponseHeader, Message.Builder> response) {
     store.view(
         call,
         false,
-        view -> call.answer(answer.apply(view.auth(), store.header(view.revision())).build()));
+        view -> call.respond(response.apply(view.auth(), store.header(view.revision())).build()));
   }
 
   private void change(
-      Call call, AuthRequest request, Function<ResponseHeader, Message.Builder> answer) {
+      Call call, AuthRequest request, Function<ResponseHeader, Message.Builder> response) {
     store.propose(
         call,
         request,
         RevisionResponse.class,
-        done -> call.answer(answer.apply(store.header(done.revision())).build()));
+        done -> call.respond(response.apply(store.header(done.revision())).build()));
   }
 
   @Override

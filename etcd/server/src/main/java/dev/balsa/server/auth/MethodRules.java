@@ -110,9 +110,9 @@ final class MethodRules {
    * Checks a read. As in etcd, a request that is both invalid and forbidden is reported as invalid.
    */
   private static void checkRead(Request request, Access access, StoreLimits limits) {
-    KvError wrong = limits.check(request);
-    if (wrong != null) {
-      throw new KvException(wrong);
+    KvError error = limits.check(request);
+    if (error != null) {
+      throw new KvException(error);
     }
     access.check(request);
   }

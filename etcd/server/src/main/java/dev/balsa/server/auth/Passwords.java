@@ -17,11 +17,11 @@ final class Passwords {
   static final int BYTES_MAX = 72;
 
   /** How long a successful verification is cached, because etcdctl logs in for every command. */
-  private static final long PROOF_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long CACHE_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final int cost;
-  private final String salt = Secrets.draw();
-  private final ExpiringCache<Bytes> proofs = new ExpiringCache<>();
+  private final String salt = Secrets.generate();
+  private final ExpiringCache<Bytes> verified = new ExpiringCache<>();
 
   Passwords(int cost) {
     this.cost = cost;
@@ -47,7 +47,7 @@ final class Passwords {
    */
   boolean matches(String password, Bytes hash, long nowNanos) {
     Bytes proof = Secrets.sha256(salt + password);
-    if (Objects.equals(proof, proofs.get(hash, nowNanos))) {
+    if (Objects.equals(proof, verified.get(hash, nowNanos))) {
       return true;
     }
     try {
@@ -60,7 +60,7 @@ final class Passwords {
       // Clients may set any bytes as the hash.
       return false;
     }
-    proofs.put(hash, proof, nowNanos + PROOF_NANOS);
+    verified.put(hash, proof, nowNanos + CACHE_TTL_NANOS);
     return true;
   }
 }

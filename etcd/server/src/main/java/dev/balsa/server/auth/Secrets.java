@@ -15,7 +15,7 @@ final class Secrets {
   private Secrets() {}
 
   /** Returns 192 random bits, encoded for use in an HTTP header. */
-  static String draw() {
+  static String generate() {
     byte[] bytes = new byte[24];
     RANDOM.nextBytes(bytes);
     return Base64.getUrlEncoder().encodeToString(bytes);

@@ -37,13 +37,13 @@ final class ChangeForwarder {
 
   private final ServedMember member;
   private final LeaderChanges leader;
-  private final Semaphore places = new Semaphore(CHANGES_MAX);
+  private final Semaphore permits = new Semaphore(CHANGES_MAX);
   private final PeerCalls peers;
 
   ChangeForwarder(ServedMember member, LeaderChanges leader) {
     this.member = member;
     this.leader = leader;
-    this.peers = member.calls().apply(this::answer);
+    this.peers = member.calls().apply(this::handlePeerCall);
   }
 
   boolean isTls() {
@@ -83,12 +83,12 @@ final class ChangeForwarder {
     }
   }
 
-  private CompletableFuture<Bytes> answer(long caller, Bytes request) {
+  private CompletableFuture<Bytes> handlePeerCall(long caller, Bytes request) {
     Configuration members = member.node().status().members().configuration();
     if (members.isNone()) {
       return CompletableFuture.failedFuture(new IOException("this member has not joined yet"));
     }
-    if (request.equals(ClusterDescription.QUESTION)) {
+    if (request.equals(ClusterDescription.REQUEST)) {
       return CompletableFuture.completedFuture(ClusterDescription.of(member).encode());
     }
     if (members.members().stream().noneMatch(each -> MemberId.isSameNumber(each, caller))) {
@@ -99,8 +99,8 @@ final class ChangeForwarder {
   }
 
   private CompletableFuture<ChangeOutcome> start(Callable<ChangeOutcome> work) {
-    if (!places.tryAcquire()) {
-      return CompletableFuture.completedFuture(new ChangeOutcome.Refused(ApiError.busy()));
+    if (!permits.tryAcquire()) {
+      return CompletableFuture.completedFuture(new ChangeOutcome.Rejected(ApiError.busy()));
     }
     CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
     Thread.ofVirtual()
@@ -111,7 +111,7 @@ final class ChangeForwarder {
           } catch (Exception e) {
             outcome.completeExceptionally(new RequestException.Unknown(e.toString()));
           } finally {
-            places.release();
+            permits.release();
           }
         });
     return outcome;

@@ -16,7 +16,7 @@ sealed interface ChangeOutcome {
   record Done(Configuration members) implements ChangeOutcome {}
 
   /** The change was rejected and will not be applied. */
-  record Refused(ApiError error) implements ChangeOutcome {}
+  record Rejected(ApiError error) implements ChangeOutcome {}
 
   /** The change was not applied, and may be retried with the next leader. */
   record Retry() implements ChangeOutcome {}
@@ -25,7 +25,7 @@ sealed interface ChangeOutcome {
     ByteWriter out = new ByteWriter(64);
     return switch (this) {
       case Done done -> out.octet(0).raw(ConfigurationCodec.encode(done.members())).written();
-      case Refused(ApiError error) ->
+      case Rejected(ApiError error) ->
           out.octet(error.code()).raw(Bytes.utf8(error.message())).written();
       case Retry retry -> Bytes.EMPTY;
     };
@@ -39,6 +39,6 @@ sealed interface ChangeOutcome {
     int code = in.octet("code");
     return code == 0
         ? new Done(ConfigurationCodec.decode(in.rest()))
-        : new Refused(ApiError.of(code, in.rest().utf8()));
+        : new Rejected(ApiError.of(code, in.rest().utf8()));
   }
 }

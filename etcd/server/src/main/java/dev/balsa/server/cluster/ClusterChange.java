@@ -24,13 +24,13 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
   static final ApiError NOT_FOUND = ApiError.of(ApiError.NOT_FOUND, "etcdserver: member not found");
   static final ApiError UNHEALTHY =
       ApiError.of(ApiError.UNAVAILABLE, "etcdserver: unhealthy cluster");
-  static final ApiError URL_EXISTS = refusal("Peer URLs already exists");
-  static final ApiError TOO_MANY_LEARNERS = refusal("too many learner members in cluster");
-  static final ApiError NOT_LEARNER = refusal("can only promote a learner member");
+  static final ApiError URL_EXISTS = rejection("Peer URLs already exists");
+  static final ApiError TOO_MANY_LEARNERS = rejection("too many learner members in cluster");
+  static final ApiError NOT_LEARNER = rejection("can only promote a learner member");
   static final ApiError LEARNER_NOT_READY =
-      refusal("can only promote a learner member which is in sync with leader");
+      rejection("can only promote a learner member which is in sync with leader");
   static final ApiError NOT_ENOUGH_STARTED =
-      refusal("re-configuration failed due to not enough started members");
+      rejection("re-configuration failed due to not enough started members");
 
   /** The type of change. The constant names are part of the wire format. */
   public enum Kind {
@@ -48,7 +48,7 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     this(kind, id, urls, 0);
   }
 
-  private static ApiError refusal(String text) {
+  private static ApiError rejection(String text) {
     return ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: " + text);
   }
 

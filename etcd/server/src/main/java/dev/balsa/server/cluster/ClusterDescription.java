@@ -31,7 +31,7 @@ public record ClusterDescription(
     Configuration members,
     List<Long> started) {
   /** The request for a description. */
-  static final Bytes QUESTION = Bytes.EMPTY;
+  static final Bytes REQUEST = Bytes.EMPTY;
 
   static ClusterDescription of(ServedMember member) {
     NodeStatus status = member.node().status();
@@ -52,10 +52,9 @@ public record ClusterDescription(
    *
    * @throws IOException if the member does not respond
    */
-  public static ClusterDescription ask(MemberUrl peer, Security security, int timeoutMillis)
+  public static ClusterDescription fetch(MemberUrl peer, Security security, int timeoutMillis)
       throws IOException {
-    Bytes reply =
-        new PeerCalls(security, 0).call(peer.host(), peer.port(), QUESTION, timeoutMillis);
+    Bytes reply = new PeerCalls(security, 0).call(peer.host(), peer.port(), REQUEST, timeoutMillis);
     ByteReader in = new ByteReader("a cluster description", reply);
     return new ClusterDescription(
         in.anyLong("cluster id"),

@@ -35,7 +35,7 @@ public final class ClusterService {
    * does not retain removed members. The range is below that of replacements; see {@link
    * dev.balsa.log.directory.MemberId}.
    */
-  private static final long NEW_ID_LEAST = 1L << 44;
+  private static final long NEW_ID_MIN = 1L << 44;
 
   private static final long NEW_ID_BOUND = 1L << 47;
 
@@ -82,7 +82,7 @@ public final class ClusterService {
         call,
         !request.getLinearizable(),
         view ->
-            call.answer(
+            call.respond(
                 MemberListResponse.newBuilder()
                     .setHeader(store.header(0))
                     .addAllMembers(members(member.node().status().members().configuration()))
@@ -90,7 +90,7 @@ public final class ClusterService {
   }
 
   private void add(Call call, MemberAddRequest request) {
-    long id = ThreadLocalRandom.current().nextLong(NEW_ID_LEAST, NEW_ID_BOUND);
+    long id = ThreadLocalRandom.current().nextLong(NEW_ID_MIN, NEW_ID_BOUND);
     Kind kind = request.getIsLearner() ? Kind.ADD_LEARNER : Kind.ADD_VOTER;
     change(
         call,
@@ -155,10 +155,10 @@ public final class ClusterService {
         changes.submit(change),
         outcome -> {
           switch (outcome) {
-            case ChangeOutcome.Refused(ApiError error) -> call.refuse(error);
-            case ChangeOutcome.Retry noLeader -> call.refuse(ClusterChange.UNHEALTHY);
+            case ChangeOutcome.Rejected(ApiError error) -> call.reject(error);
+            case ChangeOutcome.Retry noLeader -> call.reject(ClusterChange.UNHEALTHY);
             case ChangeOutcome.Done(Configuration after) ->
-                call.when(caughtUp(after), read -> call.answer(response.apply(after).build()));
+                call.when(caughtUp(after), read -> call.respond(response.apply(after).build()));
           }
         });
   }

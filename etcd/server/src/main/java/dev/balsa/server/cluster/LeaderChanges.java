@@ -2,7 +2,6 @@ package dev.balsa.server.cluster;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
-import dev.balsa.core.Refusal;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
@@ -11,7 +10,6 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.driver.RaftNode;
-import dev.balsa.node.turns.RefusalText;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
@@ -34,7 +32,7 @@ final class LeaderChanges {
   private final RaftNode node;
   private final StoreAccess store;
   private final int learnersMax;
-  private final ReentrantLock turn = new ReentrantLock();
+  private final ReentrantLock lock = new ReentrantLock();
 
   LeaderChanges(ServedMember member, StoreAccess store, int learnersMax) {
     this.member = member;
@@ -49,11 +47,11 @@ final class LeaderChanges {
    * @throws ExecutionException if its outcome is unknown
    */
   ChangeOutcome apply(ClusterChange change) throws InterruptedException, ExecutionException {
-    if (!turn.tryLock(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+    if (!lock.tryLock(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
       return new ChangeOutcome.Retry();
     }
     try {
-      ChangeOutcome obstacle = obstacle(change);
+      ChangeOutcome obstacle = checkPreconditions(change);
       return obstacle != null ? obstacle : new ChangeOutcome.Done(commit(change));
     } catch (ExecutionException failed) {
       if (!(failed.getCause() instanceof NotDone notDone)) {
@@ -61,10 +59,10 @@ final class LeaderChanges {
       }
       return switch (notDone.reason()) {
         case NOT_LEADER, NO_LEADER, LOST, STOPPED -> new ChangeOutcome.Retry();
-        default -> new ChangeOutcome.Refused(error(notDone));
+        default -> new ChangeOutcome.Rejected(error(notDone));
       };
     } finally {
-      turn.unlock();
+      lock.unlock();
     }
   }
 
@@ -76,7 +74,7 @@ final class LeaderChanges {
     };
   }
 
-  private @Nullable ChangeOutcome obstacle(ClusterChange change)
+  private @Nullable ChangeOutcome checkPreconditions(ClusterChange change)
       throws InterruptedException, ExecutionException {
     // A new leader accepts changes only after it has committed an entry, which a read waits for.
     node.read(() -> true).get();
@@ -87,13 +85,13 @@ final class LeaderChanges {
         || members.configuration().isJoint()) {
       return new ChangeOutcome.Retry();
     }
-    ApiError wrong = change.check(members.configuration(), learnersMax);
-    if (wrong != null) {
-      return new ChangeOutcome.Refused(wrong);
+    ApiError error = change.check(members.configuration(), learnersMax);
+    if (error != null) {
+      return new ChangeOutcome.Rejected(error);
     }
     if (change.kind() == ClusterChange.Kind.PROMOTE
         && !await(() -> hasCaughtUp(change.id(), status.commitIndex()), WAIT_MILLIS)) {
-      return new ChangeOutcome.Refused(ClusterChange.LEARNER_NOT_READY);
+      return new ChangeOutcome.Rejected(ClusterChange.LEARNER_NOT_READY);
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
       // A leader that removed itself would stop before it could respond.
@@ -105,7 +103,7 @@ final class LeaderChanges {
 
   private boolean hasCaughtUp(long learner, long index) {
     NodeStatus status = node.status();
-    return status.heardMillis(learner) < WAIT_MILLIS
+    return status.millisSinceResponse(learner) < WAIT_MILLIS
         && status.followers().stream()
             .anyMatch(each -> each.member() == learner && each.matchIndex() >= index);
   }

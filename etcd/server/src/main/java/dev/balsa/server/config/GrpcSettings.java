@@ -22,7 +22,7 @@ public record GrpcSettings(
     long keepAliveIntervalMillis,
     long keepAliveTimeoutMillis,
     long callsMax) {
-  public static final GrpcSettings STANDARD =
+  public static final GrpcSettings DEFAULT =
       new GrpcSettings(
           Integer.MAX_VALUE, 5_000, 7_200_000, 20_000, Runtime.getRuntime().maxMemory() / 8192);
 

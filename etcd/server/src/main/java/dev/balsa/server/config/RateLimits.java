@@ -15,7 +15,7 @@ import dev.balsa.core.Check;
  *     progress is always completed, and its size is charged against later ones
  * @param clientsMax the number of clients that are tracked individually; all others share one
  *     client's limits; 1 to 1,000,000; the default is 4,096
- * @param refusedPauseMillis how long to stop reading from a connection after a rate-limited
+ * @param rejectedPauseMillis how long to stop reading from a connection after a rate-limited
  *     request, which keeps rejections cheap; 0 to 1,000; the default is 500
  */
 public record RateLimits(
@@ -24,22 +24,22 @@ public record RateLimits(
     long bytesPerSecond,
     long bytesBurst,
     int clientsMax,
-    int refusedPauseMillis) {
+    int rejectedPauseMillis) {
   private static final long KIB = 1 << 10;
   private static final long MIB = 1 << 20;
   private static final long TIB = 1L << 40;
 
   /** The maximum value of {@code requestsBurst}. */
-  public static final int REQUESTS_BURST_MOST = 100_000_000;
+  public static final int REQUESTS_BURST_MAX = 100_000_000;
 
   /** The maximum value of {@code bytesBurst}. */
-  public static final long BYTES_BURST_MOST = TIB;
+  public static final long BYTES_BURST_MAX = TIB;
 
   /**
    * The default limits. They exceed what normal applications need from a store that syncs to a
    * majority of disks, but stop runaway loops. Load generators may need to disable them.
    */
-  public static final RateLimits STANDARD =
+  public static final RateLimits DEFAULT =
       new RateLimits(10_000, 20_000, 128 * MIB, 256 * MIB, 4096, 500);
 
   /**
@@ -49,24 +49,24 @@ public record RateLimits(
    */
   public RateLimits {
     Check.range("requestsPerSecond", requestsPerSecond, 0, 10_000_000);
-    Check.range("requestsBurst", requestsBurst, 1, REQUESTS_BURST_MOST);
+    Check.range("requestsBurst", requestsBurst, 1, REQUESTS_BURST_MAX);
     if (bytesPerSecond != 0) {
       Check.range("bytesPerSecond", bytesPerSecond, 64 * KIB, TIB);
     }
-    Check.range("bytesBurst", bytesBurst, 1, BYTES_BURST_MOST);
+    Check.range("bytesBurst", bytesBurst, 1, BYTES_BURST_MAX);
     Check.range("clientsMax", clientsMax, 1, 1_000_000);
-    Check.range("refusedPauseMillis", refusedPauseMillis, 0, 1000);
+    Check.range("rejectedPauseMillis", rejectedPauseMillis, 0, 1000);
   }
 
   /** Returns a copy with the given request limits. */
   public RateLimits withRequests(int newPerSecond, int newBurst) {
     return new RateLimits(
-        newPerSecond, newBurst, bytesPerSecond, bytesBurst, clientsMax, refusedPauseMillis);
+        newPerSecond, newBurst, bytesPerSecond, bytesBurst, clientsMax, rejectedPauseMillis);
   }
 
   /** Returns a copy with the given byte limits. */
   public RateLimits withBytes(long newPerSecond, long newBurst) {
     return new RateLimits(
-        requestsPerSecond, requestsBurst, newPerSecond, newBurst, clientsMax, refusedPauseMillis);
+        requestsPerSecond, requestsBurst, newPerSecond, newBurst, clientsMax, rejectedPauseMillis);
   }
 }

@@ -31,19 +31,19 @@ public record ServerSettings(
   private static final long GIB = 1 << 30;
   private static final int HOUR_MILLIS = 3_600_000;
 
-  private static final int BODY_BYTES_STANDARD = 2 * MIB + 512 * KIB;
+  private static final int BODY_BYTES_DEFAULT = 2 * MIB + 512 * KIB;
 
   /**
    * Request bodies and large responses may each use the heap size divided by this. Both are copied
    * up to three times.
    */
-  private static final int HEAP_PART = 16;
+  private static final int HEAP_DIVISOR = 16;
 
   /**
    * The defaults, which suit one member on a small machine and are scaled to this JVM's maximum
    * heap.
    */
-  public static final ServerSettings STANDARD = forHeap(Runtime.getRuntime().maxMemory());
+  public static final ServerSettings DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
@@ -111,8 +111,8 @@ public record ServerSettings(
    *     3,600,000; the default is 20,000
    * @param writeTimeoutMillis how long a client may go without reading any of its response; 10 to
    *     3,600,000; the default is 10,000
-   * @param answerTimeoutMillis how long the member may take to respond; its own timeout is shorter,
-   *     so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
+   * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
+   *     shorter, so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
    * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
    *     default is 2,000
    */
@@ -120,36 +120,36 @@ public record ServerSettings(
       int idleTimeoutMillis,
       int requestTimeoutMillis,
       int writeTimeoutMillis,
-      int answerTimeoutMillis,
+      int responseTimeoutMillis,
       int healthTimeoutMillis) {
     public Timeouts {
       Check.range("idleTimeoutMillis", idleTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("writeTimeoutMillis", writeTimeoutMillis, 10, HOUR_MILLIS);
-      Check.range("answerTimeoutMillis", answerTimeoutMillis, 10, HOUR_MILLIS);
+      Check.range("responseTimeoutMillis", responseTimeoutMillis, 10, HOUR_MILLIS);
       Check.range("healthTimeoutMillis", healthTimeoutMillis, 10, 60_000);
     }
   }
 
   /** Returns the default settings for the given heap size. */
   public static ServerSettings forHeap(long heapBytes) {
-    long share = Math.max(heapBytes / HEAP_PART, BODY_BYTES_STANDARD);
+    long share = Math.max(heapBytes / HEAP_DIVISOR, BODY_BYTES_DEFAULT);
     return new ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
-        new RequestLimits(BODY_BYTES_STANDARD, Math.min(128 * MIB, share), 16 * KIB, 100),
+        new RequestLimits(BODY_BYTES_DEFAULT, Math.min(128 * MIB, share), 16 * KIB, 100),
         new ReplyLimits(
             Math.clamp(share / 2, Math.min(64 * MIB, share), GIB / 2), Math.min(GIB, share)),
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
-        RateLimits.STANDARD,
-        GrpcSettings.STANDARD,
+        RateLimits.DEFAULT,
+        GrpcSettings.DEFAULT,
         new ServiceSettings(
             1,
             true,
             Set.of(),
             false,
             WatchSettings.forHeap(heapBytes),
-            AuthSettings.STANDARD,
+            AuthSettings.DEFAULT,
             Set.of(),
             ServiceSettings.Events.DISABLED));
   }
@@ -204,7 +204,7 @@ public record ServerSettings(
    * @param commandBytes the member's maximum command size; a command is one third larger as JSON
    * @param requestMillis the member's request timeout
    */
-  public ServerSettings withRoomFor(int commandBytes, int requestMillis) {
+  public ServerSettings withCapacityFor(int commandBytes, int requestMillis) {
     int bodyBytes = Math.max(requests.bodyBytesMax(), commandBytes / 3 * 4 + 512 * KIB);
     RequestLimits larger =
         new RequestLimits(
@@ -217,7 +217,7 @@ public record ServerSettings(
             timeouts.idleTimeoutMillis(),
             timeouts.requestTimeoutMillis(),
             timeouts.writeTimeoutMillis(),
-            Math.max(timeouts.answerTimeoutMillis(), 2 * requestMillis),
+            Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
     return new ServerSettings(threads, larger, replies, connections, longer, rates, grpc, services);
   }

@@ -12,8 +12,8 @@ import java.util.Set;
  * @param gateway whether etcd's API is also served as JSON; the default is true
  * @param origins the allowed CORS origins, such as {@code https://example.org}, or {@code *} for
  *     all; empty by default
- * @param timesCalls whether the metrics include a latency histogram for each method; the default is
- *     false
+ * @param latencyHistograms whether the metrics include a latency histogram for each method; the
+ *     default is false
  * @param watches the memory limits and progress notifications of watches
  * @param auth the client authentication settings
  * @param hosts the allowed host names in addition to {@code localhost} and IP addresses, or {@code
@@ -25,7 +25,7 @@ public record ServiceSettings(
     int learnersMax,
     boolean gateway,
     Set<String> origins,
-    boolean timesCalls,
+    boolean latencyHistograms,
     WatchSettings watches,
     AuthSettings auth,
     Set<String> hosts,
@@ -60,11 +60,11 @@ public record ServiceSettings(
 
   ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, timesCalls, newWatches, newAuth, newHosts, events);
+        learnersMax, gateway, origins, latencyHistograms, newWatches, newAuth, newHosts, events);
   }
 
   ServiceSettings with(Events newEvents) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, timesCalls, watches, auth, hosts, newEvents);
+        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, newEvents);
   }
 }

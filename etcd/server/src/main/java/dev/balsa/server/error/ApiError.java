@@ -55,11 +55,11 @@ public record ApiError(
   public static ApiError of(Throwable failure) {
     return switch (failure) {
       case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
-      case ApiException refused -> refused.error();
-      case KvException refused -> of(refused.error());
+      case ApiException rejected -> rejected.error();
+      case KvException rejected -> of(rejected.error());
       case RequestException.NotDone notDone -> of(notDone);
-      case RequestException.Unknown unknown -> late();
-      case TimeoutException late -> late();
+      case RequestException.Unknown unknown -> timedOut();
+      case TimeoutException late -> timedOut();
       default -> of(INTERNAL, "balsa: internal error: " + failure);
     };
   }
@@ -109,7 +109,7 @@ public record ApiError(
   }
 
   /** Returns the error for a request that timed out. */
-  public static ApiError late() {
+  public static ApiError timedOut() {
     return of(DEADLINE_EXCEEDED, "etcdserver: request timed out");
   }
 

@@ -20,7 +20,7 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
     }
     return entry.payload().length() > COMMAND_BYTES_MAX
         ? "more than " + COMMAND_BYTES_MAX + " bytes"
-        : cut(commandText.apply(entry.payload()), LENGTH_MAX);
+        : truncate(commandText.apply(entry.payload()), LENGTH_MAX);
   }
 
   /**
@@ -38,7 +38,7 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
   }
 
   /** Truncates text to the given length, and marks a truncation with an ellipsis. */
-  static String cut(String text, int lengthMax) {
+  static String truncate(String text, int lengthMax) {
     if (text.length() <= lengthMax) {
       return text;
     }

@@ -13,7 +13,7 @@ public final class EventCursor implements AutoCloseable {
    * @param state a line with the member's state and the tail of its log, or null before its first
    *     turn
    */
-  record Present(long sequence, @Nullable String state) {}
+  record CurrentState(long sequence, @Nullable String state) {}
 
   private final EventHub hub;
   private final boolean withHeartbeats;
@@ -22,9 +22,10 @@ public final class EventCursor implements AutoCloseable {
   private long dropped;
 
   /** The point at which this reader subscribed, or null once it has read all earlier lines. */
-  private @Nullable Present beginning;
+  private @Nullable CurrentState beginning;
 
-  EventCursor(EventHub hub, long next, Present beginning, boolean withHeartbeats, Runnable wake) {
+  EventCursor(
+      EventHub hub, long next, CurrentState beginning, boolean withHeartbeats, Runnable wake) {
     this.hub = hub;
     this.next = next;
     this.beginning = beginning;
@@ -33,38 +34,38 @@ public final class EventCursor implements AutoCloseable {
   }
 
   /**
-   * Returns the next available lines, up to approximately {@code most}. A reader first receives the
-   * retained lines from before it subscribed, then the member's state, then new events. If lines
-   * were overwritten before they were fetched, a {@code dropped} line reports how many, followed by
-   * the current state.
+   * Returns the next available lines, up to approximately {@code limit}. A reader first receives
+   * the retained lines from before it subscribed, then the member's state, then new events. If
+   * lines were overwritten before they were fetched, a {@code dropped} line reports how many,
+   * followed by the current state.
    */
-  public List<String> fetch(int most) {
+  public List<String> fetch(int limit) {
     List<String> lines = new ArrayList<>();
-    Present begun = beginning;
+    CurrentState begun = beginning;
     while (begun != null) {
-      if (lines.size() >= most) {
+      if (lines.size() >= limit) {
         return lines;
       }
-      if (!take(hub.from(next, begun.sequence(), most - lines.size()), lines)) {
-        goOn(begun, lines);
+      if (!append(hub.from(next, begun.sequence(), limit - lines.size()), lines)) {
+        resumeFrom(begun, lines);
         begun = null;
       }
     }
     beginning = null;
-    List<EventLine> kept = hub.from(next, Long.MAX_VALUE, most);
-    if (!kept.isEmpty() && kept.getFirst().sequence() > next) {
-      Present now = hub.present();
+    List<EventLine> retained = hub.from(next, Long.MAX_VALUE, limit);
+    if (!retained.isEmpty() && retained.getFirst().sequence() > next) {
+      CurrentState now = hub.currentState();
       lines.add(gap(now.sequence() - next));
-      goOn(now, lines);
-      kept = hub.from(next, Long.MAX_VALUE, most);
+      resumeFrom(now, lines);
+      retained = hub.from(next, Long.MAX_VALUE, limit);
     }
-    while (take(kept, lines) && lines.size() < most) {
-      kept = hub.from(next, Long.MAX_VALUE, most - lines.size());
+    while (append(retained, lines) && lines.size() < limit) {
+      retained = hub.from(next, Long.MAX_VALUE, limit - lines.size());
     }
     return lines;
   }
 
-  private void goOn(Present from, List<String> lines) {
+  private void resumeFrom(CurrentState from, List<String> lines) {
     next = Math.max(next, from.sequence());
     if (from.state() != null) {
       lines.add(from.state());
@@ -72,8 +73,8 @@ public final class EventCursor implements AutoCloseable {
   }
 
   /** Appends retained lines to the result, and returns false if there are none. */
-  private boolean take(List<EventLine> kept, List<String> lines) {
-    for (EventLine line : kept) {
+  private boolean append(List<EventLine> retained, List<String> lines) {
+    for (EventLine line : retained) {
       if (line.sequence() > next) {
         lines.add(gap(line.sequence() - next));
       }
@@ -82,7 +83,7 @@ public final class EventCursor implements AutoCloseable {
         lines.add(line.json());
       }
     }
-    return !kept.isEmpty();
+    return !retained.isEmpty();
   }
 
   /** Returns the number of lines that this reader has missed. */

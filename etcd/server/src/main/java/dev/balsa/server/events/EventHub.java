@@ -44,18 +44,18 @@ public final class EventHub implements NodeObserver {
    * The maximum number of entries shown for a message, a write or the log's tail. The last entries
    * are shown.
    */
-  public static final int ENTRIES_TOLD_MAX = 16;
+  public static final int ENTRIES_SHOWN_MAX = 16;
 
   /** The length at which a trace line is truncated. */
   private static final int TEXT_LENGTH_MAX = 1000;
 
   private final long member;
-  private final EventJson words;
+  private final EventJson json;
   private final @Nullable EventLine[] ring;
   private final List<EventCursor> readers = new CopyOnWriteArrayList<>();
   private final Heartbeats heartbeats = new Heartbeats();
   private final Heartbeats durableHeartbeats = new Heartbeats();
-  private final LogTail log = new LogTail(ENTRIES_TOLD_MAX);
+  private final LogTail log = new LogTail(ENTRIES_SHOWN_MAX);
   private final StateRate stateRate = new StateRate();
   private @Nullable MemberState state;
 
@@ -84,7 +84,7 @@ public final class EventHub implements NodeObserver {
   public EventHub(long member, Function<Bytes, String> commandText, int linesKept) {
     Check.range("linesKept", linesKept, 1, 1_000_000);
     this.member = member;
-    this.words = new EventJson(ENTRIES_TOLD_MAX, new EntryText(commandText));
+    this.json = new EventJson(ENTRIES_SHOWN_MAX, new EntryText(commandText));
     this.ring = new EventLine[linesKept];
   }
 
@@ -97,7 +97,7 @@ public final class EventHub implements NodeObserver {
    * @param wake called on one of the node's threads when lines may be available; must not block
    */
   public synchronized EventCursor read(long after, boolean withHeartbeats, Runnable wake) {
-    EventCursor cursor = new EventCursor(this, after + 1, present(), withHeartbeats, wake);
+    EventCursor cursor = new EventCursor(this, after + 1, currentState(), withHeartbeats, wake);
     readers.add(cursor);
     return cursor;
   }
@@ -120,9 +120,9 @@ public final class EventHub implements NodeObserver {
           List<Entry> entries = started.recovered().recent();
           log.write(entries);
           String text = "started last=" + started.recovered().lastIndex();
-          add(Kind.RARE, false, seq -> words.add(line(seq, "started", text), entries));
+          add(Kind.RARE, false, seq -> json.add(line(seq, "started", text), entries));
         }
-        case NodeEvent.TurnEnded turn -> turned(turn);
+        case NodeEvent.TurnEnded turn -> onTurn(turn);
         case NodeEvent.Persisted persisted -> persisted(persisted.write());
         case NodeEvent.Applied applied -> applied(applied.entry());
         case NodeEvent.Failed failed -> {
@@ -140,21 +140,22 @@ public final class EventHub implements NodeObserver {
     }
   }
 
-  private void turned(NodeEvent.TurnEnded turn) {
+  private void onTurn(NodeEvent.TurnEnded turn) {
     for (Event event : turn.events()) {
       boolean heartbeat =
-          event instanceof Event.Received received && heartbeats.isOne(received.message());
+          event instanceof Event.Received received && heartbeats.isHeartbeat(received.message());
       add(
           Kind.of(event),
           heartbeat,
-          seq -> words.add(line(seq, EventJson.kind(event), Trace.line(event)), event));
+          seq -> json.add(line(seq, EventJson.kind(event), Trace.line(event)), event));
     }
     for (Effect effect : turn.effects()) {
-      boolean heartbeat = effect instanceof Effect.Send send && heartbeats.isOne(send.message());
+      boolean heartbeat =
+          effect instanceof Effect.Send send && heartbeats.isHeartbeat(send.message());
       add(
           Kind.of(effect),
           heartbeat,
-          seq -> words.add(line(seq, EventJson.kind(effect), Trace.line(effect)), effect));
+          seq -> json.add(line(seq, EventJson.kind(effect), Trace.line(effect)), effect));
       if (effect instanceof Effect.Persist write) {
         log.write(write.entries());
       } else if (effect instanceof Effect.RestoreSnapshot) {
@@ -166,7 +167,7 @@ public final class EventHub implements NodeObserver {
     switch (stateRate.next(turn.nowNanos(), turn.state())) {
       case NOT_YET -> {}
       case HEARTBEAT -> add(Kind.COMMON, true, seq -> state(seq, turn.state()));
-      case NEWS -> add(Kind.COMMON, false, seq -> state(seq, turn.state()));
+      case CHANGE -> add(Kind.COMMON, false, seq -> state(seq, turn.state()));
     }
   }
 
@@ -185,8 +186,8 @@ public final class EventHub implements NodeObserver {
     for (Message message : write.thenSend()) {
       add(
           Kind.of(message),
-          durableHeartbeats.isOne(message),
-          seq -> words.add(line(seq, "send", "send " + Trace.line(message)), message));
+          durableHeartbeats.isHeartbeat(message),
+          seq -> json.add(line(seq, "send", "send " + Trace.line(message)), message));
     }
   }
 
@@ -208,10 +209,10 @@ public final class EventHub implements NodeObserver {
     return EventJson.add(line(sequence, "state", text), now.withDeadlineNanos(deadlineNanos));
   }
 
-  synchronized EventCursor.Present present() {
+  synchronized EventCursor.CurrentState currentState() {
     MemberState now = state;
-    return new EventCursor.Present(
-        next, now == null ? null : words.add(state(next - 1, now), log.entries()).end());
+    return new EventCursor.CurrentState(
+        next, now == null ? null : json.add(state(next - 1, now), log.entries()).end());
   }
 
   private void add(Kind kind, boolean heartbeat, LongFunction<JsonWriter> what) {
@@ -229,7 +230,7 @@ public final class EventHub implements NodeObserver {
         .number("millis", System.currentTimeMillis())
         .number("node", member)
         .text("kind", kind)
-        .text("text", EntryText.cut(text, TEXT_LENGTH_MAX));
+        .text("text", EntryText.truncate(text, TEXT_LENGTH_MAX));
   }
 
   private boolean heartbeatsWanted() {
@@ -245,12 +246,12 @@ public final class EventHub implements NodeObserver {
    * Returns the retained lines, starting at the given sequence number.
    *
    * @param end the sequence number to stop at, exclusive
-   * @param most the maximum number of lines
+   * @param limit the maximum number of lines
    */
-  synchronized List<EventLine> from(long sequence, long end, int most) {
+  synchronized List<EventLine> from(long sequence, long end, int limit) {
     List<EventLine> lines = new ArrayList<>();
     long first = Math.max(sequence, Math.max(1, next - ring.length));
-    for (long i = first; i < Math.min(next, end) && lines.size() < most; i++) {
+    for (long i = first; i < Math.min(next, end) && lines.size() < limit; i++) {
       EventLine line = ring[(int) (i % ring.length)];
       if (line != null) {
         lines.add(line);

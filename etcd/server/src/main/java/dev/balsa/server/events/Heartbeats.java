@@ -9,13 +9,13 @@ import java.util.Map;
  * leader's term is not a heartbeat, nor is one that advances the commit index. Not thread-safe.
  */
 final class Heartbeats {
-  private record Link(long from, long to, boolean answer) {}
+  private record Link(long from, long to, boolean isResponse) {}
 
-  private record Said(long term, long index) {}
+  private record Position(long term, long index) {}
 
-  private final Map<Link, Said> last = new HashMap<>();
+  private final Map<Link, Position> last = new HashMap<>();
 
-  boolean isOne(Message message) {
+  boolean isHeartbeat(Message message) {
     return switch (message) {
       case Message.AppendEntries append -> {
         boolean same = same(append, false, append.leaderCommit());
@@ -27,8 +27,8 @@ final class Heartbeats {
     };
   }
 
-  private boolean same(Message message, boolean answer, long index) {
-    Said said = new Said(message.term(), index);
-    return said.equals(last.put(new Link(message.from(), message.to(), answer), said));
+  private boolean same(Message message, boolean isResponse, long index) {
+    Position position = new Position(message.term(), index);
+    return position.equals(last.put(new Link(message.from(), message.to(), isResponse), position));
   }
 }

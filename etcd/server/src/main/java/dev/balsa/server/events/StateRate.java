@@ -19,29 +19,31 @@ final class StateRate {
     NOT_YET,
     /** Only the deadline has changed, as it does after each heartbeat. */
     HEARTBEAT,
-    NEWS
+    CHANGE
   }
 
-  private @Nullable MemberState told;
-  private long toldNanos;
-  private long newsNanos;
+  private @Nullable MemberState reported;
+  private long reportedNanos;
+  private long changeReportedNanos;
 
   /** Returns the type of report that is due after a turn. The caller must emit it immediately. */
   Due next(long nowNanos, MemberState now) {
-    MemberState before = told;
-    if (before == null || nowNanos - newsNanos >= REPEAT_NANOS || !isSameRole(before, now)) {
-      return told(nowNanos, now, Due.NEWS);
+    MemberState before = reported;
+    if (before == null
+        || nowNanos - changeReportedNanos >= REPEAT_NANOS
+        || !isSameRole(before, now)) {
+      return reported(nowNanos, now, Due.CHANGE);
     }
-    if (now.equals(before) || nowNanos - toldNanos < PAUSE_NANOS) {
+    if (now.equals(before) || nowNanos - reportedNanos < PAUSE_NANOS) {
       return Due.NOT_YET;
     }
-    return told(nowNanos, now, isSameLog(before, now) ? Due.HEARTBEAT : Due.NEWS);
+    return reported(nowNanos, now, isSameLog(before, now) ? Due.HEARTBEAT : Due.CHANGE);
   }
 
-  private Due told(long nowNanos, MemberState now, Due due) {
-    told = now;
-    toldNanos = nowNanos;
-    newsNanos = due == Due.NEWS ? nowNanos : newsNanos;
+  private Due reported(long nowNanos, MemberState now, Due due) {
+    reported = now;
+    reportedNanos = nowNanos;
+    changeReportedNanos = due == Due.CHANGE ? nowNanos : changeReportedNanos;
     return due;
   }
 

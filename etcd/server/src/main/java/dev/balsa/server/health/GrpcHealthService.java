@@ -21,9 +21,9 @@ public final class GrpcHealthService {
         HealthCheckRequest.getDefaultInstance(),
         (call, request) -> {
           if (request.getService().isEmpty()) {
-            call.answer(health(request, node));
+            call.respond(health(request, node));
           } else {
-            call.answer(ApiError.of(ApiError.NOT_FOUND, "unknown service"));
+            call.respond(ApiError.of(ApiError.NOT_FOUND, "unknown service"));
           }
         });
     // The status changes only when the member stops, which also closes the stream.

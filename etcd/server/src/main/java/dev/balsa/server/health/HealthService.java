@@ -63,10 +63,10 @@ public final class HealthService {
   }
 
   private void health(HttpExchange exchange) {
-    illness(exchange)
+    unhealthyReason(exchange)
         .thenAcceptAsync(
             reason ->
-                exchange.answer(
+                exchange.respond(
                     Reply.json(
                         status(reason.isEmpty()),
                         new JsonWriter()
@@ -77,15 +77,15 @@ public final class HealthService {
   }
 
   /** Returns the reason why the member is unhealthy, or an empty string if it is healthy. */
-  private CompletableFuture<String> illness(HttpExchange exchange) {
+  private CompletableFuture<String> unhealthyReason(HttpExchange exchange) {
     for (Alarm alarm : member.store().view().alarms()) {
       if (!isExcluded(exchange, alarm.type().name())) {
         return CompletableFuture.completedFuture("ALARM " + alarm.type());
       }
     }
-    if ("true".equals(exchange.asked().query().get("serializable"))) {
+    if ("true".equals(exchange.request().query().get("serializable"))) {
       return failure(Probe.SERIALIZABLE_READ)
-          .thenApply(why -> why.isEmpty() ? why : "RANGE ERROR:" + why);
+          .thenApply(reason -> reason.isEmpty() ? reason : "RANGE ERROR:" + reason);
     }
     return member.node().status().leader() == HardState.NONE
         ? CompletableFuture.completedFuture("RAFT NO LEADER")
@@ -100,14 +100,18 @@ public final class HealthService {
     CompletableFuture.allOf(failures.values().toArray(CompletableFuture<?>[]::new))
         .thenRunAsync(
             () -> {
-              boolean isGood = failures.values().stream().allMatch(why -> why.join().isEmpty());
+              boolean healthy =
+                  failures.values().stream().allMatch(reason -> reason.join().isEmpty());
               StringBuilder text = new StringBuilder();
-              if (!isGood || exchange.asked().query().containsKey("verbose")) {
-                failures.forEach((probe, why) -> text.append(line(probe, why.join())));
+              if (!healthy || exchange.request().query().containsKey("verbose")) {
+                failures.forEach((probe, reason) -> text.append(line(probe, reason.join())));
               }
-              exchange.answer(
+              exchange.respond(
                   new Reply(
-                      status(isGood), PLAIN, Bytes.utf8(text + (isGood ? "ok\n" : "")), Map.of()));
+                      status(healthy),
+                      PLAIN,
+                      Bytes.utf8(text + (healthy ? "ok\n" : "")),
+                      Map.of()));
             },
             exchange.executor());
   }
@@ -144,8 +148,8 @@ public final class HealthService {
     };
   }
 
-  private static CompletableFuture<String> failsIf(boolean fails, String why) {
-    return CompletableFuture.completedFuture(fails ? why : "");
+  private static CompletableFuture<String> failsIf(boolean fails, String reason) {
+    return CompletableFuture.completedFuture(fails ? reason : "");
   }
 
   private CompletableFuture<String> linearizableRead(String prefix) {
@@ -158,17 +162,17 @@ public final class HealthService {
   }
 
   private static boolean isExcluded(HttpExchange exchange, String name) {
-    return List.of(exchange.asked().query().getOrDefault("exclude", "").split(",", -1))
+    return List.of(exchange.request().query().getOrDefault("exclude", "").split(",", -1))
         .contains(name);
   }
 
-  private static HttpResponseStatus status(boolean isGood) {
-    return isGood ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+  private static HttpResponseStatus status(boolean healthy) {
+    return healthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
   }
 
   /** Responds with the etcd API version and the Balsa version. */
   public static void version(HttpExchange exchange) {
-    exchange.answer(
+    exchange.respond(
         Reply.ok(
             new JsonWriter()
                 .text("etcdserver", Version.ETCD)

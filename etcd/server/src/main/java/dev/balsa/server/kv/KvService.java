@@ -19,8 +19,8 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
-import dev.balsa.server.limits.AnswerRoom;
 import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.limits.ResponseBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ReplyBudget;
@@ -75,7 +75,7 @@ public final class KvService {
     methods.add(
         "KV/Put",
         dev.balsa.etcd.rpc.PutRequest.getDefaultInstance(),
-        (call, put) -> run(call, isLong(put), () -> write(call, KvRequests.put(put))));
+        (call, put) -> run(call, isLarge(put), () -> write(call, KvRequests.put(put))));
     methods.add(
         "KV/DeleteRange",
         dev.balsa.etcd.rpc.DeleteRangeRequest.getDefaultInstance(),
@@ -83,7 +83,7 @@ public final class KvService {
     methods.add(
         "KV/Txn",
         dev.balsa.etcd.rpc.TxnRequest.getDefaultInstance(),
-        (call, txn) -> run(call, isLong(txn), () -> txn(call, KvRequests.txn(txn))));
+        (call, txn) -> run(call, isLarge(txn), () -> txn(call, KvRequests.txn(txn))));
     methods.add(
         "KV/Compact",
         dev.balsa.etcd.rpc.CompactionRequest.getDefaultInstance(),
@@ -100,11 +100,11 @@ public final class KvService {
         new CompactionRequest(revision),
         RevisionResponse.class,
         done ->
-            call.answer(
+            call.respond(
                 CompactionResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 
-  private static boolean isLong(Message request) {
+  private static boolean isLarge(Message request) {
     return request.getSerializedSize() > INLINE_BYTES_MAX;
   }
 
@@ -117,23 +117,23 @@ public final class KvService {
   }
 
   private void write(Call call, Request request) {
-    refuseWrong(request);
-    Reservation room = replies.roomOf(call);
-    long answerBytesMax = Math.min(member.limits().answerBytesMax(), replyBytesMax);
-    long bytes = AnswerRoom.needed(request, member.store().view(), answerBytesMax);
-    if (replies.reserve(call, room, bytes, () -> propose(call, request, room))) {
-      propose(call, request, room);
+    validate(request);
+    Reservation reservation = replies.newReservation(call);
+    long responseBytesMax = Math.min(member.limits().responseBytesMax(), replyBytesMax);
+    long bytes = ResponseBudget.needed(request, member.store().view(), responseBytesMax);
+    if (replies.reserve(call, reservation, bytes, () -> propose(call, request, reservation))) {
+      propose(call, request, reservation);
     }
   }
 
-  private void propose(Call call, Request request, Reservation room) {
+  private void propose(Call call, Request request, Reservation reservation) {
     store.propose(
         call,
         request,
         ResponseOp.class,
         response -> {
           call.applied();
-          answerWrite(call, response, room);
+          respondToWrite(call, response, reservation);
         });
   }
 
@@ -147,9 +147,9 @@ public final class KvService {
                 call,
                 visitedKeys(request, view) > INLINE_KEYS_MAX,
                 () ->
-                    answerRead(
+                    respondToRead(
                         call,
-                        replies.roomOf(call),
+                        replies.newReservation(call),
                         () -> recent.range(view, request, budget(call), System.nanoTime()))));
   }
 
@@ -187,7 +187,10 @@ public final class KvService {
                 request.serializable(),
                 view -> run(call, request.revision() > 0, () -> stream(call, request, view)));
     if (replies.reserve(
-        call, replies.roomOf(call), Math.min(RangeStream.PIECE_BYTES, replyBytesMax), read)) {
+        call,
+        replies.newReservation(call),
+        Math.min(RangeStream.CHUNK_BYTES, replyBytesMax),
+        read)) {
       read.run();
     }
   }
@@ -211,35 +214,37 @@ public final class KvService {
                   call,
                   visitedKeys(request, view) > INLINE_KEYS_MAX,
                   () ->
-                      answerRead(
-                          call, replies.roomOf(call), () -> view.txn(request, budget(call)))));
+                      respondToRead(
+                          call,
+                          replies.newReservation(call),
+                          () -> view.txn(request, budget(call)))));
     } else {
       write(call, request);
     }
   }
 
-  private void refuseWrong(Request request) {
-    KvError wrong = member.limits().check(request);
-    if (wrong != null) {
-      throw new KvException(wrong);
+  private void validate(Request request) {
+    KvError error = member.limits().check(request);
+    if (error != null) {
+      throw new KvException(error);
     }
   }
 
   private void view(Call call, Request request, boolean serializable, Consumer<StoreView> then) {
-    refuseWrong(request);
+    validate(request);
     store.view(
         call,
         serializable,
         view -> {
           if (serializable && call.usesExtensions()) {
-            call.responseMetadata(age());
+            call.responseMetadata(stalenessHeaders());
           }
           then.accept(view);
         });
   }
 
   /** Returns the headers that report how stale this member's state may be. */
-  private Map<String, String> age() {
+  private Map<String, String> stalenessHeaders() {
     NodeStatus status = member.node().status();
     return Map.of(
         "X-Balsa-Applied-Index",
@@ -263,7 +268,7 @@ public final class KvService {
    * Reads and responds. A call that must wait for memory drops its result and reads again
    * afterward.
    */
-  private void answerRead(Call call, Reservation room, Supplier<ResponseOp> read) {
+  private void respondToRead(Call call, Reservation reservation, Supplier<ResponseOp> read) {
     ResponseOp response = read.get();
     if (KvResponses.sizeBytes(response) > replyBytesMax) {
       throw new ApiException(
@@ -273,22 +278,26 @@ public final class KvService {
                   + replyBytesMax
                   + " bytes; request a smaller range or set a limit"));
     }
-    answer(call, response, room, () -> run(call, true, () -> answerRead(call, room, read)));
+    respond(
+        call,
+        response,
+        reservation,
+        () -> run(call, true, () -> respondToRead(call, reservation, read)));
   }
 
-  private void answerWrite(Call call, ResponseOp response, Reservation room) {
-    answer(call, response, room, () -> answerWrite(call, response, room));
+  private void respondToWrite(Call call, ResponseOp response, Reservation reservation) {
+    respond(call, response, reservation, () -> respondToWrite(call, response, reservation));
   }
 
-  private void answer(Call call, ResponseOp response, Reservation room, Runnable again) {
+  private void respond(Call call, ResponseOp response, Reservation reservation, Runnable retry) {
     long bytes = KvResponses.sizeBytes(response);
-    boolean isLong = bytes > AnswerRoom.LONG_BYTES;
-    if (!isLong || replies.reserve(call, room, bytes, again)) {
+    boolean isLarge = bytes > ResponseBudget.LARGE_BYTES;
+    if (!isLarge || replies.reserve(call, reservation, bytes, retry)) {
       run(
           call,
-          isLong,
+          isLarge,
           () ->
-              call.answer(
+              call.respond(
                   KvResponses.message(response, store.header(response.revision())).build()));
     }
   }

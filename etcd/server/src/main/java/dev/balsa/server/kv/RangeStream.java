@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeStream {
   /** The target chunk size. The last pair of a chunk may exceed it. */
-  static final int PIECE_BYTES = 256 << 10;
+  static final int CHUNK_BYTES = 256 << 10;
 
   private final Call call;
   private final StoreAccess store;
@@ -36,7 +36,7 @@ final class RangeStream {
   private @Nullable ScheduledFuture<?> stall;
   private Bytes next;
   private long sent;
-  private long pieceBytes;
+  private long chunkBytes;
 
   /**
    * Creates a stream that fails if the client reads nothing for {@code stallMillis}, because the
@@ -83,23 +83,23 @@ final class RangeStream {
   }
 
   void start() {
-    call.onReady(this::sendPiece);
+    call.onReady(this::sendChunk);
     call.onEnd(this::release);
-    sendPiece();
+    sendChunk();
   }
 
-  private void sendPiece() {
+  private void sendChunk() {
     if (view == null || !call.isReady()) {
       return;
     }
     store.checkAccess(call);
-    dev.balsa.etcd.rpc.RangeResponse.Builder piece = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
-    pieceBytes = 0;
-    view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, piece));
+    dev.balsa.etcd.rpc.RangeResponse.Builder chunk = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
+    chunkBytes = 0;
+    view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, chunk));
     if (sent == wanted) {
-      piece.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
+      chunk.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
     }
-    call.send(RangeStreamResponse.newBuilder().setRangeResponse(piece).build());
+    call.send(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
     if (sent == wanted) {
       release();
       call.finish();
@@ -107,25 +107,25 @@ final class RangeStream {
       cancelStall();
       stall = call.executor().schedule(this::stalled, stallMillis, TimeUnit.MILLISECONDS);
       // Yield to other calls on this event loop between chunks.
-      call.executor().execute(() -> call.run(this::sendPiece));
+      call.executor().execute(() -> call.run(this::sendChunk));
     }
   }
 
-  private boolean add(KeyValue pair, dev.balsa.etcd.rpc.RangeResponse.Builder piece) {
-    if (sent == wanted || pieceBytes >= PIECE_BYTES) {
+  private boolean add(KeyValue pair, dev.balsa.etcd.rpc.RangeResponse.Builder chunk) {
+    if (sent == wanted || chunkBytes >= CHUNK_BYTES) {
       next = pair.key();
       return false;
     }
     KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
-    piece.addKvs(Protos.pair(shown));
-    pieceBytes += shown.sizeBytes();
+    chunk.addKvs(Protos.pair(shown));
+    chunkBytes += shown.sizeBytes();
     sent++;
     return true;
   }
 
   private void stalled() {
     release();
-    call.answer(
+    call.respond(
         ApiError.of(
             ApiError.UNAVAILABLE,
             "balsa: range stream closed because the client read nothing for "

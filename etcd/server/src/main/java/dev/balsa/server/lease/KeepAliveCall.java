@@ -15,12 +15,12 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
    * Limits the responses that can accumulate in the stream's buffer if the client does not read
    * them.
    */
-  private static final int UNANSWERED_MAX = 1024;
+  private static final int PENDING_MAX = 1024;
 
   private final Call call;
   private final StoreAccess store;
   private final RenewalQueue renewals;
-  private int unanswered;
+  private int pending;
   private boolean halfClosed;
 
   /** Whether a request is being authorized. Later requests must not overtake it. */
@@ -34,7 +34,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
 
   @Override
   public void onRequest(LeaseKeepAliveRequest request) {
-    unanswered++;
+    pending++;
     authorizing = true;
     // The renewals of many users share one entry, so the store cannot check them.
     Consumer<Access> rule = access -> access.checkLease(Permission.Type.WRITE, request.getID());
@@ -46,7 +46,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
           authorizing = false;
           renewals.add(request.getID(), this);
         }));
-    if (authorizing || unanswered >= UNANSWERED_MAX || renewals.isFull()) {
+    if (authorizing || pending >= PENDING_MAX || renewals.isFull()) {
       call.pauseRequests();
     }
   }
@@ -59,7 +59,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
 
   @Override
   public void onRenewed(long id, long ttlSeconds, long revision) {
-    unanswered--;
+    pending--;
     call.run(() -> {
       call.send(
           LeaseKeepAliveResponse.newBuilder()
@@ -77,7 +77,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   }
 
   private void proceed() {
-    if (halfClosed && unanswered == 0) {
+    if (halfClosed && pending == 0) {
       call.finish();
     } else if (!authorizing) {
       call.resumeRequests();

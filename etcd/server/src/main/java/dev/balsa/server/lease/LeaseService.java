@@ -14,8 +14,8 @@ import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.responses.RevisionResponse;
-import dev.balsa.server.limits.AnswerRoom;
 import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.limits.ResponseBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
@@ -84,7 +84,7 @@ public final class LeaseService {
             request.getID(), Math.max(request.getTTL(), ttlSecondsMin)),
         dev.balsa.kv.responses.LeaseGrantResponse.class,
         lease ->
-            call.answer(
+            call.respond(
                 LeaseGrantResponse.newBuilder()
                     .setHeader(store.header(lease.revision()))
                     .setID(lease.id())
@@ -98,7 +98,7 @@ public final class LeaseService {
         new dev.balsa.kv.requests.LeaseRevokeRequest(request.getID()),
         RevisionResponse.class,
         done ->
-            call.answer(
+            call.respond(
                 LeaseRevokeResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 
@@ -122,15 +122,15 @@ public final class LeaseService {
     loop.schedule(then, Math.min(millis, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS);
   }
 
-  private void read(Call call, boolean mayBeLong, Function<StoreView, Message> answer) {
+  private void read(Call call, boolean mayBeLarge, Function<StoreView, Message> responder) {
     store.view(
         call,
         false,
         view -> {
-          if (mayBeLong) {
-            answerLong(call, replies.roomOf(call), () -> answer.apply(view));
+          if (mayBeLarge) {
+            respondLarge(call, replies.newReservation(call), () -> responder.apply(view));
           } else {
-            call.answer(answer.apply(view));
+            call.respond(responder.apply(view));
           }
         });
   }
@@ -139,14 +139,15 @@ public final class LeaseService {
    * Builds and sends a large response. A call that must wait for memory drops it and rebuilds it
    * afterward.
    */
-  private void answerLong(Call call, Reservation room, Supplier<Message> answer) {
+  private void respondLarge(Call call, Reservation reservation, Supplier<Message> responder) {
     Runnable work =
         () -> {
-          Message message = answer.get();
+          Message message = responder.get();
           int bytes = message.getSerializedSize();
-          if (bytes <= AnswerRoom.LONG_BYTES
-              || replies.reserve(call, room, bytes, () -> answerLong(call, room, answer))) {
-            call.answer(message);
+          if (bytes <= ResponseBudget.LARGE_BYTES
+              || replies.reserve(
+                  call, reservation, bytes, () -> respondLarge(call, reservation, responder))) {
+            call.respond(message);
           }
         };
     workers.run(call, () -> call.run(work));

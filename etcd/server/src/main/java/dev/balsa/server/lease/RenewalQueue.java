@@ -80,12 +80,12 @@ final class RenewalQueue {
     Request request = new LeaseRenewRequest(batch.stream().map(Renewal::id).toList());
     CompletableFuture.completedFuture(request)
         .thenCompose(proposer)
-        .exceptionallyComposeAsync(failure -> repeat(request, failure), loop)
+        .exceptionallyComposeAsync(failure -> retry(request, failure), loop)
         .thenApply(response -> response.as(LeaseRenewResponse.class))
         .whenCompleteAsync(
             (response, failure) -> {
               if (failure == null) {
-                answer(batch, response);
+                respond(batch, response);
               } else {
                 batch.forEach(renewal -> renewal.listener.onFailure(failure));
               }
@@ -98,13 +98,13 @@ final class RenewalQueue {
    * Retries a renewal whose outcome is unknown. A duplicate is harmless, so streams can survive a
    * leader change.
    */
-  private CompletableFuture<Response> repeat(Request request, Throwable failure) {
+  private CompletableFuture<Response> retry(Request request, Throwable failure) {
     return failure.getCause() instanceof RequestException.Unknown
         ? proposer.apply(request)
         : CompletableFuture.failedFuture(failure);
   }
 
-  private static void answer(List<Renewal> batch, LeaseRenewResponse response) {
+  private static void respond(List<Renewal> batch, LeaseRenewResponse response) {
     for (int i = 0; i < batch.size(); i++) {
       Renewal renewal = batch.get(i);
       renewal.listener.onRenewed(renewal.id, response.ttlSeconds().get(i), response.revision());

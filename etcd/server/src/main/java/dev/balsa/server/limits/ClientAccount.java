@@ -46,7 +46,7 @@ public final class ClientAccount {
   /**
    * Counts a request and returns null, or returns the required delay if the client is over a limit.
    */
-  synchronized @Nullable Wait ask(long nowNanos) {
+  synchronized @Nullable Wait tryAcquire(long nowNanos) {
     long forBytes = bytes.waitNanos(nowNanos);
     long forRequests = requests.waitNanos(nowNanos);
     if (forBytes > 0 && forBytes >= forRequests) {
@@ -65,7 +65,7 @@ public final class ClientAccount {
   }
 
   /** Returns whether the account is idle, so that it can be evicted without losing state. */
-  synchronized boolean isAtRest(long nowNanos) {
+  synchronized boolean isIdle(long nowNanos) {
     return bodies.held() == 0
         && replies.held() == 0
         && calls.held() == 0

@@ -1,6 +1,6 @@
 package dev.balsa.server.limits;
 
-import dev.balsa.log.LineRate;
+import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
 import java.util.Iterator;
@@ -24,14 +24,14 @@ public final class ClientLimits {
   private final RateLimits limits;
   private final LongSupplier nanoClock;
   private final Consumer<String> log;
-  private final Map<String, ClientAccount> known = new LinkedHashMap<>(16, 0.75f, true);
-  private final ClientAccount others;
+  private final Map<String, ClientAccount> accounts = new LinkedHashMap<>(16, 0.75f, true);
+  private final ClientAccount overflow;
   private final ClientAccount exempt;
   private final LongAdder requests = new LongAdder();
   private final LongAdder overRequests = new LongAdder();
   private final LongAdder overBytes = new LongAdder();
   private final LongAdder overShare = new LongAdder();
-  private final LineRate lines = new LineRate();
+  private final LogRateLimiter lines = new LogRateLimiter();
 
   /**
    * Creates limits with no tracked clients.
@@ -44,7 +44,7 @@ public final class ClientLimits {
     this.nanoClock = nanoClock;
     this.log = log;
     long now = nanoClock.getAsLong();
-    this.others = account("beyond the " + limits.clientsMax() + " tracked", now);
+    this.overflow = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
         new ClientAccount(
             "of exempt paths", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
@@ -59,27 +59,27 @@ public final class ClientLimits {
 
   /** Returns the account of the given client, creating it if needed. */
   public ClientAccount of(String name) {
-    synchronized (known) {
-      ClientAccount found = known.get(name);
+    synchronized (accounts) {
+      ClientAccount found = accounts.get(name);
       if (found != null) {
         return found;
       }
       long now = nanoClock.getAsLong();
-      if (known.size() >= limits.clientsMax() && !forgetOne(now)) {
-        return others;
+      if (accounts.size() >= limits.clientsMax() && !evictOne(now)) {
+        return overflow;
       }
-      ClientAccount made = account(name, now);
-      known.put(name, made);
-      return made;
+      ClientAccount created = account(name, now);
+      accounts.put(name, created);
+      return created;
     }
   }
 
-  private boolean forgetOne(long now) {
-    Iterator<ClientAccount> longestSilent = known.values().iterator();
-    if (!longestSilent.next().isAtRest(now)) {
+  private boolean evictOne(long now) {
+    Iterator<ClientAccount> leastRecent = accounts.values().iterator();
+    if (!leastRecent.next().isIdle(now)) {
       return false;
     }
-    longestSilent.remove();
+    leastRecent.remove();
     return true;
   }
 
@@ -89,12 +89,12 @@ public final class ClientLimits {
   }
 
   /** Counts a request. Returns an error if it is rate-limited, otherwise null. */
-  public @Nullable ApiError ask(ClientAccount client) {
+  public @Nullable ApiError checkRate(ClientAccount client) {
     if (client == exempt) {
       return null;
     }
     requests.increment();
-    ClientAccount.Wait wait = client.ask(nanoClock.getAsLong());
+    ClientAccount.Wait wait = client.tryAcquire(nanoClock.getAsLong());
     if (wait == null) {
       return null;
     }
@@ -112,7 +112,7 @@ public final class ClientLimits {
         };
     int seconds = seconds(wait.nanos());
     String over = "client " + client.name() + " is over its limit of " + limit;
-    say(over + "; retry allowed in " + seconds + " s");
+    logRateLimited(over + "; retry allowed in " + seconds + " s");
     return ApiError.of(
             ApiError.RESOURCE_EXHAUSTED,
             "balsa: "
@@ -128,14 +128,14 @@ public final class ClientLimits {
   }
 
   /** Returns the error for a quota result, or null if the quota was granted. */
-  public @Nullable ApiError refusal(ClientAccount client, FairQuota.Answer answer, String what) {
-    return switch (answer) {
-      case TAKEN -> null;
+  public @Nullable ApiError rejection(ClientAccount client, FairQuota.Result result, String what) {
+    return switch (result) {
+      case ACQUIRED -> null;
       case FULL -> ApiError.busy();
       case OVER_SHARE -> {
         overShare.increment();
         String over = "client " + client.name() + " holds more than its fair share of " + what;
-        say(over + "; request rejected");
+        logRateLimited(over + "; request rejected");
         yield ApiError.of(
                 ApiError.RESOURCE_EXHAUSTED,
                 "balsa: this member is busy, and "
@@ -146,7 +146,7 @@ public final class ClientLimits {
     };
   }
 
-  private void say(String text) {
+  private void logRateLimited(String text) {
     String line = lines.pass(text, nanoClock.getAsLong());
     if (line != null) {
       log.accept(line);
@@ -155,8 +155,8 @@ public final class ClientLimits {
 
   /** Returns the number of individually tracked clients. */
   public int count() {
-    synchronized (known) {
-      return known.size();
+    synchronized (accounts) {
+      return accounts.size();
     }
   }
 

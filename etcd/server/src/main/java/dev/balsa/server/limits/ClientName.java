@@ -23,10 +23,10 @@ public final class ClientName {
    * behind a proxy share one name, because forwarding headers can be forged.
    */
   public static String of(Channel channel) {
-    X509Certificate shown = certificate(channel);
-    return shown == null
+    X509Certificate presented = certificate(channel);
+    return presented == null
         ? address(channel)
-        : of(shown.getSubjectX500Principal().getName(), shown.getSerialNumber());
+        : of(presented.getSubjectX500Principal().getName(), presented.getSerialNumber());
   }
 
   /**
@@ -50,16 +50,17 @@ public final class ClientName {
 
   /** Returns the common name in the client's certificate, or null. */
   public static @Nullable String commonName(Channel channel) {
-    X509Certificate shown = certificate(channel);
-    return shown == null ? null : CertificateNames.commonName(shown);
+    X509Certificate presented = certificate(channel);
+    return presented == null ? null : CertificateNames.commonName(presented);
   }
 
   private static @Nullable X509Certificate certificate(Channel channel) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     try {
       return tls != null
-              && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate shown
-          ? shown
+              && tls.engine().getSession().getPeerCertificates()[0]
+                  instanceof X509Certificate presented
+          ? presented
           : null;
     } catch (SSLPeerUnverifiedException nameless) {
       return null;

@@ -25,7 +25,7 @@ public final class Connections {
     private final InetAddress address;
     private final LongSupplier nanoClock;
     private volatile long sinceNanos;
-    private volatile boolean served;
+    private volatile boolean busy;
 
     private Admitted(Channel channel, InetAddress address, LongSupplier nanoClock) {
       this.channel = channel;
@@ -35,27 +35,27 @@ public final class Connections {
     }
 
     /** Marks the connection as idle, that is, waiting for all or part of a request. */
-    public void waits() {
+    public void markIdle() {
       sinceNanos = nanoClock.getAsLong();
-      served = false;
+      busy = false;
     }
 
     /** Marks the connection as busy with a request, which protects it from eviction. */
-    public void serves() {
-      served = true;
+    public void markBusy() {
+      busy = true;
     }
   }
 
-  private final int most;
-  private final int mostPerAddress;
+  private final int connectionsMax;
+  private final int connectionsPerAddressMax;
   private final LongSupplier nanoClock;
   private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
   private int count;
 
   /** Creates a tracker with the given limits. */
-  public Connections(int most, int mostPerAddress, LongSupplier nanoClock) {
-    this.most = most;
-    this.mostPerAddress = mostPerAddress;
+  public Connections(int connectionsMax, int connectionsPerAddressMax, LongSupplier nanoClock) {
+    this.connectionsMax = connectionsMax;
+    this.connectionsPerAddressMax = connectionsPerAddressMax;
     this.nanoClock = nanoClock;
   }
 
@@ -65,21 +65,21 @@ public final class Connections {
   public @Nullable Admitted admit(Channel channel) {
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     Admitted admitted = new Admitted(channel, address, nanoClock);
-    Admitted former = null;
+    Admitted evicted = null;
     synchronized (this) {
       Set<Admitted> same = byAddress.getOrDefault(address, Set.of());
-      if (same.size() >= mostPerAddress || count >= most) {
-        former = longestWaiting(same.size() >= mostPerAddress ? same : largest());
-        if (former == null) {
+      if (same.size() >= connectionsPerAddressMax || count >= connectionsMax) {
+        evicted = longestIdle(same.size() >= connectionsPerAddressMax ? same : largest());
+        if (evicted == null) {
           return null;
         }
-        remove(former);
+        remove(evicted);
       }
       byAddress.computeIfAbsent(address, first -> new HashSet<>()).add(admitted);
       count++;
     }
-    if (former != null) {
-      abort(former.channel);
+    if (evicted != null) {
+      abort(evicted.channel);
     }
     channel.closeFuture().addListener(closed -> remove(admitted));
     return admitted;
@@ -90,10 +90,10 @@ public final class Connections {
     return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElseGet(Set::of);
   }
 
-  private @Nullable Admitted longestWaiting(Set<Admitted> some) {
+  private @Nullable Admitted longestIdle(Set<Admitted> some) {
     long now = nanoClock.getAsLong();
     return some.stream()
-        .filter(each -> !each.served)
+        .filter(each -> !each.busy)
         .max(Comparator.comparingLong(each -> now - each.sinceNanos))
         .orElse(null);
   }

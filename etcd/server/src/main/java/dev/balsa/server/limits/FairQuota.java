@@ -12,9 +12,9 @@ public final class FairQuota {
    */
 
   /** The result of an attempt to acquire part of the quota. */
-  public enum Answer {
+  public enum Result {
     /** The amount was acquired. */
-    TAKEN,
+    ACQUIRED,
     /** The quota does not have enough free capacity. */
     FULL,
     /** The client would hold more than is free. */
@@ -30,36 +30,36 @@ public final class FairQuota {
     }
   }
 
-  private final long most;
-  private final long alwaysEach;
+  private final long capacity;
+  private final long shareMin;
   private long taken;
 
   /**
    * Creates an unused quota.
    *
-   * @param alwaysEach the amount that any client may hold regardless of its fair share, if enough
-   *     is free
+   * @param shareMin the amount that any client may hold regardless of its fair share, if enough is
+   *     free
    */
-  public FairQuota(long most, long alwaysEach) {
-    this.most = most;
-    this.alwaysEach = alwaysEach;
+  public FairQuota(long capacity, long shareMin) {
+    this.capacity = capacity;
+    this.shareMin = shareMin;
   }
 
   /** Atomically acquires either the whole amount or nothing. */
-  public synchronized Answer take(Share share, long amount) {
-    long free = most - taken;
+  public synchronized Result tryAcquire(Share share, long amount) {
+    long free = capacity - taken;
     if (amount > free) {
-      return Answer.FULL;
+      return Result.FULL;
     }
-    if (share.held() + amount > Math.max(alwaysEach, free)) {
-      return Answer.OVER_SHARE;
+    if (share.held() + amount > Math.max(shareMin, free)) {
+      return Result.OVER_SHARE;
     }
     taken += amount;
     share.held.addAndGet(amount);
-    return Answer.TAKEN;
+    return Result.ACQUIRED;
   }
 
-  public synchronized void giveBack(Share share, long amount) {
+  public synchronized void release(Share share, long amount) {
     taken -= amount;
     share.held.addAndGet(-amount);
   }

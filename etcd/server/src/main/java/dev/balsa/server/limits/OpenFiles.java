@@ -10,13 +10,13 @@ import java.lang.management.ManagementFactory;
  */
 public final class OpenFiles {
   /** Client connections may use the free file descriptors divided by this. */
-  public static final int CLIENTS_PART = 2;
+  public static final int CLIENTS_DIVISOR = 2;
 
   /**
    * Each metrics port, and pending peer handshakes, may use the free file descriptors divided by
    * this.
    */
-  public static final int OTHERS_PART = 8;
+  public static final int OTHERS_DIVISOR = 8;
 
   private OpenFiles() {}
 
@@ -39,11 +39,11 @@ public final class OpenFiles {
    */
   public static NetLimits fit(NetLimits limits, long free) {
     NetLimits.Handshakes wanted = limits.handshakes();
-    int most = atMost(wanted.handshakesMax(), free, OTHERS_PART);
+    int limit = atMost(wanted.handshakesMax(), free, OTHERS_DIVISOR);
     return new NetLimits(
         limits.sizes(),
-        limits.times(),
+        limits.timeouts(),
         limits.retries(),
-        new NetLimits.Handshakes(most, Math.min(most, wanted.handshakesPerAddressMax())));
+        new NetLimits.Handshakes(limit, Math.min(limit, wanted.handshakesPerAddressMax())));
   }
 }

@@ -13,21 +13,21 @@ public final class Reservation {
   }
 
   /** Grows or shrinks the reservation to the given amount. */
-  public synchronized FairQuota.Answer resize(long amount) {
+  public synchronized FairQuota.Result resize(long amount) {
     if (amount > taken) {
-      FairQuota.Answer answer = all.take(share, amount - taken);
-      if (answer != FairQuota.Answer.TAKEN) {
-        return answer;
+      FairQuota.Result result = all.tryAcquire(share, amount - taken);
+      if (result != FairQuota.Result.ACQUIRED) {
+        return result;
       }
     } else if (amount < taken) {
-      all.giveBack(share, taken - amount);
+      all.release(share, taken - amount);
     }
     taken = amount;
-    return FairQuota.Answer.TAKEN;
+    return FairQuota.Result.ACQUIRED;
   }
 
   /** Releases the whole reservation. */
-  public void giveBack() {
+  public void release() {
     resize(0);
   }
 

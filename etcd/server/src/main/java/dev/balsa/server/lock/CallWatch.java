@@ -62,8 +62,8 @@ final class CallWatch implements WatchSink {
       switch (response) {
         case WatchResponse.Events events when events.changes().stream().anyMatch(until) -> end();
         case WatchResponse.Compacted _ -> end();
-        case WatchResponse.Refused refused ->
-            call.refuse(ApiError.of(ApiError.RESOURCE_EXHAUSTED, refused.reason()));
+        case WatchResponse.Rejected rejected ->
+            call.reject(ApiError.of(ApiError.RESOURCE_EXHAUSTED, rejected.reason()));
         default -> {}
       }
     });

@@ -32,7 +32,7 @@ final class Candidacy {
   private static final long TTL_SECONDS = 60;
 
   /** Builds the response for a call whose key has become the oldest at the given revision. */
-  interface Answer {
+  interface ResponseFactory {
     Message of(KeyValue own, long revision);
   }
 
@@ -41,7 +41,7 @@ final class Candidacy {
   private final WatchService watches;
   private final CandidateKeys keys;
   private final ApiError keyLost;
-  private final Answer answer;
+  private final ResponseFactory response;
   private @Nullable CallWatch watch;
 
   /** Whether to skip deleting the key when the call finishes. */
@@ -53,13 +53,13 @@ final class Candidacy {
       WatchService watches,
       CandidateKeys keys,
       ApiError keyLost,
-      Answer answer) {
+      ResponseFactory response) {
     this.call = call;
     this.store = store;
     this.watches = watches;
     this.keys = keys;
     this.keyLost = keyLost;
-    this.answer = answer;
+    this.response = response;
   }
 
   void start(long lease, Bytes value) {
@@ -71,7 +71,7 @@ final class Candidacy {
           granted -> start(granted.id(), value));
       return;
     }
-    call.endWithConnection();
+    call.cancelOnDisconnect();
     Bytes key = keys.keyOf(lease);
     // An existing key keeps its position. Rewriting it takes it over from an earlier call; see
     // withdraw.
@@ -103,7 +103,7 @@ final class Candidacy {
           KeyValue now = view.get(own.key());
           if (now == null || now.createRevision() != own.createRevision()) {
             settled = true;
-            call.refuse(keyLost);
+            call.reject(keyLost);
             return;
           }
           keys.predecessor(
@@ -118,7 +118,7 @@ final class Candidacy {
 
   private void win(KeyValue own, long revision) {
     settled = true;
-    call.answer(answer.of(own, revision));
+    call.respond(response.of(own, revision));
   }
 
   private void await(KeyValue own, KeyValue older, long revision) {

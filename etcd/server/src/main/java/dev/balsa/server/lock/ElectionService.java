@@ -92,14 +92,14 @@ public final class ElectionService {
             keepsLease);
     store.propose(
         call,
-        ifStillThere(leader, put),
+        ifKeyUnchanged(leader, put),
         TxnResponse.class,
         txn -> {
           if (txn.succeeded()) {
-            call.answer(
+            call.respond(
                 ProclaimResponse.newBuilder().setHeader(store.header(txn.revision())).build());
           } else {
-            call.refuse(NOT_LEADER);
+            call.reject(NOT_LEADER);
           }
         });
   }
@@ -115,7 +115,7 @@ public final class ElectionService {
                 view,
                 first -> {
                   KeyValue leader = first.orElseThrow(() -> new ApiException(NO_LEADER));
-                  call.answer(ObserveCall.message(store, leader, view.revision()));
+                  call.respond(ObserveCall.message(store, leader, view.revision()));
                 }));
   }
 
@@ -131,14 +131,14 @@ public final class ElectionService {
     LeaderKey leader = request.getLeader();
     store.propose(
         call,
-        ifStillThere(leader, DeleteRangeRequest.of(Protos.bytes(leader.getKey()))),
+        ifKeyUnchanged(leader, DeleteRangeRequest.of(Protos.bytes(leader.getKey()))),
         TxnResponse.class,
         txn ->
-            call.answer(
+            call.respond(
                 ResignResponse.newBuilder().setHeader(store.header(txn.revision())).build()));
   }
 
-  private static TxnRequest ifStillThere(LeaderKey leader, RequestOp operation) {
+  private static TxnRequest ifKeyUnchanged(LeaderKey leader, RequestOp operation) {
     Compare same =
         Compare.of(
             Protos.bytes(leader.getKey()),

@@ -60,7 +60,7 @@ public final class LockService {
         DeleteRangeRequest.of(Protos.bytes(request.getKey())),
         DeleteRangeResponse.class,
         done ->
-            call.answer(
+            call.respond(
                 UnlockResponse.newBuilder().setHeader(store.header(done.revision())).build()));
   }
 }

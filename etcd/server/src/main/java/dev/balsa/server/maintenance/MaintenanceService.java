@@ -49,18 +49,18 @@ public final class MaintenanceService {
     methods.add(
         "Maintenance/Status",
         StatusRequest.getDefaultInstance(),
-        (call, request) -> call.answer(status()));
+        (call, request) -> call.respond(status()));
     methods.add("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), this::alarm);
     methods.add("Maintenance/MoveLeader", MoveLeaderRequest.getDefaultInstance(), this::moveLeader);
     methods.add(
         "Maintenance/Downgrade",
         DowngradeRequest.getDefaultInstance(),
-        (call, request) -> call.answer(downgrade(request)));
+        (call, request) -> call.respond(downgrade(request)));
     // A no-op: the garbage collector frees memory, and the next snapshot replaces the files.
     methods.add(
         "Maintenance/Defragment",
         DefragmentRequest.getDefaultInstance(),
-        (call, request) -> call.answer(DefragmentResponse.getDefaultInstance()));
+        (call, request) -> call.respond(DefragmentResponse.getDefaultInstance()));
   }
 
   private StatusResponse status() {
@@ -99,7 +99,7 @@ public final class MaintenanceService {
   private void alarm(Call call, AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
         || request.getAlarm() == AlarmType.UNRECOGNIZED) {
-      call.answer(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: unknown alarm action or type"));
+      call.respond(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: unknown alarm action or type"));
       return;
     }
     Action action = Action.valueOf(request.getAction().name());
@@ -110,7 +110,7 @@ public final class MaintenanceService {
           call,
           false,
           view ->
-              call.answer(
+              call.respond(
                   alarms(
                       view.revision(),
                       view.alarms().stream()
@@ -121,7 +121,7 @@ public final class MaintenanceService {
           call,
           new dev.balsa.kv.requests.AlarmRequest(action, request.getMemberID(), type),
           dev.balsa.kv.responses.AlarmResponse.class,
-          done -> call.answer(alarms(done.revision(), done.alarms())));
+          done -> call.respond(alarms(done.revision(), done.alarms())));
     }
   }
 
@@ -151,15 +151,15 @@ public final class MaintenanceService {
     NodeStatus status = member.node().status();
     long target = request.getTargetID();
     if (status.role() != RoleName.LEADER) {
-      call.answer(NOT_LEADER);
+      call.respond(NOT_LEADER);
     } else if (target == status.member()) {
-      call.answer(MoveLeaderResponse.getDefaultInstance());
+      call.respond(MoveLeaderResponse.getDefaultInstance());
     } else if (!status.members().configuration().voters().contains(target)) {
-      call.answer(BAD_TRANSFEREE);
+      call.respond(BAD_TRANSFEREE);
     } else if (call.propose()) {
       call.when(
           member.node().transferLeadership(target),
-          leader -> call.answer(MoveLeaderResponse.getDefaultInstance()));
+          leader -> call.respond(MoveLeaderResponse.getDefaultInstance()));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.balsa.server.metrics;
 
+import static dev.balsa.server.metrics.PrometheusText.bool;
 import static dev.balsa.server.metrics.PrometheusText.label;
-import static dev.balsa.server.metrics.PrometheusText.truth;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
@@ -55,15 +55,15 @@ public record EtcdMetrics(
     out.gauge(
         "etcd_server_has_leader",
         "1 if this member has a leader, otherwise 0.",
-        truth(status.leader() != HardState.NONE));
+        bool(status.leader() != HardState.NONE));
     out.gauge(
         "etcd_server_is_leader",
         "1 if this member is the leader, otherwise 0.",
-        truth(status.role() == RoleName.LEADER));
+        bool(status.role() == RoleName.LEADER));
     out.gauge(
         "etcd_server_is_learner",
         "1 if this member is a learner, otherwise 0.",
-        truth(status.members().configuration().learners().contains(status.member())));
+        bool(status.members().configuration().learners().contains(status.member())));
     out.counter(
         "etcd_server_leader_changes_seen_total",
         "Leader changes seen by this member.",

@@ -1,6 +1,6 @@
 package dev.balsa.server.metrics;
 
-import static dev.balsa.server.metrics.PrometheusText.truth;
+import static dev.balsa.server.metrics.PrometheusText.bool;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.FollowerStatus;
@@ -48,7 +48,7 @@ public final class MetricsService {
   }
 
   public void metrics(HttpExchange exchange) {
-    exchange.answer(new Reply(HttpResponseStatus.OK, TEXT, Bytes.utf8(text()), Map.of()));
+    exchange.respond(new Reply(HttpResponseStatus.OK, TEXT, Bytes.utf8(text()), Map.of()));
   }
 
   private String text() {
@@ -87,7 +87,7 @@ public final class MetricsService {
   private void links(PrometheusText out) {
     out.family("balsa_peer_connected", "gauge", "1 if connected to the peer, otherwise 0.");
     for (PeerConnectionStatus link : member.links().get()) {
-      long connected = truth(link.state() == PeerConnectionStatus.State.CONNECTED);
+      long connected = bool(link.state() == PeerConnectionStatus.State.CONNECTED);
       out.sample("balsa_peer_connected", label(link.member()), connected);
     }
     out.family("balsa_peer_sent_bytes_total", "counter", "Bytes sent to a peer.");
@@ -142,7 +142,7 @@ public final class MetricsService {
 
   private static void addExpiries(
       Map<String, Long> expiries, String port, CurrentCertificates current) {
-    Map.of("cert", current.chain(), "trusted_ca", current.authorities())
+    Map.of("cert", current.chain(), "trusted_ca", current.cas())
         .forEach((file, certificates) -> {
           for (X509Certificate each : certificates) {
             String labels =

@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 final class PrometheusText {
   private final StringBuilder out = new StringBuilder(32 << 10);
 
-  static long truth(boolean value) {
+  static long bool(boolean value) {
     return value ? 1 : 0;
   }
 

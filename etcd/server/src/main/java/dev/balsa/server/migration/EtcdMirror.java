@@ -63,7 +63,7 @@ public final class EtcdMirror {
     file.toFile().deleteOnExit();
     try {
       long bytes = source.withMember(member -> download(member, file));
-      source.tell("Reading a snapshot of " + bytes + " bytes.");
+      source.report("Reading a snapshot of " + bytes + " bytes.");
       return EtcdImport.read(file, true);
     } finally {
       Files.delete(file);
@@ -75,10 +75,10 @@ public final class EtcdMirror {
     revision(member);
     try (OutputStream out = Files.newOutputStream(file);
         var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
-      for (SnapshotResponse piece = stream.next(SourceCluster.TIMEOUT);
-          piece != null;
-          piece = stream.next(SourceCluster.TIMEOUT)) {
-        piece.getBlob().writeTo(out);
+      for (SnapshotResponse chunk = stream.next(SourceCluster.TIMEOUT);
+          chunk != null;
+          chunk = stream.next(SourceCluster.TIMEOUT)) {
+        chunk.getBlob().writeTo(out);
       }
       if (!stream.hasEnded()) {
         throw ClientException.unavailable("the snapshot download has stalled");
@@ -105,9 +105,10 @@ public final class EtcdMirror {
                   + " imported. Compare the members with 'etcdctl endpoint hashkv --cluster'")
               .formatted(copy.revision(), expected, result.hashKv()));
     }
-    source.tell(
+    source.report(
         "The cluster and the copy have the same HashKV at revision " + copy.revision() + ".");
-    source.tell(source.withMember(member -> compareUsers(member, result.view().auth().revision())));
+    source.report(
+        source.withMember(member -> compareUsers(member, result.view().auth().revision())));
     return result;
   }
 
@@ -115,7 +116,7 @@ public final class EtcdMirror {
   private long followUntil(Duration idle) throws IOException {
     long compactedNanos = System.nanoTime();
     while (true) {
-      source.tell("Following at revision " + copy.revision() + ", until the writes stop.");
+      source.report("Following at revision " + copy.revision() + ", until the writes stop.");
       if (source.withMember(member -> watch(member, idle))) {
         OptionalLong hash = source.withMember(this::finalHash);
         if (hash.isPresent()) {
@@ -142,8 +143,8 @@ public final class EtcdMirror {
           .setStartRevision(first);
       stream.send(request.build());
       while (copy.revision() < first || System.nanoTime() - begun < ROUND.toNanos()) {
-        WatchResponse answer = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
-        if (answer == null) {
+        WatchResponse response = stream.next(idle.minusNanos(System.nanoTime() - lastWriteNanos));
+        if (response == null) {
           if (stream.hasEnded()) {
             throw ClientException.unavailable("the watch was closed");
           }
@@ -152,7 +153,7 @@ public final class EtcdMirror {
           }
           lastWriteNanos = System.nanoTime();
         } else {
-          add(answer);
+          add(response);
         }
       }
       return false;
@@ -163,19 +164,19 @@ public final class EtcdMirror {
    * Applies a watch response. It contains whole revisions and, since all keys are watched, all
    * their changes in order.
    */
-  private void add(WatchResponse answer) throws IOException {
-    if (answer.getCompactRevision() > 0) {
+  private void add(WatchResponse response) throws IOException {
+    if (response.getCompactRevision() > 0) {
       throw new IOException(
           ("the cluster has compacted its history at revision %s, but the copy is only "
                   + "at %s. Increase the compaction interval and import again")
-              .formatted(answer.getCompactRevision(), copy.revision()));
+              .formatted(response.getCompactRevision(), copy.revision()));
     }
-    if (answer.getCanceled()) {
+    if (response.getCanceled()) {
       throw new IOException(
-          "the cluster rejected the watch on all keys: " + answer.getCancelReason());
+          "the cluster rejected the watch on all keys: " + response.getCancelReason());
     }
     int sub = 0;
-    for (Event event : answer.getEventsList()) {
+    for (Event event : response.getEventsList()) {
       long revision = event.getKv().getModRevision();
       sub = revision == copy.revision() ? sub + 1 : 0;
       copy.add(revision, sub, event.getKv(), event.getType() == Event.EventType.DELETE);

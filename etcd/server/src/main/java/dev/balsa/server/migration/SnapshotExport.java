@@ -22,7 +22,7 @@ import java.util.NoSuchElementException;
  * alarms. Not thread-safe.
  */
 public final class SnapshotExport implements Iterator<SnapshotResponse> {
-  private static final int PIECE_BYTES = 32 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
 
   private final BboltWriter file;
   private final MessageDigest digest = EtcdSchema.digest();
@@ -77,19 +77,19 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     if (ended) {
       throw new NoSuchElementException();
     }
-    byte[] piece;
+    byte[] chunk;
     if (remainingBytes == 0) {
       ended = true;
-      piece = digest.digest();
+      chunk = digest.digest();
     } else {
-      piece = new byte[(int) Math.min(PIECE_BYTES, remainingBytes)];
-      file.fill(ByteBuffer.wrap(piece));
-      digest.update(piece);
-      remainingBytes -= piece.length;
+      chunk = new byte[(int) Math.min(CHUNK_BYTES, remainingBytes)];
+      file.fill(ByteBuffer.wrap(chunk));
+      digest.update(chunk);
+      remainingBytes -= chunk.length;
     }
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(remainingBytes)
-        .setBlob(Protos.bytes(Bytes.wrap(piece)))
+        .setBlob(Protos.bytes(Bytes.wrap(chunk)))
         .build();
   }
 }

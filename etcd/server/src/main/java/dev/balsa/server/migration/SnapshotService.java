@@ -33,7 +33,7 @@ public final class SnapshotService {
   private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
   /** The number of chunks to send before yielding to other calls on the event loop. */
-  private static final int PIECES_PER_TURN = 8;
+  private static final int CHUNKS_PER_BATCH = 8;
 
   private final StoreAccess store;
   private final WorkerPool workers;
@@ -66,34 +66,34 @@ public final class SnapshotService {
    * compared.
    */
   private void hash(Call call, StoreView view) {
-    call.answer(
+    call.respond(
         HashResponse.newBuilder()
             .setHeader(store.header(view.revision()))
             .setHash(Long.hashCode(view.stateHash()))
             .build());
   }
 
-  private void hashKv(Call call, StoreView view, long asked) {
-    long revision = asked == 0 ? view.revision() : asked;
+  private void hashKv(Call call, StoreView view, long requested) {
+    long revision = requested == 0 ? view.revision() : requested;
     if (revision > 0 && revision < view.compactRevision()) {
       throw new KvException(KvError.COMPACTED);
     }
     if (revision > view.revision()) {
       throw new KvException(KvError.FUTURE_REVISION);
     }
-    HashKVResponse.Builder answer =
+    HashKVResponse.Builder response =
         HashKVResponse.newBuilder()
             .setHeader(store.header(view.revision()))
             .setCompactRevision(view.compactRevision() == 0 ? -1 : view.compactRevision())
             .setHashRevision(revision);
     call.clearTimeout();
     workers.run(
-        call, () -> call.answer(answer.setHash(new KeyBucket(view).hash(revision)).build()));
+        call, () -> call.respond(response.setHash(new KeyBucket(view).hash(revision)).build()));
   }
 
   private void snapshot(Call call, StoreView view) {
     if (!snapshots.tryAcquire()) {
-      call.answer(
+      call.respond(
           ApiError.of(
               ApiError.RESOURCE_EXHAUSTED,
               "balsa: this member is already sending "
@@ -110,12 +110,12 @@ public final class SnapshotService {
   /** Sends one snapshot as fast as its client reads it. Confined to the call's event loop. */
   private final class Transfer {
     private final Call call;
-    private Iterator<SnapshotResponse> pieces;
-    private boolean hasMoved;
+    private Iterator<SnapshotResponse> chunks;
+    private boolean progressed;
 
     Transfer(Call call, SnapshotExport export) {
       this.call = call;
-      this.pieces = export;
+      this.chunks = export;
     }
 
     void start() {
@@ -130,11 +130,11 @@ public final class SnapshotService {
 
     private void send() {
       store.checkAccess(call);
-      for (int sent = 0; sent < PIECES_PER_TURN && call.isReady() && pieces.hasNext(); sent++) {
-        call.send(pieces.next());
-        hasMoved = true;
+      for (int sent = 0; sent < CHUNKS_PER_BATCH && call.isReady() && chunks.hasNext(); sent++) {
+        call.send(chunks.next());
+        progressed = true;
       }
-      if (!pieces.hasNext()) {
+      if (!chunks.hasNext()) {
         call.finish();
       } else if (call.isReady()) {
         call.executor().execute(() -> call.run(this::send));
@@ -142,13 +142,13 @@ public final class SnapshotService {
     }
 
     private void endIfStalled() {
-      if (!hasMoved) {
-        call.answer(
+      if (!progressed) {
+        call.respond(
             ApiError.of(
                 ApiError.UNAVAILABLE, "balsa: the client has stopped reading the snapshot"));
-        pieces = Collections.emptyIterator();
+        chunks = Collections.emptyIterator();
       }
-      hasMoved = false;
+      progressed = false;
     }
   }
 }

@@ -34,7 +34,7 @@ public final class SourceCluster implements AutoCloseable {
   private final @Nullable AuthenticateRequest login;
   private final Consumer<String> progress;
   private int current;
-  private boolean hasAnswered;
+  private boolean hasResponded;
 
   /**
    * Creates a source that connects on first use.
@@ -67,7 +67,7 @@ public final class SourceCluster implements AutoCloseable {
     return AuthenticateRequest.newBuilder().setName(parts[0]).setPassword(parts[1]).build();
   }
 
-  void tell(String line) {
+  void report(String line) {
     progress.accept(line);
   }
 
@@ -84,15 +84,15 @@ public final class SourceCluster implements AutoCloseable {
           member.login(login.getName(), login.getPassword());
         }
         T result = attempt.run(member);
-        hasAnswered = true;
+        hasResponded = true;
         return result;
       } catch (ClientException e) {
         // If no member has ever responded, the addresses are probably wrong.
-        if (!e.isTransient() || failures >= (hasAnswered ? FAILURES_MAX : members.size())) {
+        if (!e.isTransient() || failures >= (hasResponded ? FAILURES_MAX : members.size())) {
           throw e;
         }
         current = (current + 1) % members.size();
-        tell("The request failed (" + e.reason() + "); trying endpoint " + (current + 1) + ".");
+        report("The request failed (" + e.reason() + "); trying endpoint " + (current + 1) + ".");
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       }
     }

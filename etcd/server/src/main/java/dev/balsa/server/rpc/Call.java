@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call to a method of etcd's API, over gRPC or JSON. A unary call completes with {@link
- * #answer(Message)}. A stream calls {@link #send} any number of times and completes with {@link
+ * #respond(Message)}. A stream calls {@link #send} any number of times and completes with {@link
  * #finish}. Either can fail with an error.
  *
  * <p>Any thread may complete a call and use {@link #run}, {@link #when} and {@link #onEnd}. All
@@ -51,8 +51,8 @@ public abstract class Call extends Exchange {
     method.started.increment();
   }
 
-  protected Call(RpcMethod method, Exchange same) {
-    super(same);
+  protected Call(RpcMethod method, Exchange delegate) {
+    super(delegate);
     this.method = method;
     method.started.increment();
   }
@@ -109,7 +109,7 @@ public abstract class Call extends Exchange {
   public final void checkAccess(StoreView view) {
     Access access = new Access(view, admitted == null ? caller() : admitted);
     rule.accept(access);
-    if (access.refusal(Access::checkLogin) == null) {
+    if (access.rejection(Access::checkLogin) == null) {
       admitted = access.admitted();
     }
   }
@@ -118,7 +118,7 @@ public abstract class Call extends Exchange {
   public void responseMetadata(Map<String, String> metadata) {}
 
   /** Completes a unary call with the given response. */
-  public abstract void answer(Message response);
+  public abstract void respond(Message response);
 
   /**
    * Removes the timeout of a unary call, such as a lock call, that may wait indefinitely. Streams

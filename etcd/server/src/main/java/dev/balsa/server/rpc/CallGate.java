@@ -92,7 +92,7 @@ public final class CallGate implements Interceptor, AutoCloseable {
     if (isUngated(route)) {
       proceed.run();
     } else if (closed) {
-      exchange.answer(ApiError.STOPPED);
+      exchange.respond(ApiError.STOPPED);
     } else if (loaded || node.status().witness()) {
       // A witness has no state to load, and its node rejects all reads and writes.
       proceed.run();
@@ -129,12 +129,12 @@ public final class CallGate implements Interceptor, AutoCloseable {
     }
     CoreStatus status = node.coreStatus();
     if (closed) {
-      call.answer(ApiError.STOPPED);
+      call.respond(ApiError.STOPPED);
     } else if (status.configuration().configuration().learners().contains(self)
         && !learnerServes(call, request)) {
-      call.answer(LEARNER);
+      call.respond(LEARNER);
     } else if (needsLeader && status.leader() == HardState.NONE) {
-      call.answer(ApiError.NO_LEADER);
+      call.respond(ApiError.NO_LEADER);
     } else {
       admit(call.method().name(), call, proceed);
     }
@@ -155,13 +155,13 @@ public final class CallGate implements Interceptor, AutoCloseable {
   private void checkLeader() {
     leaderless = node.coreStatus().leader() == HardState.NONE ? leaderless + 1 : 0;
     if (leaderless >= LEADERLESS_TIMEOUTS) {
-      needingLeader.forEach(call -> call.answer(ApiError.NO_LEADER));
+      needingLeader.forEach(call -> call.respond(ApiError.NO_LEADER));
     }
   }
 
   @Override
   public void close() {
     closed = true;
-    longCalls.forEach(call -> call.answer(ApiError.STOPPED));
+    longCalls.forEach(call -> call.respond(ApiError.STOPPED));
   }
 }

@@ -32,10 +32,10 @@ public abstract class Exchange {
   }
 
   /** Wraps a request and shares its lifecycle. */
-  protected Exchange(Exchange same) {
-    this.lifecycle = same.lifecycle;
-    this.client = same.client;
-    this.executor = same.executor;
+  protected Exchange(Exchange delegate) {
+    this.lifecycle = delegate.lifecycle;
+    this.client = delegate.client;
+    this.executor = delegate.executor;
   }
 
   /** Returns the client's account. */
@@ -65,14 +65,14 @@ public abstract class Exchange {
 
   /** Fails the request with a timeout. */
   public final void expire() {
-    answer(ApiError.late());
+    respond(ApiError.timedOut());
   }
 
   /**
    * Fails the request because the server cannot continue with it. After {@link #propose}, the
    * client receives an unknown outcome instead of this error.
    */
-  public final void answer(ApiError error) {
+  public final void respond(ApiError error) {
     end(error, lifecycle.giveUp());
   }
 
@@ -80,7 +80,7 @@ public abstract class Exchange {
    * Fails a request that the state machine or the node has rejected, and that therefore had no
    * effect. The client receives this error even after {@link #propose}.
    */
-  public final void refuse(ApiError error) {
+  public final void reject(ApiError error) {
     end(error, lifecycle.answer() ? Outcome.NOT_DONE : null);
   }
 
@@ -99,8 +99,8 @@ public abstract class Exchange {
     }
     try {
       step.run();
-    } catch (KvException | ApiException refused) {
-      fail(refused);
+    } catch (KvException | ApiException rejected) {
+      fail(rejected);
     } catch (RuntimeException failure) {
       if (isOpen()) {
         LOG.log(Level.ERROR, "a client request failed", failure);
@@ -142,5 +142,5 @@ public abstract class Exchange {
   protected abstract void sendError(ApiError error, Outcome outcome);
 
   /** Ensures that a long-running request is canceled when its connection closes. */
-  public abstract void endWithConnection();
+  public abstract void cancelOnDisconnect();
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * Retry-After}. Thread-safe.
  */
 public final class ReplyBudget {
-  private record Waiting(Reservation room, long bytes, Runnable then) {}
+  private record Waiting(Reservation reservation, long bytes, Runnable then) {}
 
   private final FairQuota replies;
   private final ClientLimits clientLimits;
@@ -26,7 +26,7 @@ public final class ReplyBudget {
   }
 
   /** Returns a new, empty reservation for a call. */
-  public Reservation roomOf(Call call) {
+  public Reservation newReservation(Call call) {
     return new Reservation(replies, call.client().replies);
   }
 
@@ -36,38 +36,38 @@ public final class ReplyBudget {
    * @param later runs on the event loop once a call that had to wait has obtained the memory
    * @return whether the memory was reserved immediately
    */
-  public boolean reserve(Call call, Reservation room, long bytes, Runnable later) {
-    if (bytes <= room.taken()) {
+  public boolean reserve(Call call, Reservation reservation, long bytes, Runnable later) {
+    if (bytes <= reservation.taken()) {
       return true;
     }
-    FairQuota.Answer answer;
+    FairQuota.Result result;
     synchronized (this) {
-      answer = room.resize(bytes);
-      if (answer != FairQuota.Answer.TAKEN && !call.isJson()) {
-        waiting.put(call, new Waiting(room, bytes, later));
+      result = reservation.resize(bytes);
+      if (result != FairQuota.Result.ACQUIRED && !call.isJson()) {
+        waiting.put(call, new Waiting(reservation, bytes, later));
       }
     }
-    call.onEnd(() -> release(call, room));
-    ApiError refused =
-        call.isJson() ? clientLimits.refusal(call.client(), answer, "response memory") : null;
-    if (refused != null) {
-      call.answer(refused);
+    call.onEnd(() -> release(call, reservation));
+    ApiError rejected =
+        call.isJson() ? clientLimits.rejection(call.client(), result, "response memory") : null;
+    if (rejected != null) {
+      call.respond(rejected);
     }
-    return answer == FairQuota.Answer.TAKEN;
+    return result == FairQuota.Result.ACQUIRED;
   }
 
-  private synchronized void release(Call ended, Reservation room) {
+  private synchronized void release(Call ended, Reservation reservation) {
     waiting.remove(ended);
-    if (room.taken() > 0) {
-      room.giveBack();
+    if (reservation.taken() > 0) {
+      reservation.release();
       waiting.entrySet().removeIf(next -> grant(next.getKey(), next.getValue()));
     }
   }
 
-  private static boolean grant(Call call, Waiting wish) {
-    boolean taken = wish.room.resize(wish.bytes) == FairQuota.Answer.TAKEN;
+  private static boolean grant(Call call, Waiting waiter) {
+    boolean taken = waiter.reservation.resize(waiter.bytes) == FairQuota.Result.ACQUIRED;
     if (taken) {
-      call.executor().execute(() -> call.run(wish.then));
+      call.executor().execute(() -> call.run(waiter.then));
     }
     return taken;
   }

@@ -50,8 +50,8 @@ final class RequestBatch {
       CompletableFuture<Bytes> result = waiting.get(i);
       proposals
           .get(i)
-          .handle((answer, failure) ->
-              failure == null ? result.complete(answer) : result.completeExceptionally(failure));
+          .handle((response, failure) ->
+              failure == null ? result.complete(response) : result.completeExceptionally(failure));
     }
   }
 

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * The member that a server exposes to clients. The server does not own or close any of these
  * components.
  *
- * @param who supplies its identity, which is complete only after it has joined a cluster; called
- *     from any thread
+ * @param identitySupplier supplies its identity, which is complete only after it has joined a
+ *     cluster; called from any thread
  * @param node the node that executes requests
  * @param store the state machine
  * @param limits the limits on client requests
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
  */
 public record ServedMember(
-    Supplier<Identity> who,
+    Supplier<Identity> identitySupplier,
     RaftNode node,
     Store store,
     StoreLimits limits,
@@ -38,7 +38,7 @@ public record ServedMember(
     Function<PeerCalls.Handler, PeerCalls> calls,
     Supplier<Optional<CurrentCertificates>> peerCertificates) {
   public Identity identity() {
-    return who.get();
+    return identitySupplier.get();
   }
 
   /**

@@ -56,7 +56,7 @@ public final class StoreAccess {
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
     Bytes command = Commands.encode(request, member.limits(), call.caller());
-    refuseIfCorrupt(request);
+    rejectIfCorrupt(request);
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
@@ -70,8 +70,8 @@ public final class StoreAccess {
         first ? result : result.exceptionally(StoreAccess::failedMidway),
         encoded -> {
           Response response = Commands.decodeResponse(encoded);
-          if (response instanceof ErrorResponse refused) {
-            call.refuse(ApiError.of(refused.error()));
+          if (response instanceof ErrorResponse rejected) {
+            call.reject(ApiError.of(rejected.error()));
           } else {
             then.accept(type.cast(response));
           }
@@ -79,7 +79,7 @@ public final class StoreAccess {
     return result;
   }
 
-  private void refuseIfCorrupt(Request request) {
+  private void rejectIfCorrupt(Request request) {
     for (Alarm alarm : member.store().view().alarms()) {
       if (alarm.type() == Alarm.Type.CORRUPT
           && (request instanceof RequestOp
@@ -156,7 +156,7 @@ public final class StoreAccess {
   public void access(
       Exchange exchange, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
     Access local = access(caller);
-    if (local.refusal(rule) == null) {
+    if (local.rejection(rule) == null) {
       then.accept(local);
     } else {
       latestAccess(exchange, caller, then);

@@ -28,26 +28,26 @@ public final class WorkerPool implements AutoCloseable {
   private static final int THREADS = 3;
 
   /** The maximum number of threads that one client may occupy. */
-  public static final int THREADS_EACH = 2;
+  public static final int THREADS_PER_CLIENT = 2;
 
   private static final int WAITING_MAX = 1024;
 
   /** The number of tasks that a client may queue regardless of its fair share. */
-  private static final int WAITING_EACH = 16;
+  private static final int WAITING_PER_CLIENT = 16;
 
   private record Work(Exchange exchange, Runnable work, Runnable dropped) {}
 
-  private static final class Line {
+  private static final class ClientQueue {
     private final Queue<Work> waiting = new ArrayDeque<>();
     private int running;
   }
 
   private final ThreadPoolExecutor executor;
   private final ClientLimits clientLimits;
-  private final FairQuota places = new FairQuota(WAITING_MAX, WAITING_EACH);
+  private final FairQuota slots = new FairQuota(WAITING_MAX, WAITING_PER_CLIENT);
 
   /** The queues in round-robin order. Guarded by {@code this}. */
-  private final Map<ClientAccount, Line> lines = new LinkedHashMap<>();
+  private final Map<ClientAccount, ClientQueue> queues = new LinkedHashMap<>();
 
   private int running;
 
@@ -77,15 +77,16 @@ public final class WorkerPool implements AutoCloseable {
    */
   public void run(Exchange exchange, Runnable work, Runnable dropped) {
     ClientAccount client = exchange.client();
-    ApiError refused = clientLimits.refusal(client, places.take(client.work, 1), "queued tasks");
-    if (refused != null) {
+    ApiError rejected =
+        clientLimits.rejection(client, slots.tryAcquire(client.work, 1), "queued tasks");
+    if (rejected != null) {
       dropped.run();
-      exchange.answer(refused);
+      exchange.respond(rejected);
       return;
     }
-    exchange.endWithConnection();
+    exchange.cancelOnDisconnect();
     add(client, new Work(exchange, work, dropped));
-    begin();
+    dispatch();
   }
 
   /** Like {@link #run(Exchange, Runnable, Runnable)}, for a task that needs no cleanup. */
@@ -94,28 +95,28 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   private synchronized void add(ClientAccount client, Work work) {
-    lines.computeIfAbsent(client, any -> new Line()).waiting.add(work);
+    queues.computeIfAbsent(client, any -> new ClientQueue()).waiting.add(work);
   }
 
   /** Dispatches queued tasks to idle threads. */
-  private void begin() {
+  private void dispatch() {
     for (Work next = take(); next != null; next = take()) {
       Work work = next;
       ClientAccount client = work.exchange.client();
-      places.giveBack(client.work, 1);
+      slots.release(client.work, 1);
       try {
         executor.execute(() -> {
           try {
             run(work);
           } finally {
             ended(client);
-            begin();
+            dispatch();
           }
         });
       } catch (RejectedExecutionException closed) {
         ended(client);
         work.dropped.run();
-        work.exchange.answer(ApiError.busy());
+        work.exchange.respond(ApiError.busy());
       }
     }
   }
@@ -139,13 +140,13 @@ public final class WorkerPool implements AutoCloseable {
     if (running == executor.getMaximumPoolSize()) {
       return null;
     }
-    Iterator<Map.Entry<ClientAccount, Line>> turns = lines.entrySet().iterator();
+    Iterator<Map.Entry<ClientAccount, ClientQueue>> turns = queues.entrySet().iterator();
     while (turns.hasNext()) {
-      Map.Entry<ClientAccount, Line> turn = turns.next();
-      Line line = turn.getValue();
-      if (line.running < THREADS_EACH && !line.waiting.isEmpty()) {
+      Map.Entry<ClientAccount, ClientQueue> turn = turns.next();
+      ClientQueue line = turn.getValue();
+      if (line.running < THREADS_PER_CLIENT && !line.waiting.isEmpty()) {
         turns.remove();
-        lines.put(turn.getKey(), line);
+        queues.put(turn.getKey(), line);
         line.running++;
         running++;
         return line.waiting.remove();
@@ -156,11 +157,11 @@ public final class WorkerPool implements AutoCloseable {
 
   private synchronized void ended(ClientAccount client) {
     running--;
-    Line line = lines.get(client);
+    ClientQueue line = queues.get(client);
     if (line != null) {
       line.running--;
       if (line.running == 0 && line.waiting.isEmpty()) {
-        lines.remove(client);
+        queues.remove(client);
       }
     }
   }

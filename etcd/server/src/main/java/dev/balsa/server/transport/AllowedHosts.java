@@ -47,13 +47,13 @@ public record AllowedHosts(Set<String> names, boolean any) {
    * Returns whether a request is same-origin. Other sites must not reach a member through a
    * visitor's browser.
    */
-  static boolean isOwn(String origin, @Nullable String host) {
+  static boolean isSameOrigin(String origin, @Nullable String host) {
     return host != null && (origin.equals("http://" + host) || origin.equals("https://" + host));
   }
 
   /** Returns the error with which to reject a request, or null if it is allowed. */
-  @Nullable ApiError refusal(HttpRequest request) {
-    return refusal(
+  @Nullable ApiError rejection(HttpRequest request) {
+    return rejection(
         request.headers().getAll(HttpHeaderNames.HOST),
         request.protocolVersion().equals(HttpVersion.HTTP_1_1));
   }
@@ -64,7 +64,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
    * @param headers all {@code Host} headers of the request
    * @param required whether the header is mandatory, as it is in HTTP/1.1
    */
-  @Nullable ApiError refusal(List<String> headers, boolean required) {
+  @Nullable ApiError rejection(List<String> headers, boolean required) {
     if (headers.size() > 1 || (headers.isEmpty() && required)) {
       return ApiError.of(
           ApiError.INVALID_ARGUMENT,

@@ -13,7 +13,7 @@ public final class BodyRules {
   private BodyRules() {}
 
   /** Returns the error with which to reject a request's body, or null if it is acceptable. */
-  public static @Nullable ApiError refusal(HttpRequest request, int bytesMax) {
+  public static @Nullable ApiError rejection(HttpRequest request, int bytesMax) {
     if (HttpUtil.getContentLength(request, 0L) > bytesMax) {
       return tooLarge();
     }

@@ -16,12 +16,12 @@ public final class GatewayPaths {
     if (method.startsWith("Admin/")) {
       return List.of();
     }
-    return endings(method).stream()
+    return suffixes(method).stream()
         .flatMap(ending -> Stream.of("/v3/" + ending, "/v3beta/" + ending))
         .toList();
   }
 
-  private static List<String> endings(String name) {
+  private static List<String> suffixes(String name) {
     return switch (name) {
       case "KV/RangeStream", "Health/Check", "Health/Watch" -> List.of();
       case "KV/Compact" -> List.of("kv/compaction");

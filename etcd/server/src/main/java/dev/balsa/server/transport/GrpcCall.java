@@ -8,10 +8,10 @@ import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.limits.AnswerRoom;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.limits.ResponseBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
 import io.grpc.Metadata;
@@ -40,14 +40,14 @@ final class GrpcCall extends Call {
       ApiError.of(
           ApiError.UNAVAILABLE,
           "etcdserver: request timed out, possibly due to previous leader failure");
-  private static final ApiError ANSWER_LOST =
+  private static final ApiError RESPONSE_LOST =
       ApiError.of(
           ApiError.FAILED_PRECONDITION,
           "balsa: the write was applied, but this member has no memory for the "
               + "response; do not retry");
 
   /** Messages up to this size are not charged, because the call limit covers them. */
-  private static final int SHORT_BYTES = 2048;
+  private static final int SMALL_BYTES = 2048;
 
   /** The write timeout is extended by one millisecond for this many response bytes. */
   private static final int BYTES_PER_MILLI = 256;
@@ -62,15 +62,15 @@ final class GrpcCall extends Call {
    */
   private final List<@Nullable String> metadata = new ArrayList<>(KEPT_KEYS.size());
 
-  private final Reservation place;
-  private final Reservation room;
+  private final Reservation callSlots;
+  private final Reservation bodyReservation;
   private final long term;
   private @Nullable ScheduledFuture<?> timeout;
   private volatile Map<String, String> responseMetadata = Map.of();
   private long arrivedBytes;
   private boolean started;
   private boolean headersSent;
-  private boolean over;
+  private boolean released;
   private int code;
 
   GrpcCall(
@@ -90,8 +90,8 @@ final class GrpcCall extends Call {
     this.connection = connection;
     this.call = call;
     KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
-    this.place = new Reservation(server.calls, client().calls);
-    this.room = new Reservation(server.bodies, client().bodies);
+    this.callSlots = new Reservation(server.calls, client().calls);
+    this.bodyReservation = new Reservation(server.bodies, client().bodies);
     this.term = server.node.coreStatus().term();
   }
 
@@ -105,30 +105,30 @@ final class GrpcCall extends Call {
     if (method().type() != RpcMethod.Type.UNARY) {
       call.setOnReadyThreshold(UNSENT_BYTES_MAX);
     }
-    ApiError refused = server.clientLimits.ask(client());
-    refused =
-        refused == null
-            ? server.clientLimits.refusal(client(), place.resize(places()), "open calls")
-            : refused;
-    if (refused != null) {
-      answer(refused);
+    ApiError rejected = server.clientLimits.checkRate(client());
+    rejected =
+        rejected == null
+            ? server.clientLimits.rejection(client(), callSlots.resize(slotCount()), "open calls")
+            : rejected;
+    if (rejected != null) {
+      respond(rejected);
     } else if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       started = true;
       server.methods.start(this, method().prototype());
     } else {
-      setTimeout(server.timeouts.answerTimeoutMillis(), this::expire);
+      setTimeout(server.timeouts.responseTimeoutMillis(), this::expire);
       call.request(1);
     }
     return new Events();
   }
 
   /** Returns the number of call slots to charge. A call with large headers counts as several. */
-  private int places() {
+  private int slotCount() {
     int bytes = Objects.requireNonNullElse(call.getAuthority(), "").length();
     for (String value : metadata) {
       bytes += value == null ? 0 : value.length();
     }
-    return 1 + bytes / SHORT_BYTES;
+    return 1 + bytes / SMALL_BYTES;
   }
 
   private void arrived(long bytes) {
@@ -136,17 +136,17 @@ final class GrpcCall extends Call {
       arrivedBytes += bytes;
       client().spend(bytes);
       server.methods.receivedBytes().add(bytes);
-      hold(arrivedBytes);
+      charge(arrivedBytes);
     }
   }
 
   /** Charges bytes to the request body quota, and fails the call if it is exhausted. */
-  private void hold(long bytes) {
-    if (bytes > SHORT_BYTES && isOpen()) {
-      ApiError refused =
-          server.clientLimits.refusal(client(), room.resize(bytes), "request memory");
-      if (refused != null) {
-        answer(refused);
+  private void charge(long bytes) {
+    if (bytes > SMALL_BYTES && isOpen()) {
+      ApiError rejected =
+          server.clientLimits.rejection(client(), bodyReservation.resize(bytes), "request memory");
+      if (rejected != null) {
+        respond(rejected);
       }
     }
   }
@@ -154,7 +154,7 @@ final class GrpcCall extends Call {
   private void take(Message request) {
     if (started) {
       arrivedBytes = 0;
-      room.giveBack();
+      bodyReservation.release();
       received(request);
     } else {
       started = true;
@@ -197,15 +197,15 @@ final class GrpcCall extends Call {
   }
 
   @Override
-  public void answer(Message response) {
+  public void respond(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
       // Services charge larger responses to the response quota.
-      hold(Math.min(encoded.size(), AnswerRoom.LONG_BYTES));
+      charge(Math.min(encoded.size(), ResponseBudget.LARGE_BYTES));
       if (lifecycle.answer()) {
         write(encoded);
         close(Status.OK, trailers(responseMetadata));
-        if (encoded.size() > SHORT_BYTES) {
+        if (encoded.size() > SMALL_BYTES) {
           // A closed call cannot be canceled, so only closing the connection frees the bytes.
           setTimeout(
               server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI, this::abort);
@@ -229,7 +229,7 @@ final class GrpcCall extends Call {
 
   /** Does nothing, because gRPC cancels all calls when their connection closes. */
   @Override
-  public void endWithConnection() {}
+  public void cancelOnDisconnect() {}
 
   @Override
   public void send(Message response) {
@@ -287,16 +287,16 @@ final class GrpcCall extends Call {
 
   @Override
   protected void sendError(ApiError error, Outcome outcome) {
-    ApiError told =
+    ApiError reported =
         switch (outcome) {
           case NOT_DONE -> error.code() == ApiError.DEADLINE_EXCEEDED ? TIMEOUT : error;
           case UNKNOWN -> error.code() == ApiError.INTERNAL ? error : unknownOutcome();
-          case DONE -> ANSWER_LOST;
+          case DONE -> RESPONSE_LOST;
         };
-    Metadata trailers = trailers(told.headers());
+    Metadata trailers = trailers(reported.headers());
     trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    onLoop(
-        () -> close(Status.fromCodeValue(told.code()).withDescription(told.message()), trailers));
+    onLoop(() ->
+        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers));
   }
 
   private ApiError unknownOutcome() {
@@ -305,7 +305,7 @@ final class GrpcCall extends Call {
   }
 
   private void close(Status status, Metadata trailers) {
-    if (!over) {
+    if (!released) {
       code = status.getCode().value();
       if (method().type() == RpcMethod.Type.SERVER_STREAM) {
         // The status is queued behind the unread messages, and the call holds its quotas until it
@@ -317,10 +317,10 @@ final class GrpcCall extends Call {
   }
 
   private void release(int lastCode) {
-    over = true;
+    released = true;
     clearTimeout();
-    room.giveBack();
-    place.giveBack();
+    bodyReservation.release();
+    callSlots.release();
     connection.callEnded();
     ended(lastCode);
   }
@@ -330,14 +330,14 @@ final class GrpcCall extends Call {
     public void onMessage(ByteString bytes) {
       Message prototype = method().prototype();
       try {
-        hold(bytes.size() + server.fields.overheadBytes(bytes, prototype.getDescriptorForType()));
+        charge(bytes.size() + server.fields.overheadBytes(bytes, prototype.getDescriptorForType()));
         if (isOpen()) {
           take(DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes));
         }
       } catch (KvException tooLarge) {
         fail(tooLarge);
       } catch (IOException e) {
-        answer(
+        respond(
             ApiError.of(
                 ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
       }
@@ -348,7 +348,7 @@ final class GrpcCall extends Call {
       if (started) {
         halfClosed();
       } else {
-        answer(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the call has no request"));
+        respond(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the call has no request"));
       }
     }
 

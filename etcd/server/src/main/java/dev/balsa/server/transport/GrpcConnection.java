@@ -22,13 +22,13 @@ final class GrpcConnection {
 
   void callStarted() {
     if (calls++ == 0) {
-      admitted.serves();
+      admitted.markBusy();
     }
   }
 
   void callEnded() {
     if (--calls == 0) {
-      admitted.waits();
+      admitted.markIdle();
     }
   }
 }

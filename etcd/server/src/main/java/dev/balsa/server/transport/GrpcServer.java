@@ -76,7 +76,7 @@ public final class GrpcServer implements AutoCloseable {
   private final int messageBytesMax;
   private final Map<List<SocketAddress>, GrpcConnection> connections = new ConcurrentHashMap<>();
   private final LocalServerChannel listener = new LocalServerChannel();
-  private final HandOverLoop handOver = new HandOverLoop();
+  private final AcceptLoop acceptLoop = new AcceptLoop();
   private @Nullable CompletableFuture<Server> server;
 
   /**
@@ -121,7 +121,7 @@ public final class GrpcServer implements AutoCloseable {
                 channel.eventLoop().execute(installed);
               }
             },
-            handOver);
+            acceptLoop);
   }
 
   private synchronized CompletableFuture<Server> started() {
@@ -139,8 +139,8 @@ public final class GrpcServer implements AutoCloseable {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(LocalAddress.ANY)
             .channelFactory(() -> listener)
-            .bossEventLoopGroup(handOver)
-            .workerEventLoopGroup(handOver)
+            .bossEventLoopGroup(acceptLoop)
+            .workerEventLoopGroup(acceptLoop)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .directExecutor()
             // No compression, as in etcd. With gzip, 1 KB from an untrusted client could expand to
@@ -217,7 +217,7 @@ public final class GrpcServer implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      handOver.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+      acceptLoop.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -234,8 +234,8 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Runs the listener channel, and leaves connections on their existing event loops. */
-  private static final class HandOverLoop extends DefaultEventLoop {
-    HandOverLoop() {
+  private static final class AcceptLoop extends DefaultEventLoop {
+    AcceptLoop() {
       super(new DefaultThreadFactory("balsa-grpc-accept", true));
     }
 

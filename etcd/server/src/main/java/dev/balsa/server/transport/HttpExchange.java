@@ -40,16 +40,16 @@ public final class HttpExchange extends Exchange {
    * @param path the path, without the query
    * @param query the query parameters; the values of a repeated parameter are joined with commas
    */
-  public record Asked(String method, String path, Map<String, String> query, Bytes body) {}
+  public record Request(String method, String path, Map<String, String> query, Bytes body) {}
 
   private final ChannelHandlerContext context;
-  private final Asked asked;
+  private final Request request;
 
   private final boolean keepAlive;
   private final HttpVersion version;
-  private final Runnable afterwards;
+  private final Runnable onSent;
 
-  private final ChannelFutureListener gone = closed -> abandon();
+  private final ChannelFutureListener onDisconnect = closed -> abandon();
   private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
   private @Nullable ScheduledFuture<?> timeout;
   private IntConsumer endListener = code -> {};
@@ -61,26 +61,26 @@ public final class HttpExchange extends Exchange {
    *
    * @param client the account that the response size is charged to
    * @param keepAlive whether the response announces that the connection stays open
-   * @param afterwards runs on the event loop once the response has been sent
+   * @param onSent runs on the event loop once the response has been sent
    */
   public HttpExchange(
       ChannelHandlerContext context,
-      Asked asked,
+      Request request,
       ClientAccount client,
       HttpVersion version,
       boolean keepAlive,
-      Runnable afterwards) {
+      Runnable onSent) {
     super(client, context.executor());
     this.context = context;
-    this.asked = asked;
+    this.request = request;
 
     this.version = version;
     this.keepAlive = keepAlive;
-    this.afterwards = afterwards;
+    this.onSent = onSent;
   }
 
-  public Asked asked() {
-    return asked;
+  public Request request() {
+    return request;
   }
 
   /**
@@ -88,14 +88,14 @@ public final class HttpExchange extends Exchange {
    * requested; any data that it returns is queued.
    */
   @Override
-  public void endWithConnection() {
+  public void cancelOnDisconnect() {
     ChannelFuture closed = context.channel().closeFuture();
-    closed.removeListener(gone);
-    closed.addListener(gone);
+    closed.removeListener(onDisconnect);
+    closed.addListener(onDisconnect);
     if (isOpen()) {
       context.channel().read();
     } else {
-      closed.removeListener(gone);
+      closed.removeListener(onDisconnect);
     }
   }
 
@@ -115,17 +115,18 @@ public final class HttpExchange extends Exchange {
    */
   boolean admitOrigin(String origin, ServiceSettings settings) {
     allowedOrigin = settings.allows(origin) ? origin : null;
-    return allowedOrigin != null || AllowedHosts.isOwn(origin, headers.get(HttpHeaderNames.HOST));
+    return allowedOrigin != null
+        || AllowedHosts.isSameOrigin(origin, headers.get(HttpHeaderNames.HOST));
   }
 
   /** Returns whether this is a CORS preflight request from an allowed origin. */
   public boolean isPreflight() {
-    return allowedOrigin != null && asked.method().equals("OPTIONS");
+    return allowedOrigin != null && request.method().equals("OPTIONS");
   }
 
-  private void addCors(HttpHeaders answer) {
+  private void addCors(HttpHeaders responseHeaders) {
     if (allowedOrigin != null) {
-      answer
+      responseHeaders
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowedOrigin)
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET, POST")
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization")
@@ -143,7 +144,7 @@ public final class HttpExchange extends Exchange {
     if (timeout != null) {
       timeout.cancel(false);
     }
-    endWithConnection();
+    cancelOnDisconnect();
   }
 
   /**
@@ -163,7 +164,7 @@ public final class HttpExchange extends Exchange {
     }
   }
 
-  public void answer(Reply reply) {
+  public void respond(Reply reply) {
     if (lifecycle.answer()) {
       send(response(reply), 0);
     }
@@ -193,13 +194,13 @@ public final class HttpExchange extends Exchange {
   }
 
   private void send(LastHttpContent last, int code) {
-    context.channel().closeFuture().removeListener(gone);
+    context.channel().closeFuture().removeListener(onDisconnect);
     context
         .writeAndFlush(last)
         .addListener(done -> {
           endListener.accept(code);
           if (done.isSuccess()) {
-            afterwards.run();
+            onSent.run();
           } else {
             context.close();
           }

@@ -1,7 +1,7 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.LineRate;
+import dev.balsa.log.LogRateLimiter;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.tls.TlsFailure;
@@ -36,7 +36,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private final @Nullable Certificates certificates;
   private final FairQuota bodies;
   private final @Nullable GrpcServer grpc;
-  private final LineRate rejections = new LineRate();
+  private final LogRateLimiter rejections = new LogRateLimiter();
 
   /**
    * Creates an initializer. TLS is enabled if {@code certificates} is not null, and gRPC if {@code
@@ -70,7 +70,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       install(channel.pipeline(), admitted);
     } else {
       // Auto-read is off, so no data arrives before the handlers are installed.
-      certificates.fresh(
+      certificates.refresh(
           current -> channel.eventLoop().execute(() -> secure(channel, admitted, current)));
     }
   }

@@ -32,7 +32,7 @@ public final class JsonCall extends Call {
   private final HttpExchange exchange;
   private final WorkerPool workers;
   private final JsonLimits limits;
-  private final Reservation room;
+  private final Reservation reservation;
   private volatile Map<String, String> headers = Map.of();
   private int bodyOffset;
   private long unsentBytes;
@@ -42,32 +42,32 @@ public final class JsonCall extends Call {
     this.exchange = exchange;
     this.workers = workers;
     this.limits = limits;
-    this.room = new Reservation(limits.bodies(), client().bodies);
+    this.reservation = new Reservation(limits.bodies(), client().bodies);
   }
 
   /** Parses the request and passes it to its service, or rejects an invalid body. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
-    onEnd(room::giveBack);
+    onEnd(reservation::release);
     if (method().type() != RpcMethod.Type.UNARY) {
       clearTimeout();
     }
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       methods.start(this, method().prototype());
-    } else if (!exchange.asked().method().equals("POST")) {
+    } else if (!exchange.request().method().equals("POST")) {
       run(() ->
-          methods.start(this, AdminJson.request(method().prototype(), exchange.asked().query())));
+          methods.start(this, AdminJson.request(method().prototype(), exchange.request().query())));
     } else {
-      run(() -> parse(exchange.asked().body(), request -> methods.start(this, request)));
+      run(() -> parse(exchange.request().body(), request -> methods.start(this, request)));
     }
   }
 
   private void parse(Bytes json, Consumer<Message> then) {
     long overheadBytes = limits.fields().overheadBytes(json);
-    ApiError refused =
-        limits.clients().refusal(client(), room.resize(overheadBytes), "request memory");
-    if (refused != null) {
-      throw new ApiException(refused);
+    ApiError rejected =
+        limits.clients().rejection(client(), reservation.resize(overheadBytes), "request memory");
+    if (rejected != null) {
+      throw new ApiException(rejected);
     }
     Runnable work =
         () -> {
@@ -76,7 +76,7 @@ public final class JsonCall extends Call {
             limits.reader().read(json, request);
             onLoop(() -> then.accept(request.build()));
           } catch (InvalidProtocolBufferException e) {
-            answer(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+            respond(ApiError.of(ApiError.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
           }
         };
     if (json.length() > INLINE_BYTES_MAX) {
@@ -92,7 +92,7 @@ public final class JsonCall extends Call {
   }
 
   private void readNext() {
-    Bytes body = exchange.asked().body();
+    Bytes body = exchange.request().body();
     int end = limits.reader().objectEnd(body, bodyOffset);
     Bytes next = Bytes.wrap(body.sharedArray(), body.sharedOffset() + bodyOffset, end - bodyOffset);
     bodyOffset = end;
@@ -130,10 +130,10 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void answer(Message response) {
+  public void respond(Message response) {
     Bytes body =
         method().isAdmin() ? Bytes.utf8(AdminJson.write(response)) : ProtoJson.write(response);
-    exchange.answer(new Reply(HttpResponseStatus.OK, Reply.JSON, body, headers));
+    exchange.respond(new Reply(HttpResponseStatus.OK, Reply.JSON, body, headers));
   }
 
   @Override
@@ -142,8 +142,8 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void endWithConnection() {
-    exchange.endWithConnection();
+  public void cancelOnDisconnect() {
+    exchange.cancelOnDisconnect();
   }
 
   @Override

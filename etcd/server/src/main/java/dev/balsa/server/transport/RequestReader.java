@@ -8,7 +8,7 @@ import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
-import dev.balsa.server.transport.HttpExchange.Asked;
+import dev.balsa.server.transport.HttpExchange.Request;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -56,11 +56,11 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     /** Discarding the body of a rejected request. */
     DRAIN,
     /** Processing the request and sending the response. */
-    ANSWER,
+    RESPOND,
     /** Pausing after a rate-limited request. */
     PAUSE,
     /** The connection is dedicated to a stream, or is closing. */
-    GONE
+    CLOSED
   }
 
   private final ServerSettings settings;
@@ -75,7 +75,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   private State state = State.IDLE;
   private @Nullable String name;
   private ClientAccount client;
-  private boolean tooSoon;
+  private boolean rateLimited;
   private @Nullable HttpRequest head;
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private long bodyTaken;
@@ -105,15 +105,15 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     disarm();
-    giveBack();
+    releaseBody();
     dropWaiting();
-    state = State.GONE;
+    state = State.CLOSED;
     ctx.fireChannelInactive();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object object) {
-    if (state == State.GONE) {
+    if (state == State.CLOSED) {
       // A client that reads a stream sends no further requests.
       ReferenceCountUtil.release(object);
       ctx.close();
@@ -125,12 +125,12 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    if (wantsMore() && waiting.isEmpty()) {
+    if (isReading() && waiting.isEmpty()) {
       ctx.read();
     }
   }
 
-  private boolean wantsMore() {
+  private boolean isReading() {
     return state == State.IDLE || state == State.BODY || state == State.DRAIN;
   }
 
@@ -140,14 +140,14 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     taking = true;
-    while (wantsMore() && !waiting.isEmpty()) {
+    while (isReading() && !waiting.isEmpty()) {
       Object object = waiting.remove();
       try {
         if (object instanceof HttpRequest request) {
           begin(ctx, request);
         }
-        if (object instanceof HttpContent content && state != State.GONE) {
-          more(ctx, content);
+        if (object instanceof HttpContent content && state != State.CLOSED) {
+          onContent(ctx, content);
         }
       } finally {
         ReferenceCountUtil.release(object);
@@ -168,7 +168,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
     HttpVersion version = request.protocolVersion();
     if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
-      last(
+      failAndClose(
           ctx,
           ApiError.of(ApiError.UNIMPLEMENTED, "balsa: " + version + " is not supported")
               .with(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED));
@@ -176,20 +176,22 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
     head = request;
     state = State.BODY;
-    connection.waits();
-    arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> tooSlow(ctx));
+    connection.markIdle();
+    arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
     client = client(ctx, request);
-    ApiError refused = clientLimits.ask(client);
-    tooSoon = refused != null;
-    refused = refused == null ? hosts.refusal(request) : refused;
-    refused =
-        refused == null ? BodyRules.refusal(request, settings.requests().bodyBytesMax()) : refused;
+    ApiError rejected = clientLimits.checkRate(client);
+    rateLimited = rejected != null;
+    rejected = rejected == null ? hosts.rejection(request) : rejected;
+    rejected =
+        rejected == null
+            ? BodyRules.rejection(request, settings.requests().bodyBytesMax())
+            : rejected;
     boolean waits = HttpUtil.is100ContinueExpected(request);
-    if (refused != null && waits) {
+    if (rejected != null && waits) {
       // The client may or may not still send the body, so the next bytes cannot be interpreted.
-      last(ctx, refused);
-    } else if (refused != null) {
-      refuse(ctx, refused);
+      failAndClose(ctx, rejected);
+    } else if (rejected != null) {
+      reject(ctx, rejected);
     } else if (waits) {
       ctx.writeAndFlush(
           new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
@@ -208,7 +210,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     return clientLimits.of(known);
   }
 
-  private void more(ChannelHandlerContext ctx, HttpContent content) {
+  private void onContent(ChannelHandlerContext ctx, HttpContent content) {
     if (!content.decoderResult().isSuccess()) {
       malformed(ctx, content.decoderResult());
       return;
@@ -221,12 +223,13 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       return;
     }
     int length = content.content().readableBytes();
-    ApiError refused =
+    ApiError rejected =
         body.size() + length > settings.requests().bodyBytesMax()
             ? BodyRules.tooLarge()
-            : clientLimits.refusal(client, bodies.take(client.bodies, length), "request memory");
-    if (refused != null) {
-      refuse(ctx, refused);
+            : clientLimits.rejection(
+                client, bodies.tryAcquire(client.bodies, length), "request memory");
+    if (rejected != null) {
+      reject(ctx, rejected);
     } else {
       bodyTaken += length;
       client.spend(length);
@@ -249,18 +252,18 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     try {
       exchange = exchange(ctx, keepAlive, () -> next(ctx, keepAlive));
     } catch (IllegalArgumentException e) {
-      last(ctx, ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + e.getMessage()));
+      failAndClose(ctx, ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + e.getMessage()));
       return;
     }
     body = new ByteArrayOutputStream(0);
-    state = State.ANSWER;
-    connection.serves();
-    arm(ctx, settings.timeouts().answerTimeoutMillis(), exchange::expire);
+    state = State.RESPOND;
+    connection.markBusy();
+    arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
     HttpHeaders headers = head().headers();
     exchange.dispatched(headers, deadline);
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
-      exchange.answer(
+      exchange.respond(
           ApiError.of(
               ApiError.PERMISSION_DENIED,
               "balsa: origin " + origin + " is not allowed; see --cors"));
@@ -270,11 +273,11 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   /** Responds with an error and discards the rest of the request. */
-  private void refuse(ChannelHandlerContext ctx, ApiError error) {
+  private void reject(ChannelHandlerContext ctx, ApiError error) {
     state = State.DRAIN;
-    giveBack();
+    releaseBody();
     body = new ByteArrayOutputStream(0);
-    blank(ctx, HttpUtil.isKeepAlive(head()), () -> {}).answer(error);
+    blank(ctx, HttpUtil.isKeepAlive(head()), () -> {}).respond(error);
   }
 
   private void malformed(ChannelHandlerContext ctx, DecoderResult result) {
@@ -287,43 +290,43 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     } else if (cause instanceof TooLongHttpHeaderException) {
       error = error.with(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE);
     }
-    last(ctx, error);
+    failAndClose(ctx, error);
   }
 
-  private void tooSlow(ChannelHandlerContext ctx) {
-    last(
+  private void onReadTimeout(ChannelHandlerContext ctx) {
+    failAndClose(
         ctx,
         ApiError.of(ApiError.DEADLINE_EXCEEDED, "balsa: timed out reading the request")
             .with(HttpResponseStatus.REQUEST_TIMEOUT));
   }
 
   /** Responds with an error and closes the connection, since further input is ambiguous. */
-  private void last(ChannelHandlerContext ctx, ApiError error) {
-    boolean answered = state == State.DRAIN;
-    state = State.GONE;
+  private void failAndClose(ChannelHandlerContext ctx, ApiError error) {
+    boolean responded = state == State.DRAIN;
+    state = State.CLOSED;
     disarm();
-    giveBack();
-    if (answered) {
+    releaseBody();
+    if (responded) {
       ctx.close();
     } else {
-      blank(ctx, false, ctx::close).answer(error);
+      blank(ctx, false, ctx::close).respond(error);
     }
   }
 
   /** Returns an exchange for a response that does not depend on the request. */
-  private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable afterwards) {
-    Asked nothing = new Asked("", "", Map.of(), Bytes.EMPTY);
-    return new HttpExchange(ctx, nothing, client, HttpVersion.HTTP_1_1, keepAlive, afterwards);
+  private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
+    Request nothing = new Request("", "", Map.of(), Bytes.EMPTY);
+    return new HttpExchange(ctx, nothing, client, HttpVersion.HTTP_1_1, keepAlive, onSent);
   }
 
-  private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable afterwards) {
+  private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
     HttpRequest request = head();
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     Map<String, String> query = new LinkedHashMap<>();
     uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
-    Asked asked =
-        new Asked(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
-    return new HttpExchange(ctx, asked, client, request.protocolVersion(), keepAlive, afterwards);
+    Request parsed =
+        new Request(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
+    return new HttpExchange(ctx, parsed, client, request.protocolVersion(), keepAlive, onSent);
   }
 
   private HttpRequest head() {
@@ -336,34 +339,34 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void next(ChannelHandlerContext ctx, boolean keepAlive) {
     if (!keepAlive) {
-      state = State.GONE;
+      state = State.CLOSED;
       ctx.close();
-    } else if (tooSoon && settings.rates().refusedPauseMillis() > 0) {
+    } else if (rateLimited && settings.rates().rejectedPauseMillis() > 0) {
       state = State.PAUSE;
-      arm(ctx, settings.rates().refusedPauseMillis(), () -> idle(ctx));
+      arm(ctx, settings.rates().rejectedPauseMillis(), () -> idle(ctx));
     } else {
       idle(ctx);
     }
   }
 
   private void idle(ChannelHandlerContext ctx) {
-    if (state == State.GONE) {
+    if (state == State.CLOSED) {
       return;
     }
     state = State.IDLE;
-    connection.waits();
+    connection.markIdle();
     head = null;
     body = new ByteArrayOutputStream(0);
-    giveBack();
+    releaseBody();
     arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
     takeWaiting(ctx);
-    if (wantsMore() && waiting.isEmpty()) {
+    if (isReading() && waiting.isEmpty()) {
       ctx.read();
     }
   }
 
-  private void giveBack() {
-    bodies.giveBack(client.bodies, bodyTaken);
+  private void releaseBody() {
+    bodies.release(client.bodies, bodyTaken);
     bodyTaken = 0;
   }
 

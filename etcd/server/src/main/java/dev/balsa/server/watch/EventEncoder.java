@@ -27,9 +27,9 @@ final class EventEncoder {
    *
    * @param end the index after its last change
    */
-  record Piece(ByteString bytes, int end) {}
+  record Chunk(ByteString bytes, int end) {}
 
-  private record Cached(List<Change> changes, Piece piece) {}
+  private record Cached(List<Change> changes, Chunk chunk) {}
 
   private final @Nullable Cached[] cache = new Cached[2];
 
@@ -37,9 +37,9 @@ final class EventEncoder {
    * Encodes as many changes as fit, but at least one, starting at the given index. Sets the
    * fragment flag if some remain.
    */
-  Piece encode(Events events, int from, long bytesMax, StoreAccess store) {
+  Chunk encode(Events events, int from, long bytesMax, StoreAccess store) {
     List<Change> changes = events.changes();
-    Piece whole = cached(events, bytesMax);
+    Chunk whole = cached(events, bytesMax);
     if (from == 0 && whole != null) {
       return whole;
     }
@@ -51,21 +51,21 @@ final class EventEncoder {
     for (Change change : changes.subList(from, end)) {
       message.addEvents(event(change, events.prevKv(change)));
     }
-    Piece piece = new Piece(message.build().toByteString(), end);
+    Chunk chunk = new Chunk(message.build().toByteString(), end);
     if (end - from == changes.size()) {
-      cache[slot(events)] = new Cached(changes, piece);
+      cache[slot(events)] = new Cached(changes, chunk);
     }
-    return piece;
+    return chunk;
   }
 
   /**
    * Adds the watch ID without copying the shared bytes, since protobuf merges concatenated
    * messages.
    */
-  static ByteString withWatchId(Piece piece, long watchId) {
+  static ByteString withWatchId(Chunk chunk, long watchId) {
     return watchId == 0
-        ? piece.bytes
-        : WatchResponse.newBuilder().setWatchId(watchId).build().toByteString().concat(piece.bytes);
+        ? chunk.bytes
+        : WatchResponse.newBuilder().setWatchId(watchId).build().toByteString().concat(chunk.bytes);
   }
 
   /** Returns whether all events fit in one message. */
@@ -74,10 +74,10 @@ final class EventEncoder {
   }
 
   @SuppressWarnings("ReferenceEquality") // Comparing the lists would cost as much as encoding.
-  private @Nullable Piece cached(Events events, long bytesMax) {
+  private @Nullable Chunk cached(Events events, long bytesMax) {
     Cached last = cache[slot(events)];
-    return last != null && last.changes == events.changes() && last.piece.bytes.size() <= bytesMax
-        ? last.piece
+    return last != null && last.changes == events.changes() && last.chunk.bytes.size() <= bytesMax
+        ? last.chunk
         : null;
   }
 

@@ -65,14 +65,14 @@ final class SendBudget {
     }
   }
 
-  /** Returns the time at which {@link #turn} will abort a stream, or {@link Long#MAX_VALUE}. */
+  /** Returns the time at which {@link #step} will abort a stream, or {@link Long#MAX_VALUE}. */
   long deadlineMillis() {
     return bytes < bytesMax || waiting.isEmpty()
         ? Long.MAX_VALUE
         : charges.firstEntry().getValue().sinceMillis + stallMillis;
   }
 
-  void turn(long nowMillis) {
+  void step(long nowMillis) {
     while (deadlineMillis() <= nowMillis) {
       Sender stalled = charges.firstEntry().getKey();
       release(stalled);

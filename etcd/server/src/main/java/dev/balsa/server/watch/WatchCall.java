@@ -90,12 +90,12 @@ final class WatchCall
         access -> {
           authorizing = false;
           loop.refresh();
-          KvError refusal = access.refusal(mayRead(request));
-          if (refusal == null) {
+          KvError rejection = access.rejection(mayRead(request));
+          if (rejection == null) {
             reader = access.admitted();
             stream.create(request);
           } else {
-            send(new WatchResponse.Refused(access.view().revision(), reason(refusal)));
+            send(new WatchResponse.Rejected(access.view().revision(), reason(rejection)));
           }
           resumeRequests();
         });
@@ -106,14 +106,14 @@ final class WatchCall
   }
 
   /** Formats an error as Go's gRPC does. Clients match this text to decide when to log in again. */
-  private static String reason(KvError refusal) {
+  private static String reason(KvError rejection) {
     String code =
-        switch (refusal.code()) {
+        switch (rejection.code()) {
           case PERMISSION_DENIED -> "PermissionDenied";
           case UNAUTHENTICATED -> "Unauthenticated";
           default -> "InvalidArgument";
         };
-    return "rpc error: code = " + code + " desc = " + refusal.text();
+    return "rpc error: code = " + code + " desc = " + rejection.text();
   }
 
   private void resumeRequests() {
@@ -124,7 +124,7 @@ final class WatchCall
 
   private static WatchRequest translate(WatchCreateRequest create) {
     Set<Option> options = EnumSet.allOf(Option.class);
-    options.removeIf(option -> !asks(create, option));
+    options.removeIf(option -> !requests(create, option));
     // Keys cannot be empty, so etcd treats an empty key as the smallest key.
     Bytes key = create.getKey().isEmpty() ? Bytes.wrap(new byte[1]) : Protos.bytes(create.getKey());
     return new WatchRequest(
@@ -134,7 +134,7 @@ final class WatchCall
         options);
   }
 
-  private static boolean asks(WatchCreateRequest create, Option option) {
+  private static boolean requests(WatchCreateRequest create, Option option) {
     return switch (option) {
       case NO_PUT -> create.getFiltersList().contains(FilterType.NOPUT);
       case NO_DELETE -> create.getFiltersList().contains(FilterType.NODELETE);
@@ -146,10 +146,10 @@ final class WatchCall
 
   @Override
   public boolean isReady() {
-    return unsent.isEmpty() && hasRoom();
+    return unsent.isEmpty() && hasCapacity();
   }
 
-  private boolean hasRoom() {
+  private boolean hasCapacity() {
     return call.isReady() && loop.budget.admits(this);
   }
 
@@ -183,20 +183,20 @@ final class WatchCall
     while (!unsent.isEmpty()) {
       if (!(unsent.element() instanceof WatchResponse.Events events)) {
         call.send(withoutEvents(unsent.remove()));
-      } else if (hasRoom()) {
-        sendPiece(events);
+      } else if (hasCapacity()) {
+        sendChunk(events);
       } else {
         return;
       }
     }
   }
 
-  private void sendPiece(WatchResponse.Events events) {
-    KvError refusal =
-        nextChange > 0 ? null : store.access(reader).refusal(mayRead(events.request()));
-    if (refusal != null) {
+  private void sendChunk(WatchResponse.Events events) {
+    KvError rejection =
+        nextChange > 0 ? null : store.access(reader).rejection(mayRead(events.request()));
+    if (rejection != null) {
       unsent.remove();
-      cancelReason = reason(refusal);
+      cancelReason = reason(rejection);
       stream.cancel(events.watchId());
       return;
     }
@@ -210,17 +210,17 @@ final class WatchCall
       stream.cancel(events.watchId());
       return;
     }
-    EventEncoder.Piece piece = loop.encoder.encode(events, nextChange, bytesMax, store);
-    sentEvents.add(piece.end() - nextChange);
-    nextChange = piece.end();
+    EventEncoder.Chunk chunk = loop.encoder.encode(events, nextChange, bytesMax, store);
+    sentEvents.add(chunk.end() - nextChange);
+    nextChange = chunk.end();
     if (nextChange == events.changes().size()) {
       nextChange = 0;
       unsent.remove();
     }
-    call.sendEncoded(EventEncoder.withWatchId(piece, events.watchId()));
+    call.sendEncoded(EventEncoder.withWatchId(chunk, events.watchId()));
     if (call.isOpen() && !call.isReady()) {
       loop.budget.charge(
-          this, (long) Call.UNSENT_BYTES_MAX + piece.bytes().size(), loop.nowMillis());
+          this, (long) Call.UNSENT_BYTES_MAX + chunk.bytes().size(), loop.nowMillis());
     }
   }
 
@@ -231,8 +231,8 @@ final class WatchCall
             .setWatchId(response.watchId());
     switch (response) {
       case WatchResponse.Created _ -> message.setCreated(true);
-      case WatchResponse.Refused refused ->
-          message.setCreated(true).setCanceled(true).setCancelReason(refused.reason());
+      case WatchResponse.Rejected rejected ->
+          message.setCreated(true).setCanceled(true).setCancelReason(rejected.reason());
       case WatchResponse.Canceled _ -> message.setCanceled(true).setCancelReason(cancelReason);
       case WatchResponse.Compacted end ->
           message

@@ -58,7 +58,7 @@ public final class WatchLoop {
       store.addListener(listener);
     }
     WatchStream stream = hub.open(sink);
-    call.endWithConnection();
+    call.cancelOnDisconnect();
     call.onEnd(() -> close(stream));
     return stream;
   }
@@ -79,7 +79,7 @@ public final class WatchLoop {
   void wake() {
     if (!woken.getAndSet(true)) {
       try {
-        executor.execute(this::turn);
+        executor.execute(this::step);
       } catch (RejectedExecutionException serverStopped) {
         store.removeListener(listener);
       }
@@ -102,15 +102,15 @@ public final class WatchLoop {
     hub.advance(latest, now);
   }
 
-  private void turn() {
+  private void step() {
     woken.set(false);
     advance();
-    budget.turn(nowMillis());
+    budget.step(nowMillis());
     hub.turn();
     counts = new Counts(hub.streamCount(), hub.watcherCount(), hub.slowWatcherCount());
     if (hub.hasWork() && !woken.getAndSet(true)) {
       // Unlike a plain task, a scheduled one lets the event loop serve its sockets first.
-      executor.schedule(this::turn, 0, TimeUnit.MILLISECONDS);
+      executor.schedule(this::step, 0, TimeUnit.MILLISECONDS);
     }
     long deadline = Math.min(hub.deadlineMillis(), budget.deadlineMillis());
     if (deadline < timerMillis) {

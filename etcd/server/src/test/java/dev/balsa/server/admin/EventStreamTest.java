@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.RawHttp;
-import dev.balsa.server.Served;
+import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
@@ -19,15 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 class EventStreamTest {
   @Test
   void streamsEventsAsLines() {
-    try (Served served = new Served();
+    try (TestServer served = new TestServer();
         Lines lines = new Lines(served, "/events")) {
-      Served.lead(served.events, 1);
+      TestServer.lead(served.events, 1);
       assertThat(lines.next().get("kind").stringValue()).isEqualTo("role");
       JsonNode state = lines.next();
       assertThat(state.get("kind").stringValue()).isEqualTo("state");
       long before = state.get("seq").asLong() - 1;
       for (int term = 2; term <= 100; term++) {
-        Served.lead(served.events, term);
+        TestServer.lead(served.events, term);
         JsonNode line = lines.next();
         assertThat(line.get("seq").asLong()).isEqualTo(before + term);
         assertThat(line.get("node").asLong()).isEqualTo(1);
@@ -42,9 +42,9 @@ class EventStreamTest {
 
   @Test
   void lateReaderSeesLastElection() {
-    try (Served served = new Served()) {
-      Served.lead(served.events, 4);
-      Served.lead(served.events, 5);
+    try (TestServer served = new TestServer()) {
+      TestServer.lead(served.events, 4);
+      TestServer.lead(served.events, 5);
       try (Lines lines = new Lines(served, "/events")) {
         assertThat(lines.next().get("term").asLong()).isEqualTo(4);
         assertThat(lines.next().get("term").asLong()).isEqualTo(5);
@@ -58,12 +58,12 @@ class EventStreamTest {
   @Test
   void slowReaderIsNotifiedOfDroppedLines() {
     EventHub hub = new EventHub(1, Bytes::utf8, 100);
-    try (Served served = new Served(TestSettings.SERVER, StoreLimits.STANDARD, hub);
+    try (TestServer served = new TestServer(TestSettings.SERVER, StoreLimits.DEFAULT, hub);
         Lines lines = new Lines(served, "/events")) {
-      Served.lead(hub, 1);
+      TestServer.lead(hub, 1);
       assertThat(lines.next().get("term").asLong()).isEqualTo(1);
       for (int term = 2; term <= 200_000; term++) {
-        Served.lead(hub, term);
+        TestServer.lead(hub, term);
       }
       long seen = 1;
       long dropped = 0;
@@ -87,8 +87,8 @@ class EventStreamTest {
   @SystemTest
   void disconnectsStalledReader() {
     EventHub hub = new EventHub(1, Bytes::utf8, 8192);
-    ServerSettings impatient = Served.writeTimeout(200);
-    try (Served served = new Served(impatient, StoreLimits.STANDARD, hub);
+    ServerSettings impatient = TestServer.writeTimeout(200);
+    try (TestServer served = new TestServer(impatient, StoreLimits.DEFAULT, hub);
         Lines lines = new Lines(served, "/events")) {
       assertThat(lines).isNotNull();
       AtomicLong term = new AtomicLong();
@@ -96,7 +96,7 @@ class EventStreamTest {
           "the reader is disconnected",
           () -> {
             for (int i = 0; i < 1000; i++) {
-              Served.lead(hub, term.incrementAndGet());
+              TestServer.lead(hub, term.incrementAndGet());
             }
             return served.connectionCount() == 0;
           });
@@ -105,17 +105,17 @@ class EventStreamTest {
 
   @Test
   void limitsReadersAndReleasesSlotOnClose() {
-    ServerSettings one = Served.connections(100, 100, 1);
-    try (Served served = new Served(one)) {
+    ServerSettings one = TestServer.connections(100, 100, 1);
+    try (TestServer served = new TestServer(one)) {
       try (Lines lines = new Lines(served, "/events")) {
         assertThat(lines).isNotNull();
-        RawHttp.Reply refused = served.get("/events");
-        assertThat(refused.status()).isEqualTo(429);
-        assertThat(refused.body()).contains("/events is at its limit of 1 readers");
+        RawHttp.Reply rejected = served.get("/events");
+        assertThat(rejected.status()).isEqualTo(429);
+        assertThat(rejected.body()).contains("/events is at its limit of 1 readers");
       }
       served.awaitConnections(0);
       try (Lines lines = new Lines(served, "/events")) {
-        Served.lead(served.events, 1);
+        TestServer.lead(served.events, 1);
         assertThat(lines.next().get("term").asLong()).isEqualTo(1);
       }
     }
@@ -123,7 +123,7 @@ class EventStreamTest {
 
   @Test
   void rejectsInvalidAfterParameter() {
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       assertThat(served.get("/events?after=x").body()).contains("after must be a number, not x");
       assertThat(served.get("/events?after=-1").status()).isEqualTo(400);
     }
@@ -134,7 +134,7 @@ class EventStreamTest {
     private final RawHttp http;
     private String rest = "";
 
-    Lines(Served served, String path) {
+    Lines(TestServer served, String path) {
       http = served.connect();
       http.send("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n");
       RawHttp.Reply head = http.receive();

@@ -14,9 +14,9 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.net.Security;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
-import dev.balsa.net.tls.TrialAuthority;
 import dev.balsa.server.HttpsClient;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.config.AuthSettings;
@@ -90,16 +90,16 @@ final class CredentialsTest {
     try (SecuredMember member =
         new SecuredMember(directory, new AuthSettings(jwt("ES256"), 300, 4, false))) {
       TextClient ann = member.login("ann");
-      ann.done("KV/Put", "key:'a'");
-      assertEquals("", ann.askJson("KV/Range", "key:'a'").error());
-      member.login("root").done("Auth/RoleAdd", "name:'other'");
-      assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.ask("KV/Put", "key:'a'").error());
-      assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.ask("KV/Range", "key:'a'").error());
+      ann.callOk("KV/Put", "key:'a'");
+      assertEquals("", ann.callJson("KV/Range", "key:'a'").error());
+      member.login("root").callOk("Auth/RoleAdd", "name:'other'");
+      assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.call("KV/Put", "key:'a'").error());
+      assertEquals(KvError.AUTH_OLD_REVISION.text(), ann.call("KV/Range", "key:'a'").error());
       assertEquals(
           16,
           member
               .client(member.running.address(), null, "a.b.c")
-              .ask("KV/Range", "key:'a'")
+              .call("KV/Range", "key:'a'")
               .number("code"));
     }
   }
@@ -113,32 +113,31 @@ final class CredentialsTest {
       for (int i = 0; i < 2; i++) {
         Request jump = new TickRequest(served.store().view().logTimeMillis() + 200_000, 1);
         served.node().propose(Commands.encode(jump, served.limits())).join();
-        used.done("KV/Put", "key:'a'");
+        used.callOk("KV/Put", "key:'a'");
       }
-      assertEquals(KvError.INVALID_AUTH_TOKEN.text(), idle.ask("KV/Range", "key:'a'").error());
+      assertEquals(KvError.INVALID_AUTH_TOKEN.text(), idle.call("KV/Range", "key:'a'").error());
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void commonNameIsUserOnlyIfEnabled(boolean told) throws Exception {
-    TrialAuthority authority =
-        TrialAuthority.create(
-            "ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
+  void commonNameIsUserOnlyIfEnabled(boolean enabled) throws Exception {
+    SelfSignedCa authority =
+        SelfSignedCa.create("ca", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3600));
     Path ca = directory.resolve("ca.crt");
     authority.write(ca);
     authority.issue("ann", "", List.of("localhost", "127.0.0.1")).write(directory, "ann");
     TlsFiles files = TlsFiles.of(directory.resolve("ann.crt"), directory.resolve("ann.key"), ca);
     SSLContext tls = TlsSockets.context(ca, files.certificate(), files.key());
     try (SecuredMember member =
-        new SecuredMember(directory, new AuthSettings(null, 300, 4, told))) {
+        new SecuredMember(directory, new AuthSettings(null, 300, 4, enabled))) {
       InetSocketAddress port =
           member.running.server.listen(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new Security.Tls(files));
       TextClient ann = member.client(port, tls, null);
-      assertEquals(told ? 0 : 3, ann.ask("KV/Put", "key:'a'").number("code"));
-      assertEquals(told ? 7 : 3, ann.ask("KV/Put", "key:'b'").number("code"));
-      assertEquals(16, member.client(port, tls, "forged").ask("KV/Put", "key:'a'").number("code"));
+      assertEquals(enabled ? 0 : 3, ann.call("KV/Put", "key:'a'").number("code"));
+      assertEquals(enabled ? 7 : 3, ann.call("KV/Put", "key:'b'").number("code"));
+      assertEquals(16, member.client(port, tls, "forged").call("KV/Put", "key:'a'").number("code"));
       try (HttpsClient json = new HttpsClient(port, tls)) {
         assertThat(json.put()).contains(KvError.USER_EMPTY.text());
       }

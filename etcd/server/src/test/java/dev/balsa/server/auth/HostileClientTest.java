@@ -38,7 +38,7 @@ final class HostileClientTest {
   @AfterEach
   void stillServes() {
     try {
-      member.login("ann").done("KV/Put", "key:'a'");
+      member.login("ann").callOk("KV/Put", "key:'a'");
     } finally {
       member.close();
     }
@@ -89,9 +89,11 @@ final class HostileClientTest {
     for (int i = 0; i < steps; i++) {
       String method = methods.get(i % methods.size());
       Message request = noise(TextClient.request(method, "").getDescriptorForType(), random, 4);
-      TextClient.Answer answer = send(root, method, request);
-      assertThat(answer.number("code")).as("%s %s: %s", method, request, answer).isNotIn(13L, 14L);
-      assertThat(answer.error()).doesNotContain("Application error");
+      TextClient.Response response = send(root, method, request);
+      assertThat(response.number("code"))
+          .as("%s %s: %s", method, request, response)
+          .isNotIn(13L, 14L);
+      assertThat(response.error()).doesNotContain("Application error");
     }
   }
 
@@ -133,7 +135,7 @@ final class HostileClientTest {
     return TxnRequest.newBuilder().setUnknownFields(fields.build()).build();
   }
 
-  private static TextClient.Answer send(TextClient client, String method, Message request) {
+  private static TextClient.Response send(TextClient client, String method, Message request) {
     try (BlockingStream<Message, Message> stream = client.open(method, request)) {
       return TextClient.next(stream);
     }

@@ -38,8 +38,8 @@ final class PermissionsTest {
   void start() throws IOException {
     member = new SecuredMember(directory, SecuredMember.QUICK);
     root = member.login("root");
-    root.done("Lease/LeaseGrant", "ID:7 TTL:1000");
-    root.done("KV/Put", "key:'secret/7' value:'v' lease:7");
+    root.callOk("Lease/LeaseGrant", "ID:7 TTL:1000");
+    root.callOk("KV/Put", "key:'secret/7' value:'v' lease:7");
   }
 
   @AfterEach
@@ -81,14 +81,14 @@ final class PermissionsTest {
   }
 
   private static void expect(TextClient client, String method, String error) {
-    assertEquals(error, text(client.ask(method, attack(method))), method);
+    assertEquals(error, text(client.call(method, attack(method))), method);
     if (!GatewayPaths.of(method).isEmpty()) {
-      assertEquals(error, text(client.askJson(method, attack(method))), method + " by JSON");
+      assertEquals(error, text(client.callJson(method, attack(method))), method + " by JSON");
     }
   }
 
-  private static String text(TextClient.Answer answer) {
-    return answer.error().replaceFirst("^rpc error: code = \\w+ desc = ", "");
+  private static String text(TextClient.Response response) {
+    return response.error().replaceFirst("^rpc error: code = \\w+ desc = ", "");
   }
 
   @Test
@@ -114,15 +114,15 @@ final class PermissionsTest {
   @Test
   void streamsSurviveTokenExpiryButNotRevocation() {
     TextClient ann = member.login("ann");
-    root.done("KV/Put", "key:'a/1'");
+    root.callOk("KV/Put", "key:'a/1'");
     try (var watch = open(ann, "Watch/Watch", "create_request{key:'a/1'}");
         var observer = open(ann, "Election/Observe", "name:'a'")) {
-      root.done("Auth/UserChangePassword", "name:'ann' password:'q'");
-      root.done("KV/Put", "key:'a/1'");
+      root.callOk("Auth/UserChangePassword", "name:'ann' password:'q'");
+      root.callOk("KV/Put", "key:'a/1'");
       assertEquals(2, TextClient.next(watch).number("events.0.kv.version"));
       assertEquals(2, TextClient.next(observer).number("kv.version"));
-      root.done("Auth/RoleRevokePermission", "role:'ann' " + SecuredMember.ANNS_KEYS);
-      root.done("KV/Put", "key:'a/1'");
+      root.callOk("Auth/RoleRevokePermission", "role:'ann' " + SecuredMember.ANNS_KEYS);
+      root.callOk("KV/Put", "key:'a/1'");
       assertEquals(DENIED, text(TextClient.next(watch)));
       assertEquals(DENIED, text(TextClient.next(observer)));
     }
@@ -140,12 +140,12 @@ final class PermissionsTest {
               .propose(
                   Commands.encode(
                       PutRequest.of(Bytes.utf8("a" + i), Bytes.wrap(new byte[1 << 20])),
-                      StoreLimits.STANDARD)));
+                      StoreLimits.DEFAULT)));
     }
-    root.done("Auth/UserGrantRole", "user:'ann' role:'root'");
+    root.callOk("Auth/UserGrantRole", "user:'ann' role:'root'");
     try (var range = open(member.login("ann"), "KV/RangeStream", "key:'a' range_end:'c'");
         var snapshot = open(member.login("ann"), "Maintenance/Snapshot", "")) {
-      root.done("Auth/UserRevokeRole", "name:'ann' role:'root'");
+      root.callOk("Auth/UserRevokeRole", "name:'ann' role:'root'");
       for (var stream : List.of(range, snapshot)) {
         assertThatThrownBy(
                 () -> {
@@ -161,14 +161,14 @@ final class PermissionsTest {
   @Test
   void userCanUseLocksAndLeasesOnPermittedKeys() {
     TextClient ann = member.login("ann");
-    ann.done("Lease/LeaseGrant", "ID:8 TTL:1000");
-    ann.done("Lock/Lock", "name:'a' lease:8");
-    assertEquals(1000, ann.done("Lease/LeaseKeepAlive", "ID:8").number("TTL"));
-    ann.done("Lease/LeaseTimeToLive", "ID:8 keys:true");
-    ann.done("Lock/Unlock", "key:'a/8'");
-    assertEquals(DENIED, ann.ask("Lock/Lock", "name:'a' lease:7").error());
-    assertEquals("ann", ann.done("Auth/UserGet", "name:'ann'").get("roles.0"));
-    ann.done("Auth/RoleGet", "role:'ann'");
+    ann.callOk("Lease/LeaseGrant", "ID:8 TTL:1000");
+    ann.callOk("Lock/Lock", "name:'a' lease:8");
+    assertEquals(1000, ann.callOk("Lease/LeaseKeepAlive", "ID:8").number("TTL"));
+    ann.callOk("Lease/LeaseTimeToLive", "ID:8 keys:true");
+    ann.callOk("Lock/Unlock", "key:'a/8'");
+    assertEquals(DENIED, ann.call("Lock/Lock", "name:'a' lease:7").error());
+    assertEquals("ann", ann.callOk("Auth/UserGet", "name:'ann'").get("roles.0"));
+    ann.callOk("Auth/RoleGet", "role:'ann'");
   }
 
   /** Opens a stream and waits for its first response. */

@@ -32,17 +32,17 @@ final class SecuredMember implements AutoCloseable {
     closers.add(running::close);
     anonymous = client(running.address(), null, null);
     for (String name : List.of("root", "ann")) {
-      anonymous.done("Auth/UserAdd", "name:'" + name + "' password:'p'");
-      anonymous.done("Auth/RoleAdd", "name:'" + name + "'");
-      anonymous.done("Auth/UserGrantRole", "user:'" + name + "' role:'" + name + "'");
+      anonymous.callOk("Auth/UserAdd", "name:'" + name + "' password:'p'");
+      anonymous.callOk("Auth/RoleAdd", "name:'" + name + "'");
+      anonymous.callOk("Auth/UserGrantRole", "user:'" + name + "' role:'" + name + "'");
     }
-    anonymous.done(
+    anonymous.callOk(
         "Auth/RoleGrantPermission", "name:'ann' perm{permType:READWRITE " + ANNS_KEYS + "}");
-    anonymous.done("Auth/AuthEnable", "");
+    anonymous.callOk("Auth/AuthEnable", "");
   }
 
   String token(String user) {
-    return anonymous.done("Auth/Authenticate", "name:'" + user + "' password:'p'").get("token");
+    return anonymous.callOk("Auth/Authenticate", "name:'" + user + "' password:'p'").get("token");
   }
 
   TextClient login(String user) {

@@ -25,7 +25,7 @@ final class AuthWorkload {
       }
       administerAs(!enabled ? Comparison.ANONYMOUS : random.chance(75) ? ROOT : user());
       if (i % 200 == 0) {
-        servers.ask(ROOT, "Auth/AuthDisable", "");
+        servers.call(ROOT, "Auth/AuthDisable", "");
         enabled = false;
       }
     }
@@ -73,14 +73,14 @@ final class AuthWorkload {
    */
   void matrix(int cases) {
     enable();
-    servers.ask(ROOT, "Auth/UserAdd", "name:'ann' password:'p'");
+    servers.call(ROOT, "Auth/UserAdd", "name:'ann' password:'p'");
     servers.login("ann", "p");
     for (int i = 0; i < cases; i++) {
       if (i % CALLS_PER_ROLES == 0) {
         drawRole("r0");
         drawRole("r1");
-        servers.ask(ROOT, "Lease/LeaseGrant", "ID:1 TTL:100000");
-        servers.ask(ROOT, "KV/Put", random.key() + " lease:1");
+        servers.call(ROOT, "Lease/LeaseGrant", "ID:1 TTL:100000");
+        servers.call(ROOT, "KV/Put", random.key() + " lease:1");
       }
       boolean sent;
       do {
@@ -115,11 +115,11 @@ final class AuthWorkload {
   }
 
   private void drawRole(String role) {
-    servers.ask(ROOT, "Auth/RoleDelete", "role:'" + role + "'");
-    servers.ask(ROOT, "Auth/RoleAdd", "name:'" + role + "'");
-    servers.ask(ROOT, "Auth/UserGrantRole", "user:'ann' role:'" + role + "'");
+    servers.call(ROOT, "Auth/RoleDelete", "role:'" + role + "'");
+    servers.call(ROOT, "Auth/RoleAdd", "name:'" + role + "'");
+    servers.call(ROOT, "Auth/UserGrantRole", "user:'ann' role:'" + role + "'");
     for (int left = 1 + random.below(4); left > 0; left--) {
-      servers.ask(ROOT, "Auth/RoleGrantPermission", "name:'" + role + "' " + permission());
+      servers.call(ROOT, "Auth/RoleGrantPermission", "name:'" + role + "' " + permission());
     }
   }
 
@@ -127,10 +127,10 @@ final class AuthWorkload {
     List<String> repairs =
         List.of("UserAdd name:'root' password:'p'", "UserGrantRole user:'root' role:'root'");
     for (int i = 0;
-        !servers.ask(Comparison.ANONYMOUS, "Auth/AuthEnable", "").error().isEmpty();
+        !servers.call(Comparison.ANONYMOUS, "Auth/AuthEnable", "").error().isEmpty();
         i++) {
       String[] repair = repairs.get(i).split(" ", 2);
-      servers.ask(Comparison.ANONYMOUS, "Auth/" + repair[0], repair[1]);
+      servers.call(Comparison.ANONYMOUS, "Auth/" + repair[0], repair[1]);
     }
     servers.login(ROOT, "p");
     enabled = true;

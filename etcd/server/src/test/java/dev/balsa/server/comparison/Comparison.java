@@ -1,7 +1,7 @@
 package dev.balsa.server.comparison;
 
 import dev.balsa.server.TextClient;
-import dev.balsa.server.TextClient.Answer;
+import dev.balsa.server.TextClient.Response;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +20,7 @@ final class Comparison implements AutoCloseable {
   static final String ANONYMOUS = "";
 
   private static final int RECENT_MAX = 8;
-  private static final Pattern DRAWN =
+  private static final Pattern RANDOM_FIELDS =
       Pattern.compile("(?:.*\\.)?(?:cluster_id|member_id|raft_term|token)");
 
   /** A connection to each server. */
@@ -45,7 +45,7 @@ final class Comparison implements AutoCloseable {
     connect(ANONYMOUS, null, null);
     known =
         new KnownDifferences(
-            clients(ANONYMOUS).etcd().done("Maintenance/Status", "").get("version"));
+            clients(ANONYMOUS).etcd().callOk("Maintenance/Status", "").get("version"));
   }
 
   /** Returns a user's clients, or the anonymous ones if the user has not logged in. */
@@ -62,20 +62,20 @@ final class Comparison implements AutoCloseable {
     return outcomes;
   }
 
-  Answer ask(String user, String method, String request) {
+  Response call(String user, String method, String request) {
     return compare(
         user,
         method,
         request,
-        clients(user).etcd().ask(method, request),
-        clients(user).balsa().ask(method, request));
+        clients(user).etcd().call(method, request),
+        clients(user).balsa().call(method, request));
   }
 
   /**
-   * Like {@link #ask}, for a random request. Returns null without sending it if it is known to
+   * Like {@link #call}, for a random request. Returns null without sending it if it is known to
    * differ.
    */
-  @Nullable Answer offer(String user, String method, String request, boolean json) {
+  @Nullable Response offer(String user, String method, String request, boolean json) {
     if (known.avoids(user, method, request)) {
       return null;
     }
@@ -84,16 +84,16 @@ final class Comparison implements AutoCloseable {
             user,
             method,
             request,
-            clients(user).etcd().askJson(method, request),
-            clients(user).balsa().askJson(method, request))
-        : ask(user, method, request);
+            clients(user).etcd().callJson(method, request),
+            clients(user).balsa().callJson(method, request))
+        : call(user, method, request);
   }
 
   void login(String user, String password) {
     String method = "Auth/Authenticate";
     String request = "name:'" + user + "' password:'" + password + "'";
-    Answer expected = clients(ANONYMOUS).etcd().ask(method, request);
-    Answer actual = clients(ANONYMOUS).balsa().ask(method, request);
+    Response expected = clients(ANONYMOUS).etcd().call(method, request);
+    Response actual = clients(ANONYMOUS).balsa().call(method, request);
     if (expected.error().isEmpty()) {
       connect(user, expected.get("token"), actual.get("token"));
     }
@@ -112,7 +112,7 @@ final class Comparison implements AutoCloseable {
   }
 
   /** Compares two responses and returns etcd's. */
-  Answer compare(String user, String method, String request, Answer expected, Answer actual) {
+  Response compare(String user, String method, String request, Response expected, Response actual) {
     recent.add("at revision " + revision + " " + user + " " + method + " " + request);
     if (recent.size() > RECENT_MAX) {
       recent.remove();
@@ -122,7 +122,7 @@ final class Comparison implements AutoCloseable {
     normalize(expected);
     normalize(actual);
     if (!expected.equals(actual)) {
-      known.excuse(method, request, expected, actual);
+      known.ignoreKnown(method, request, expected, actual);
     }
     if (!expected.equals(actual)) {
 
@@ -136,17 +136,17 @@ final class Comparison implements AutoCloseable {
     return expected;
   }
 
-  private static List<Map.Entry<String, String>> only(Answer answer, Answer other) {
-    return answer.fields().entrySet().stream()
+  private static List<Map.Entry<String, String>> only(Response response, Response other) {
+    return response.fields().entrySet().stream()
         .filter(field -> !other.fields().entrySet().contains(field))
         .toList();
   }
 
   /** Masks IDs and times, and sorts the lists that etcd returns in hash map order. */
-  private static void normalize(Answer answer) {
-    SortedMap<String, String> fields = answer.fields();
-    fields.replaceAll((path, value) -> DRAWN.matcher(path).matches() ? "present" : value);
-    if (answer.number("TTL") > 0 && answer.number("TTL") <= answer.number("grantedTTL")) {
+  private static void normalize(Response response) {
+    SortedMap<String, String> fields = response.fields();
+    fields.replaceAll((path, value) -> RANDOM_FIELDS.matcher(path).matches() ? "present" : value);
+    if (response.number("TTL") > 0 && response.number("TTL") <= response.number("grantedTTL")) {
       fields.put("TTL", "running");
     }
     for (String list : List.of("keys", "leases")) {

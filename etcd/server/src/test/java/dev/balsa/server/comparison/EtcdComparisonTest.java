@@ -51,9 +51,9 @@ final class EtcdComparisonTest {
   @Test
   void differentValueFailsComparison() throws Exception {
     compare((servers, random) -> {
-      servers.clients(Comparison.ANONYMOUS).etcd().done("KV/Put", "key:'k' value:'1'");
-      servers.clients(Comparison.ANONYMOUS).balsa().done("KV/Put", "key:'k' value:'2'");
-      assertThatThrownBy(() -> servers.ask(Comparison.ANONYMOUS, "KV/Range", "key:'k'"))
+      servers.clients(Comparison.ANONYMOUS).etcd().callOk("KV/Put", "key:'k' value:'1'");
+      servers.clients(Comparison.ANONYMOUS).balsa().callOk("KV/Put", "key:'k' value:'2'");
+      assertThatThrownBy(() -> servers.call(Comparison.ANONYMOUS, "KV/Range", "key:'k'"))
           .hasMessageContaining("only Balsa: [kvs.0.value=Mg==]");
     });
   }
@@ -75,14 +75,16 @@ final class EtcdComparisonTest {
         Comparison servers = new Comparison(etcd.member(1).clientAddress(), balsa.address())) {
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
       workload.accept(servers, new RandomRequests(SEED, servers));
-      int answers = servers.outcomes().values().stream().mapToInt(count -> count).sum();
+      int responses = servers.outcomes().values().stream().mapToInt(count -> count).sum();
       System.out.println(
-          answers + " responses, " + (servers.outcomes().size() - 1) + " kinds of errors");
+          responses + " responses, " + (servers.outcomes().size() - 1) + " kinds of errors");
       servers
           .known
           .counts()
           .forEach((name, count) -> System.out.println("  known, " + count + " times: " + name));
-      assertThat(servers.outcomes().get("")).as("successful responses").isGreaterThan(answers / 5);
+      assertThat(servers.outcomes().get(""))
+          .as("successful responses")
+          .isGreaterThan(responses / 5);
     }
   }
 }

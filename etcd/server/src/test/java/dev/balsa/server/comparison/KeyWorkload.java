@@ -28,7 +28,7 @@ final class KeyWorkload {
       }
     }
     finishWatches();
-    servers.ask(Comparison.ANONYMOUS, "Maintenance/HashKV", "");
+    servers.call(Comparison.ANONYMOUS, "Maintenance/HashKV", "");
   }
 
   /**
@@ -64,7 +64,7 @@ final class KeyWorkload {
         }
       }
       case 1, 2 ->
-          servers.ask(
+          servers.call(
               Comparison.ANONYMOUS, "Maintenance/HashKV", random.maybe(70, "revision:" + revision));
       default ->
           watches.add(
@@ -79,8 +79,8 @@ final class KeyWorkload {
 
   /** Returns whether the request succeeded. */
   private boolean ask(String method, String request) {
-    TextClient.Answer answer =
+    TextClient.Response response =
         servers.offer(Comparison.ANONYMOUS, method, request, random.chance(15));
-    return answer != null && answer.error().isEmpty();
+    return response != null && response.error().isEmpty();
   }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.server.comparison;
 
-import dev.balsa.server.TextClient.Answer;
+import dev.balsa.server.TextClient.Response;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -29,46 +29,47 @@ final class KnownDifferences {
 
   /** Returns whether to skip a request because the two stores could diverge after it. */
   boolean avoids(String user, String method, String request) {
-    return met(
+    return occurred(
             "etcd panics if a txn deletes a key and then keeps its value or lease",
             request.matches(".*request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_.*"))
-        || met(
+        || occurred(
             "etcd's permission check for an inverted range depends on the shape of its tree",
             !user.isEmpty() && hasBackwardRange(request))
-        || met(
+        || occurred(
             "etcd counts a compaction at revision 0 as its first",
             method.equals("KV/Compact") && request.endsWith("revision:0"));
   }
 
   /** Returns whether to skip a watch or a hash at the given revision. */
   boolean avoidsRevision(long revision, long compactRevision) {
-    return met(
+    return occurred(
         "in 3.4 the compact revision has no hash and loses its deletions",
         isOld() && revision == compactRevision);
   }
 
   /** Removes the fields that are allowed to differ from two unequal responses. */
-  void excuse(String method, String request, Answer etcd, Answer balsa) {
+  void ignoreKnown(String method, String request, Response etcd, Response balsa) {
     Consumer<String> drop =
         paths ->
             Stream.of(etcd, balsa)
-                .forEach(answer -> answer.fields().keySet().removeIf(path -> path.matches(paths)));
-    if (met(
+                .forEach(
+                    response -> response.fields().keySet().removeIf(path -> path.matches(paths)));
+    if (occurred(
         "in 3.4 FAILED_PRECONDITION is HTTP 412",
         isOld() && etcd.number("http") == 412 && balsa.number("http") == 400)) {
       drop.accept("http");
     }
-    if (met(
+    if (occurred(
         "in 3.4 the role root does not show its permission for all keys",
         isOld() && method.equals("Auth/RoleGet") && request.equals("role:'root'"))) {
       drop.accept("perm\\..*");
     }
-    if (met(
+    if (occurred(
         "in 3.4 there is no hash_revision",
         isOld() && balsa.fields().containsKey("hash_revision"))) {
       drop.accept("hash_revision");
     }
-    if (met(
+    if (occurred(
         "in 3.4 read permission on one key allows watching all later keys "
             + "(GHSA-xg4h-6gfc-h4m8)",
         isOld()
@@ -78,7 +79,7 @@ final class KnownDifferences {
             && balsa.error().endsWith(DENIED))) {
       drop.accept("cancel_reason|canceled|watch_id");
     }
-    if (met(
+    if (occurred(
         "in 3.4.16 a forbidden watch has ID 0",
         isOld()
             && etcd.get("cancel_reason").endsWith(DENIED)
@@ -87,23 +88,23 @@ final class KnownDifferences {
       drop.accept("watch_id");
     }
     for (int event = 1; balsa.number(event + ".kv.mod_revision") > 0; event++) {
-      if (met(
+      if (occurred(
           "if a txn puts a key and deletes it, etcd's prev_kv skips the put",
           balsa.number(event + ".prev_kv.mod_revision")
               == balsa.number(event + ".kv.mod_revision"))) {
         drop.accept(event + "\\.prev_kv\\..*");
       }
     }
-    if (met(
+    if (occurred(
             "if a txn has several errors, Balsa reports an empty operation first",
             request.matches(".*(?:success|failure)\\{}.*")
                 && are(etcd, " provided", balsa, "key not found"))
-        || met(
+        || occurred(
             "etcd treats an anonymous client as the user with the empty name",
             method.equals("Auth/UserGet")
                 && request.equals("name:''")
                 && are(etcd, "user name not found", balsa, "user name is empty"))
-        || met(
+        || occurred(
             "in 3.4 a txn checks the key of a put before its lease",
             isOld()
                 && method.equals("KV/Txn")
@@ -113,7 +114,7 @@ final class KnownDifferences {
     }
   }
 
-  private static boolean are(Answer etcd, String etcdError, Answer balsa, String balsaError) {
+  private static boolean are(Response etcd, String etcdError, Response balsa, String balsaError) {
     return etcd.error().endsWith(etcdError) && balsa.error().endsWith(balsaError);
   }
 
@@ -133,7 +134,7 @@ final class KnownDifferences {
     return Integer.parseInt(version.split("\\.", 3)[1]) < 7;
   }
 
-  private boolean met(String difference, boolean applies) {
+  private boolean occurred(String difference, boolean applies) {
     if (applies) {
       counts.merge(difference, 1, Integer::sum);
     }

@@ -3,7 +3,7 @@ package dev.balsa.server.comparison;
 import com.google.protobuf.Message;
 import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.server.TextClient;
-import dev.balsa.server.TextClient.Answer;
+import dev.balsa.server.TextClient.Response;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -17,7 +17,7 @@ final class WatchPair {
   private final long start;
   private final BlockingStream<Message, Message> etcd;
   private final BlockingStream<Message, Message> balsa;
-  private final Answer created;
+  private final Response created;
 
   WatchPair(Comparison servers, RandomRequests random, long start) {
     this.servers = servers;
@@ -58,10 +58,10 @@ final class WatchPair {
         return;
       }
       do {
-        servers.ask(Comparison.ANONYMOUS, "KV/Put", key);
+        servers.call(Comparison.ANONYMOUS, "KV/Put", key);
       } while (servers.revision() < start);
       if (request.contains("filters:0")) {
-        servers.ask(Comparison.ANONYMOUS, "KV/DeleteRange", key);
+        servers.call(Comparison.ANONYMOUS, "KV/DeleteRange", key);
       }
       if (compare(this::events).get("canceled").isEmpty()) {
         compare(
@@ -70,21 +70,21 @@ final class WatchPair {
     }
   }
 
-  private Answer compare(Function<BlockingStream<Message, Message>, Answer> step) {
+  private Response compare(Function<BlockingStream<Message, Message>, Response> step) {
     return servers.compare(
         Comparison.ANONYMOUS, METHOD, request, step.apply(etcd), step.apply(balsa));
   }
 
-  private static Answer send(BlockingStream<Message, Message> stream, String text) {
+  private static Response send(BlockingStream<Message, Message> stream, String text) {
     stream.send(TextClient.request(METHOD, text));
     return TextClient.next(stream);
   }
 
-  private Answer events(BlockingStream<Message, Message> stream) {
-    Answer all = new Answer(new TreeMap<>());
+  private Response events(BlockingStream<Message, Message> stream) {
+    Response all = new Response(new TreeMap<>());
     int count = 0;
     while (all.number(count + ".kv.mod_revision") < servers.revision()) {
-      Answer message = TextClient.next(stream);
+      Response message = TextClient.next(stream);
       if (message.get("events.0.kv.key").isEmpty()) {
         return message;
       }

@@ -18,7 +18,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Message.AppendEntries;
 import dev.balsa.core.Message.AppendEntriesResponse;
 import dev.balsa.core.Recovered;
-import dev.balsa.core.Refusal;
+import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
@@ -62,7 +62,7 @@ class EventHubTest {
             new Effect.Commit(7),
             new Effect.ReadReady(10, 7),
             new Effect.Proposed(9, 7, 1, 5),
-            new Effect.Refused(9, Refusal.NOT_LEADER, 1),
+            new Effect.Refused(9, Rejection.NOT_LEADER, 1),
             new Effect.RoleChanged(RoleName.PRE_CANDIDATE, 5),
             new Effect.LeaderChanged(5, 1),
             new Effect.Noted(Mark.SNAPSHOT_KNOWN)));
@@ -127,29 +127,29 @@ class EventHubTest {
   @Test
   void omitsHeartbeatsByDefault() {
     EventCursor quiet = hub.read(0, false, () -> {});
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
     assertThat(kinds(quiet)).as("the first of a term").hasSize(1);
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 2));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 2));
     assertThat(kinds(quiet)).isEmpty();
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 6, 3));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 6, 3));
     assertThat(kinds(quiet)).as("a higher commitIndex").hasSize(1);
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(ENTRY), 6, 4));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(ENTRY), 6, 4));
     assertThat(kinds(quiet)).as("an entry").hasSize(1);
-    say(new AppendEntriesResponse(3, 1, 2, 4, true, 6, 7, 0, 0));
+    receive(new AppendEntriesResponse(3, 1, 2, 4, true, 6, 7, 0, 0));
     assertThat(kinds(quiet)).as("a higher matchIndex").hasSize(1);
-    say(new AppendEntriesResponse(3, 1, 2, 5, true, 6, 7, 0, 0));
+    receive(new AppendEntriesResponse(3, 1, 2, 5, true, 6, 7, 0, 0));
     assertThat(kinds(quiet)).isEmpty();
-    say(new AppendEntriesResponse(3, 1, 2, 5, false, 6, 7, 0, 0));
+    receive(new AppendEntriesResponse(3, 1, 2, 5, false, 6, 7, 0, 0));
     assertThat(kinds(quiet)).as("a rejection").hasSize(1);
   }
 
   @Test
   void includesHeartbeatsOnRequest() {
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 1));
     EventCursor all = hub.read(0, true, () -> {});
     EventCursor quiet = hub.read(0, false, () -> {});
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 2));
-    say(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 3));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 2));
+    receive(new AppendEntries(1, 3, 2, 6, 2, List.of(), 5, 3));
     assertThat(kinds(all)).containsExactly("received", "received");
     assertThat(kinds(quiet)).isEmpty();
   }
@@ -254,7 +254,7 @@ class EventHubTest {
     EventCursor reader = hub.read(0, false, () -> {});
     write(entries(1, 100, 2));
     JsonNode line = JsonMapper.shared().readTree(reader.fetch(100).getFirst());
-    assertThat(entries(line)).hasSize(EventHub.ENTRIES_TOLD_MAX).startsWith("[85, 2, c85]");
+    assertThat(entries(line)).hasSize(EventHub.ENTRIES_SHOWN_MAX).startsWith("[85, 2, c85]");
     assertThat(line.get("omitted").asLong()).isEqualTo(84);
   }
 
@@ -266,13 +266,14 @@ class EventHubTest {
             new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("x".repeat(500))),
             new Entry(2, 1, EntryKind.COMMAND, Bytes.utf8("x".repeat(5000))),
             new Entry(3, 1, EntryKind.NO_OP, Bytes.EMPTY)));
-    List<String> told =
+    List<String> expected =
         List.of(
             "[1, 1, " + "x".repeat(EntryText.LENGTH_MAX - 1) + "…]",
             "[2, 1, more than 1024 bytes]",
             "[3, 1, ]");
-    assertThat(entries(JsonMapper.shared().readTree(reader.fetch(100).getFirst()))).isEqualTo(told);
-    assertThat(entries(lastLine(hub.read(0, false, () -> {})))).isEqualTo(told);
+    assertThat(entries(JsonMapper.shared().readTree(reader.fetch(100).getFirst())))
+        .isEqualTo(expected);
+    assertThat(entries(lastLine(hub.read(0, false, () -> {})))).isEqualTo(expected);
   }
 
   @Test
@@ -281,7 +282,7 @@ class EventHubTest {
         new NodeEvent.Started(
             1,
             new Configuration(List.of(1L)),
-            Settings.STANDARD,
+            Settings.DEFAULT,
             0,
             new Recovered(new HardState(2, 1), List.of(new TermRun(2, 1)), 30, entries(21, 30, 2)),
             0));
@@ -296,7 +297,7 @@ class EventHubTest {
     assertThat(now.get("kind").stringValue()).isEqualTo("state");
     assertThat(now.get("vote").asLong()).isZero();
     assertThat(entries(now))
-        .hasSize(EventHub.ENTRIES_TOLD_MAX)
+        .hasSize(EventHub.ENTRIES_SHOWN_MAX)
         .startsWith("[26, 2, c26]")
         .endsWith("[38, 2, c38]", "[39, 3, c39]", "[40, 3, c40]", "[41, 3, c41]");
     turned(
@@ -340,7 +341,7 @@ class EventHubTest {
         .isBetween(before, after);
   }
 
-  private void say(Message message) {
+  private void receive(Message message) {
     turned(hub, List.of(new Event.Received(message)), List.of());
   }
 

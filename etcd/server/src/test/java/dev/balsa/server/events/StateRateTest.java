@@ -20,17 +20,17 @@ class StateRateTest {
 
   @Test
   void reportsNewTermImmediatelyAndNewCommitAfterDelay() {
-    assertThat(next(0, 1, 0, 0)).isEqualTo(Due.NEWS);
-    assertThat(next(1, 2, 0, 0)).isEqualTo(Due.NEWS);
+    assertThat(next(0, 1, 0, 0)).isEqualTo(Due.CHANGE);
+    assertThat(next(1, 2, 0, 0)).isEqualTo(Due.CHANGE);
     assertThat(next(2, 2, 1, 0)).isEqualTo(Due.NOT_YET);
-    assertThat(next(1 + StateRate.PAUSE_NANOS, 2, 2, 0)).isEqualTo(Due.NEWS);
+    assertThat(next(1 + StateRate.PAUSE_NANOS, 2, 2, 0)).isEqualTo(Due.CHANGE);
   }
 
   @Test
   void reportsNewDeadlineAsHeartbeatAndRepeatsEverySecond() {
-    assertThat(next(0, 1, 0, 0)).isEqualTo(Due.NEWS);
+    assertThat(next(0, 1, 0, 0)).isEqualTo(Due.CHANGE);
     assertThat(next(StateRate.PAUSE_NANOS, 1, 0, 1)).isEqualTo(Due.HEARTBEAT);
     assertThat(next(StateRate.PAUSE_NANOS * 2, 1, 0, 1)).isEqualTo(Due.NOT_YET);
-    assertThat(next(StateRate.REPEAT_NANOS, 1, 0, 1)).isEqualTo(Due.NEWS);
+    assertThat(next(StateRate.REPEAT_NANOS, 1, 0, 1)).isEqualTo(Due.CHANGE);
   }
 }

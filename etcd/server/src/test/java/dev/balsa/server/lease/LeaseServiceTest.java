@@ -96,9 +96,9 @@ class LeaseServiceTest {
     }
     stream.halfClose();
     for (long id = 1000; id < 4000; id++) {
-      LeaseKeepAliveResponse answer = next(stream);
-      assertThat(answer.getID()).isEqualTo(id);
-      assertThat(answer.getTTL()).isEqualTo(id == 3500 ? 600 : 0);
+      LeaseKeepAliveResponse response = next(stream);
+      assertThat(response.getID()).isEqualTo(id);
+      assertThat(response.getTTL()).isEqualTo(id == 3500 ? 600 : 0);
     }
     assertThat(stream.next(Await.TIMEOUT)).isNull();
     assertThat(stream.hasEnded()).isTrue();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.limits.FairQuota.Answer;
+import dev.balsa.server.limits.FairQuota.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,49 +14,51 @@ import org.junit.jupiter.api.Test;
 class ClientLimitsTest {
   private static final RateLimits ONE_EACH = new RateLimits(1, 1, 0, 1, 2, 0);
 
-  private final List<String> said = new ArrayList<>();
+  private final List<String> logged = new ArrayList<>();
   private long nowNanos = 77;
 
   private ClientLimits clients(RateLimits limits) {
-    return new ClientLimits(limits, () -> nowNanos, said::add);
+    return new ClientLimits(limits, () -> nowNanos, logged::add);
   }
 
-  private static boolean asks(ClientLimits clientLimits, String name) {
-    return clientLimits.ask(clientLimits.of(name)) == null;
+  private static boolean isAllowed(ClientLimits clientLimits, String name) {
+    return clientLimits.checkRate(clientLimits.of(name)) == null;
   }
 
   @Test
   void limitsClientsIndependently() {
     ClientLimits clientLimits = clients(ONE_EACH);
-    assertThat(asks(clientLimits, "a")).isTrue();
-    assertThat(asks(clientLimits, "a")).isFalse();
-    assertThat(asks(clientLimits, "b")).isTrue();
+    assertThat(isAllowed(clientLimits, "a")).isTrue();
+    assertThat(isAllowed(clientLimits, "a")).isFalse();
+    assertThat(isAllowed(clientLimits, "b")).isTrue();
     assertThat(clientLimits.requests()).isEqualTo(3);
     assertThat(clientLimits.overRequests()).isEqualTo(1);
   }
 
   @Test
   void defaultLimitsAllowNormalLoad() {
-    ClientLimits clientLimits = clients(RateLimits.STANDARD);
+    ClientLimits clientLimits = clients(RateLimits.DEFAULT);
     for (int i = 0; i < 20_000; i++) {
-      assertThat(asks(clientLimits, "a")).isTrue();
+      assertThat(isAllowed(clientLimits, "a")).isTrue();
     }
-    assertThat(asks(clientLimits, "a")).as("a runaway loop").isFalse();
+    assertThat(isAllowed(clientLimits, "a")).as("a runaway loop").isFalse();
     nowNanos += TimeUnit.SECONDS.toNanos(1);
     for (int i = 0; i < 10_000; i++) {
-      assertThat(asks(clientLimits, "a")).isTrue();
+      assertThat(isAllowed(clientLimits, "a")).isTrue();
     }
-    assertThat(asks(clientLimits, "a")).isFalse();
+    assertThat(isAllowed(clientLimits, "a")).isFalse();
   }
 
   @Test
   void limitsNumberOfTrackedClients() {
     ClientLimits clientLimits = clients(ONE_EACH);
-    assertThat(asks(clientLimits, "a")).isTrue();
-    assertThat(asks(clientLimits, "b")).isTrue();
-    assertThat(asks(clientLimits, "c")).as("additional clients share one account").isTrue();
-    assertThat(asks(clientLimits, "d")).isFalse();
-    assertThat(asks(clientLimits, "a")).as("new names do not evict an active account").isFalse();
+    assertThat(isAllowed(clientLimits, "a")).isTrue();
+    assertThat(isAllowed(clientLimits, "b")).isTrue();
+    assertThat(isAllowed(clientLimits, "c")).as("additional clients share one account").isTrue();
+    assertThat(isAllowed(clientLimits, "d")).isFalse();
+    assertThat(isAllowed(clientLimits, "a"))
+        .as("new names do not evict an active account")
+        .isFalse();
     assertThat(clientLimits.count()).isEqualTo(2);
   }
 
@@ -64,8 +66,8 @@ class ClientLimitsTest {
   void evictsIdleAccountForNewClient() {
     ClientLimits clientLimits = clients(ONE_EACH);
     ClientAccount first = clientLimits.of("a");
-    assertThat(asks(clientLimits, "a")).isTrue();
-    assertThat(asks(clientLimits, "b")).isTrue();
+    assertThat(isAllowed(clientLimits, "a")).isTrue();
+    assertThat(isAllowed(clientLimits, "b")).isTrue();
     nowNanos += TimeUnit.SECONDS.toNanos(1);
     assertThat(clientLimits.of("c")).isNotSameAs(clientLimits.of("d"));
     assertThat(clientLimits.count()).isEqualTo(2);
@@ -77,10 +79,10 @@ class ClientLimitsTest {
     ClientLimits clientLimits = clients(ONE_EACH);
     ClientAccount holder = clientLimits.of("a");
     FairQuota quota = new FairQuota(10, 10);
-    assertThat(quota.take(holder.bodies, 1)).isEqualTo(Answer.TAKEN);
+    assertThat(quota.tryAcquire(holder.bodies, 1)).isEqualTo(Result.ACQUIRED);
     assertThat(clientLimits.of("b")).isNotSameAs(clientLimits.of("c"));
     assertThat(clientLimits.of("a")).isSameAs(holder);
-    quota.giveBack(holder.bodies, 1);
+    quota.release(holder.bodies, 1);
     clientLimits.of("b");
     clientLimits.of("d");
     assertThat(clientLimits.of("a")).isNotSameAs(holder);
@@ -89,16 +91,16 @@ class ClientLimitsTest {
   @Test
   void errorNamesClientLimitAndRemedy() {
     ClientLimits clientLimits = clients(ONE_EACH);
-    asks(clientLimits, "a");
-    assertThat(Objects.requireNonNull(clientLimits.ask(clientLimits.of("a"))).message())
+    isAllowed(clientLimits, "a");
+    assertThat(Objects.requireNonNull(clientLimits.checkRate(clientLimits.of("a"))).message())
         .isEqualTo(
             "balsa: client a is over its limit of 1 requests per second "
                 + "(requestsPerSecond, --client-rate); retry in 1 s, reduce the request "
                 + "rate, or raise the limit on this member");
-    ClientLimits wide = clients(RateLimits.STANDARD.withBytes(64 << 10, 1));
+    ClientLimits wide = clients(RateLimits.DEFAULT.withBytes(64 << 10, 1));
     ClientAccount reader = wide.of("b");
     reader.spend(200 << 10);
-    ApiError over = Objects.requireNonNull(wide.ask(reader));
+    ApiError over = Objects.requireNonNull(wide.checkRate(reader));
     assertThat(over.message())
         .contains("client b is over its limit of 65536 bytes per second", "--client-bytes", "4 s");
     assertThat(over.headers()).containsEntry("Retry-After", "4");
@@ -108,16 +110,16 @@ class ClientLimitsTest {
   @Test
   void logsAtMostOnceEveryTenSeconds() {
     ClientLimits clientLimits = clients(ONE_EACH);
-    asks(clientLimits, "a");
+    isAllowed(clientLimits, "a");
     for (int i = 0; i < 5; i++) {
-      asks(clientLimits, "a");
+      isAllowed(clientLimits, "a");
     }
-    assertThat(said).hasSize(1);
-    assertThat(said.getFirst()).contains("client a is over", "retry allowed in 1 s");
+    assertThat(logged).hasSize(1);
+    assertThat(logged.getFirst()).contains("client a is over", "retry allowed in 1 s");
     nowNanos += TimeUnit.SECONDS.toNanos(10);
-    asks(clientLimits, "a");
-    asks(clientLimits, "a");
-    assertThat(said).hasSize(2);
+    isAllowed(clientLimits, "a");
+    isAllowed(clientLimits, "a");
+    assertThat(logged).hasSize(2);
   }
 
   @Test
@@ -125,7 +127,7 @@ class ClientLimitsTest {
     ClientLimits clientLimits = clients(ONE_EACH);
     clientLimits.exempt().spend(Long.MAX_VALUE);
     for (int i = 0; i < 100; i++) {
-      assertThat(clientLimits.ask(clientLimits.exempt())).isNull();
+      assertThat(clientLimits.checkRate(clientLimits.exempt())).isNull();
     }
     assertThat(clientLimits.requests()).isZero();
   }

@@ -39,12 +39,12 @@ class ConnectionsTest {
     From idle = new From("10.0.0.1");
     From other = new From("10.0.0.2");
     admit(connections, other);
-    admit(connections, busy).serves();
+    admit(connections, busy).markBusy();
     Connections.Admitted asksAgain = admit(connections, again);
     admit(connections, idle);
     nowNanos++;
-    asksAgain.serves();
-    asksAgain.waits();
+    asksAgain.markBusy();
+    asksAgain.markIdle();
     admit(connections, new From("10.0.0.1"));
     assertThat(idle.isOpen()).isFalse();
     assertThat(connections.count()).isEqualTo(4);
@@ -58,7 +58,7 @@ class ConnectionsTest {
   void neverEvictsBusyConnection() {
     Connections connections = new Connections(100, 1, () -> nowNanos);
     From busy = new From("10.0.0.1");
-    admit(connections, busy).serves();
+    admit(connections, busy).markBusy();
     assertThat(connections.admit(new From("10.0.0.1"))).isNull();
     busy.close();
     assertThat(connections.count()).isZero();

@@ -2,7 +2,7 @@ package dev.balsa.server.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.server.limits.FairQuota.Answer;
+import dev.balsa.server.limits.FairQuota.Result;
 import dev.balsa.server.limits.FairQuota.Share;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,12 +13,12 @@ class FairQuotaTest {
   void enforcesCapacityAndReusesReleasedAmounts() {
     FairQuota quota = new FairQuota(10, 10);
     Share one = new Share();
-    assertThat(quota.take(one, 10)).isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(new Share(), 1)).isEqualTo(Answer.FULL);
+    assertThat(quota.tryAcquire(one, 10)).isEqualTo(Result.ACQUIRED);
+    assertThat(quota.tryAcquire(new Share(), 1)).isEqualTo(Result.FULL);
     assertThat(quota.taken()).isEqualTo(10);
-    quota.giveBack(one, 4);
+    quota.release(one, 4);
     assertThat(one.held()).isEqualTo(6);
-    assertThat(quota.take(one, 4)).isEqualTo(Answer.TAKEN);
+    assertThat(quota.tryAcquire(one, 4)).isEqualTo(Result.ACQUIRED);
   }
 
   @Test
@@ -29,27 +29,29 @@ class FairQuotaTest {
     Share second = new Share();
     assertThat(fill(quota, second)).as("limited to the free amount").isEqualTo(30);
     Share modest = new Share();
-    assertThat(quota.take(modest, 15)).as("a new client can acquire").isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(greedy, 1)).isEqualTo(Answer.OVER_SHARE);
-    assertThat(quota.take(second, 1)).isEqualTo(Answer.OVER_SHARE);
-    quota.giveBack(greedy, 60);
-    assertThat(quota.take(second, 1)).as("capacity is free again").isEqualTo(Answer.TAKEN);
+    assertThat(quota.tryAcquire(modest, 15))
+        .as("a new client can acquire")
+        .isEqualTo(Result.ACQUIRED);
+    assertThat(quota.tryAcquire(greedy, 1)).isEqualTo(Result.OVER_SHARE);
+    assertThat(quota.tryAcquire(second, 1)).isEqualTo(Result.OVER_SHARE);
+    quota.release(greedy, 60);
+    assertThat(quota.tryAcquire(second, 1)).as("capacity is free again").isEqualTo(Result.ACQUIRED);
   }
 
   @Test
   void grantsMinimumShareRegardlessOfOthers() {
     FairQuota quota = new FairQuota(100, 40);
-    assertThat(quota.take(new Share(), 80)).isEqualTo(Answer.TAKEN);
+    assertThat(quota.tryAcquire(new Share(), 80)).isEqualTo(Result.ACQUIRED);
     Share late = new Share();
-    assertThat(quota.take(late, 15)).isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(late, 5))
+    assertThat(quota.tryAcquire(late, 15)).isEqualTo(Result.ACQUIRED);
+    assertThat(quota.tryAcquire(late, 5))
         .as("above the fair share, but below the minimum of 40")
-        .isEqualTo(Answer.TAKEN);
-    assertThat(quota.take(new Share(), 1)).isEqualTo(Answer.FULL);
+        .isEqualTo(Result.ACQUIRED);
+    assertThat(quota.tryAcquire(new Share(), 1)).isEqualTo(Result.FULL);
   }
 
   private static long fill(FairQuota quota, Share share) {
-    while (quota.take(share, 1) == Answer.TAKEN) {
+    while (quota.tryAcquire(share, 1) == Result.ACQUIRED) {
       assertThat(quota.taken()).isLessThanOrEqualTo(120);
     }
     return share.held();
@@ -58,7 +60,7 @@ class FairQuotaTest {
   @Test
   void rejectedClientNeverBlocksOthers() throws InterruptedException {
     FairQuota quota = new FairQuota(1024, 1024);
-    assertThat(quota.take(new Share(), 500)).isEqualTo(Answer.TAKEN);
+    assertThat(quota.tryAcquire(new Share(), 500)).isEqualTo(Result.ACQUIRED);
     Share mine = new Share();
     AtomicBoolean done = new AtomicBoolean();
     CountDownLatch asking = new CountDownLatch(1);
@@ -66,21 +68,21 @@ class FairQuotaTest {
         Thread.ofPlatform()
             .start(() -> {
               while (!done.get()) {
-                assertThat(quota.take(new Share(), 600)).isEqualTo(Answer.FULL);
+                assertThat(quota.tryAcquire(new Share(), 600)).isEqualTo(Result.FULL);
                 asking.countDown();
               }
             });
     asking.await();
-    int refused = 0;
+    int rejected = 0;
     for (int i = 0; i < 2_000_000; i++) {
-      if (quota.take(mine, 400) == Answer.TAKEN) {
-        quota.giveBack(mine, 400);
+      if (quota.tryAcquire(mine, 400) == Result.ACQUIRED) {
+        quota.release(mine, 400);
       } else {
-        refused++;
+        rejected++;
       }
     }
     done.set(true);
     greedy.join();
-    assertThat(refused).isZero();
+    assertThat(rejected).isZero();
   }
 }

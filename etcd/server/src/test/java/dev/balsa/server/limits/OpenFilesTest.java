@@ -17,7 +17,7 @@ class OpenFilesTest {
 
   @Test
   void limitsPeerHandshakesWhenFilesAreScarce() {
-    NetLimits standard = NetLimits.STANDARD;
+    NetLimits standard = NetLimits.DEFAULT;
     assertThat(OpenFiles.fit(standard, 1_000)).isEqualTo(standard);
     NetLimits few = OpenFiles.fit(standard, 40);
     assertThat(few.handshakes().handshakesMax()).isEqualTo(5);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.balsa.server.RawHttp;
-import dev.balsa.server.Served;
+import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
@@ -27,12 +27,12 @@ class RateLimitTest {
 
   private final AtomicLong nanos = new AtomicLong();
 
-  private static RateLimits pausing(int refusedPauseMillis) {
-    return new RateLimits(10_000, 20_000, 128 << 20, 256 << 20, 4096, refusedPauseMillis);
+  private static RateLimits pausing(int rejectedPauseMillis) {
+    return new RateLimits(10_000, 20_000, 128 << 20, 256 << 20, 4096, rejectedPauseMillis);
   }
 
-  private Served serve(RateLimits rates) {
-    return new Served(TestSettings.SERVER.with(rates), nanos::get);
+  private TestServer serve(RateLimits rates) {
+    return new TestServer(TestSettings.SERVER.with(rates), nanos::get);
   }
 
   private void passSeconds(long seconds) {
@@ -46,17 +46,17 @@ class RateLimitTest {
 
   @Test
   void rateLimitedClientSucceedsAfterRetryAfter() {
-    try (Served served = serve(TWO);
+    try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {
       assertThat(http.post(PUT, KEY).status()).isEqualTo(200);
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
-      RawHttp.Reply refused = http.post(PUT, KEY);
-      assertThat(refused.status()).isEqualTo(429);
-      assertThat(refused.headers())
+      RawHttp.Reply rejected = http.post(PUT, KEY);
+      assertThat(rejected.status()).isEqualTo(429);
+      assertThat(rejected.headers())
           .containsEntry("retry-after", "1")
           .containsEntry("x-balsa-outcome", "not-done");
-      assertThat(refused.json().get("code").asLong()).isEqualTo(8);
-      assertThat(refused.body())
+      assertThat(rejected.json().get("code").asLong()).isEqualTo(8);
+      assertThat(rejected.body())
           .contains("client 127.0.0.1 is over its limit of 1 requests per second");
       assertThat(served.local.store().revision()).as("the write had no effect").isEqualTo(2);
 
@@ -84,7 +84,7 @@ class RateLimitTest {
         "/balsa/explain"
       })
   void operationalPathsAreExemptFromRateLimit(String page) {
-    try (Served served = serve(QUICK.withRequests(1, 1));
+    try (TestServer served = serve(QUICK.withRequests(1, 1));
         RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(429);
@@ -96,7 +96,7 @@ class RateLimitTest {
 
   @Test
   void unknownPathsAreRateLimited() {
-    try (Served served = serve(TWO);
+    try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {
       assertThat(get(http, "/nothing").status()).isEqualTo(404);
       assertThat(http.post("/v3/maintenance/status", "{}").status()).isEqualTo(200);
@@ -107,17 +107,17 @@ class RateLimitTest {
   @Test
   void countsRequestAndResponseBytes() {
     long kib = 1 << 10;
-    try (Served served = serve(QUICK.withBytes(64 * kib, 64 * kib));
+    try (TestServer served = serve(QUICK.withBytes(64 * kib, 64 * kib));
         RawHttp http = served.connect()) {
       String value = Base64.getEncoder().encodeToString(new byte[60 << 10]);
       String put = "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
       assertThat(http.post(PUT, put).status())
           .as("80 KiB, started with tokens available")
           .isEqualTo(200);
-      RawHttp.Reply refused = http.post(RANGE, KEY);
-      assertThat(refused.status()).isEqualTo(429);
-      assertThat(refused.headers()).containsEntry("retry-after", "1");
-      assertThat(refused.body()).contains("over its limit of 65536 bytes per second");
+      RawHttp.Reply rejected = http.post(RANGE, KEY);
+      assertThat(rejected.status()).isEqualTo(429);
+      assertThat(rejected.headers()).containsEntry("retry-after", "1");
+      assertThat(rejected.body()).contains("over its limit of 65536 bytes per second");
 
       passSeconds(1);
       assertThat(http.post(RANGE, KEY).body()).hasSizeGreaterThan(80 << 10);
@@ -129,7 +129,7 @@ class RateLimitTest {
 
   @Test
   void drainsRejectedBodyAndKeepsConnection() {
-    try (Served served = serve(QUICK.withRequests(1, 1));
+    try (TestServer served = serve(QUICK.withRequests(1, 1));
         RawHttp http = served.connect()) {
       assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
       assertThat(http.post(PUT, KEY + " ".repeat(1_000_000)).status()).isEqualTo(429);
@@ -142,7 +142,7 @@ class RateLimitTest {
   @SystemTest
   void pausesConnectionAfterRejection() {
     int pauseMillis = 100;
-    try (Served served = serve(pausing(pauseMillis).withRequests(1, 2));
+    try (TestServer served = serve(pausing(pauseMillis).withRequests(1, 2));
         RawHttp http = served.connect()) {
       long beforeNanos = System.nanoTime();
       http.send(RawHttp.request("POST", RANGE, KEY).repeat(4));
@@ -158,8 +158,8 @@ class RateLimitTest {
 
   @Test
   void rejectsOnlyClientOverFairShare() throws InterruptedException {
-    ServerSettings small = Served.bodies(1024, 3 * 1024);
-    try (Served served = new Served(small, nanos::get);
+    ServerSettings small = TestServer.bodies(1024, 3 * 1024);
+    try (TestServer served = new TestServer(small, nanos::get);
         RawHttp first = served.connect();
         RawHttp second = served.connect();
         RawHttp third = served.connect()) {
@@ -184,7 +184,7 @@ class RateLimitTest {
 
   @Test
   void metricsReportTotalsWithoutClientNames() {
-    try (Served served = serve(TWO);
+    try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {
       for (int i = 0; i < 5; i++) {
         http.post(RANGE, KEY);
@@ -201,7 +201,7 @@ class RateLimitTest {
 
   @Test
   void zeroDisablesRateLimit() {
-    try (Served served = serve(QUICK.withRequests(0, 1).withBytes(0, 1));
+    try (TestServer served = serve(QUICK.withRequests(0, 1).withBytes(0, 1));
         RawHttp http = served.connect()) {
       for (int i = 0; i < 100; i++) {
         assertThat(http.post(RANGE, KEY).status()).isEqualTo(200);
@@ -228,6 +228,6 @@ class RateLimitTest {
         .withMessageContaining("clientsMax is 0");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> pausing(1001))
-        .withMessageContaining("refusedPauseMillis is 1001");
+        .withMessageContaining("rejectedPauseMillis is 1001");
   }
 }

@@ -117,10 +117,10 @@ class LockAndElectionTest {
   @Test
   void observerSeesEachLeaderAndProclamationOnce() {
     LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(copyFromUtf8("vote"));
-    LeaderResponse answer = LeaderResponse.getDefaultInstance();
-    var observer = client.open("v3electionpb.Election/Observe", election, answer);
+    LeaderResponse response = LeaderResponse.getDefaultInstance();
+    var observer = client.open("v3electionpb.Election/Observe", election, response);
     observer.halfClose();
-    assertThatThrownBy(() -> client.call("v3electionpb.Election/Leader", election, answer))
+    assertThatThrownBy(() -> client.call("v3electionpb.Election/Leader", election, response))
         .cause()
         .hasMessage("UNKNOWN: election: no leader");
 
@@ -136,7 +136,8 @@ class LockAndElectionTest {
         ResignResponse.getDefaultInstance());
     assertThat(next(bob).getLeader().getKey())
         .isEqualTo(next(observer).getKv().getKey())
-        .isEqualTo(client.call("v3electionpb.Election/Leader", election, answer).getKv().getKey());
+        .isEqualTo(
+            client.call("v3electionpb.Election/Leader", election, response).getKv().getKey());
     assertThatThrownBy(() -> proclaim(ProclaimRequest.newBuilder().setLeader(ann)))
         .cause()
         .hasMessage("UNKNOWN: election: not leader");

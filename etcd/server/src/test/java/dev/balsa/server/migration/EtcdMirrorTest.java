@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdMirrorTest {
   private static final Duration IDLE = Duration.ofMillis(50);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private RunningMember running;
   private EtcdCalls calls;
   private SourceCluster source;
 
   @BeforeEach
   void start() throws IOException {
-    running = new RunningMember(folder);
+    running = new RunningMember(directory);
     calls = new EtcdCalls(running.address());
     source = new SourceCluster(List.of(running.address()), null, null, line -> {});
   }

@@ -39,7 +39,7 @@ class EtcdSnapshotTest {
   private static final Map<Long, Long> HASHES =
       Map.of(5L, 2995933247L, 6L, 3058592292L, 7L, 140302570L, 8L, 346480197L, 9L, 3437965326L);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static byte[] recorded() throws IOException {
     try (InputStream in =
@@ -49,7 +49,7 @@ class EtcdSnapshotTest {
   }
 
   private StoreView read(byte[] file, boolean checksDigest) throws IOException {
-    return EtcdImport.read(Files.write(folder.resolve("snap.db"), file), checksDigest)
+    return EtcdImport.read(Files.write(directory.resolve("snap.db"), file), checksDigest)
         .finish()
         .view();
   }
@@ -120,19 +120,19 @@ class EtcdSnapshotTest {
     byte[] whole = recorded();
     byte[] withoutDigest = Arrays.copyOf(whole, whole.length - 32);
     assertThat(read(withoutDigest, false).revision()).isEqualTo(9);
-    refused(withoutDigest, true, "has no SHA-256 checksum");
-    refused(
+    rejected(withoutDigest, true, "has no SHA-256 checksum");
+    rejected(
         Arrays.copyOf(whole, whole.length / 2), false, "truncated: it has 30736 of 61440 bytes");
-    refused(new byte[0], true, "not an etcd snapshot");
+    rejected(new byte[0], true, "not an etcd snapshot");
     whole[whole.length - 100]++;
-    refused(whole, true, "does not match its SHA-256");
+    rejected(whole, true, "does not match its SHA-256");
   }
 
   @Test
   void rejectsNonEtcdBboltFile() {
     Bucket strange = Bucket.of(Map.of(Bytes.utf8("a"), Bytes.utf8("b")));
-    refused(bbolt(Map.of("logs", strange)), false, "lacks etcd's buckets");
-    refused(bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
+    rejected(bbolt(Map.of("logs", strange)), false, "lacks etcd's buckets");
+    rejected(bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
   }
 
   private static byte[] bbolt(Map<String, Bucket> buckets) {
@@ -142,9 +142,9 @@ class EtcdSnapshotTest {
     return file;
   }
 
-  private void refused(byte[] file, boolean checksDigest, String why) {
+  private void rejected(byte[] file, boolean checksDigest, String reason) {
     assertThatThrownBy(() -> read(file, checksDigest))
         .isInstanceOf(DamagedBackupException.class)
-        .hasMessageContainingAll("snap.db", why);
+        .hasMessageContainingAll("snap.db", reason);
   }
 }

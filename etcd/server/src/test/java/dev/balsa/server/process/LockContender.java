@@ -24,8 +24,7 @@ final class LockContender {
         Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
             .directory(Path.of("member-" + id));
     var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
-    try (var server =
-        Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.STANDARD))) {
+    try (var server = Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.DEFAULT))) {
       Balsa balsa = server.member();
       if (args.length == 1) {
         balsa.election("scheduler", "java-" + id);

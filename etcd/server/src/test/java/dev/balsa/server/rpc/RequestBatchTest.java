@@ -48,7 +48,7 @@ class RequestBatchTest {
 
   @Test
   void batchedProposalsCompleteIndividually() {
-    Bytes put = Commands.encode(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY), StoreLimits.STANDARD);
+    Bytes put = Commands.encode(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY), StoreLimits.DEFAULT);
     CompletableFuture<Bytes> malformed = batch.propose(Bytes.utf8("a"));
     CompletableFuture<Bytes> first = batch.propose(put);
     CompletableFuture<Bytes> second = batch.propose(put);

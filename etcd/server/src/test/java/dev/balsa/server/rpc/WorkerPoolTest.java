@@ -3,7 +3,7 @@ package dev.balsa.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.server.Served;
+import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.kv.KvService;
@@ -27,16 +27,16 @@ import org.junit.jupiter.api.Test;
 
 class WorkerPoolTest {
   private final ClientLimits clientLimits =
-      new ClientLimits(RateLimits.STANDARD, () -> 0, line -> {});
+      new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
   private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
 
   private HttpExchange exchange(ClientAccount client, String body) {
     ChannelHandlerContext context = channel.pipeline().firstContext();
-    HttpExchange.Asked asked = new HttpExchange.Asked("POST", "/", Map.of(), Bytes.utf8(body));
+    HttpExchange.Request asked = new HttpExchange.Request("POST", "/", Map.of(), Bytes.utf8(body));
     return new HttpExchange(context, asked, client, HttpVersion.HTTP_1_1, true, () -> {});
   }
 
-  private int answeredStatus() {
+  private int responseStatus() {
     channel.runPendingTasks();
     FullHttpResponse response = channel.readOutbound();
     try {
@@ -54,12 +54,12 @@ class WorkerPoolTest {
     CountDownLatch done = new CountDownLatch(1);
     try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
       int taken = -1;
-      AtomicBoolean refused = new AtomicBoolean();
-      while (!refused.get()) {
-        workers.run(exchange(greedy, ""), () -> await(go), () -> refused.set(true));
+      AtomicBoolean rejected = new AtomicBoolean();
+      while (!rejected.get()) {
+        workers.run(exchange(greedy, ""), () -> await(go), () -> rejected.set(true));
         taken++;
       }
-      assertThat(answeredStatus()).isEqualTo(429);
+      assertThat(responseStatus()).isEqualTo(429);
       // Half of the slots, plus the tasks that have already started.
       assertThat(taken).isBetween(512, 514);
       assertThat(clientLimits.overShare()).isEqualTo(1);
@@ -79,7 +79,7 @@ class WorkerPoolTest {
     try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
       workers.run(exchange(clientLimits.of("any"), ""), broken, dropped::countDown);
       dropped.await();
-      assertThat(answeredStatus()).isEqualTo(500);
+      assertThat(responseStatus()).isEqualTo(500);
     }
   }
 
@@ -87,7 +87,7 @@ class WorkerPoolTest {
   void rejectedLargeResponseReleasesReservation() {
     WorkerPool workers = new WorkerPool(1, clientLimits);
     workers.close();
-    try (Served served = new Served()) {
+    try (TestServer served = new TestServer()) {
       String value = Base64.getEncoder().encodeToString(new byte[100_000]);
       served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
       MethodTable methods = new MethodTable();
@@ -107,7 +107,7 @@ class WorkerPoolTest {
               new JsonLimits(
                   new ProtoJson(10), new RequestFields(10), new FairQuota(1, 1), clientLimits))
           .start(methods);
-      assertThat(answeredStatus()).isEqualTo(429);
+      assertThat(responseStatus()).isEqualTo(429);
       assertThat(client.replies.held()).isZero();
       assertThat(client.work.held()).isZero();
     }

@@ -26,9 +26,9 @@ public final class SteppedCluster {
 
   private static final int TICK_MILLIS = 10;
   private static final int TICKS_MAX = 6_000;
-  private static final Settings CONSENSUS = Settings.STANDARD.withTimes(100, 20);
+  private static final Settings CONSENSUS = Settings.DEFAULT.withTimes(100, 20);
   private static final NodeLimits LIMITS =
-      NodeLimits.STANDARD.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
+      NodeLimits.DEFAULT.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
 
   /** A member's election priority, or that it is a witness. */
   public enum Kind {
@@ -53,7 +53,7 @@ public final class SteppedCluster {
     List<Configuration.Address> addresses =
         ids.stream().map(id -> new Configuration.Address(id, address(id))).toList();
     initial = new Configuration(ids, List.of(), List.of(), List.of(), addresses);
-    log = LogSettings.STANDARD.withSizes(segmentBytes, segmentBytes / 4 * 3);
+    log = LogSettings.DEFAULT.withSizes(segmentBytes, segmentBytes / 4 * 3);
   }
 
   /** Returns the peer address of a member. Nothing listens there. */

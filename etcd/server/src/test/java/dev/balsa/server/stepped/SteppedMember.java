@@ -92,7 +92,7 @@ public final class SteppedMember {
 
   /** Proposes a request without a permission check. */
   public CompletableFuture<Bytes> propose(Request request) {
-    return node.propose(Commands.encode(request, StoreLimits.STANDARD));
+    return node.propose(Commands.encode(request, StoreLimits.DEFAULT));
   }
 
   /** Adds faults, and restarts the count of {@link #requests}. */
@@ -240,7 +240,7 @@ public final class SteppedMember {
     }
 
     @Override
-    public String whereabouts() {
+    public String describeLocation() {
       return "in a test";
     }
   }
@@ -266,9 +266,9 @@ public final class SteppedMember {
 
   private final class ObservedStore implements StateMachine {
     @Override
-    public @Nullable String refusal(Bytes command) {
+    public @Nullable String rejection(Bytes command) {
       beforeProposal.accept(command);
-      return store.refusal(command);
+      return store.rejection(command);
     }
 
     @Override

@@ -23,7 +23,7 @@ class CommandTextTest {
   private static final Bytes KEY = Bytes.utf8("VARIABLE");
 
   private static Bytes command(Request request) {
-    return Commands.encode(request, StoreLimits.STANDARD);
+    return Commands.encode(request, StoreLimits.DEFAULT);
   }
 
   private static String json(Request request) {

@@ -17,39 +17,39 @@ class AllowedHostsTest {
   private static final InetSocketAddress EVERYWHERE = new InetSocketAddress("0.0.0.0", 9000);
   private static final Security PLAIN = new Security.UnsafePlaintext();
 
-  private static boolean answers(AllowedHosts hosts, String host) {
-    return hosts.refusal(List.of(host), true) == null;
+  private static boolean allows(AllowedHosts hosts, String host) {
+    return hosts.rejection(List.of(host), true) == null;
   }
 
   @Test
   void loopbackPortRejectsOtherNames() {
     AllowedHosts hosts = AllowedHosts.of(HERE, new Security.LoopbackOnly(), Set.of());
-    assertThat(answers(hosts, "localhost:9000")).isTrue();
-    assertThat(answers(hosts, "db.example:9000")).isFalse();
+    assertThat(allows(hosts, "localhost:9000")).isTrue();
+    assertThat(allows(hosts, "db.example:9000")).isFalse();
     assertThat(AllowedHosts.of(HERE, PLAIN, Set.of()).any()).isFalse();
   }
 
   @Test
   void publicPortChecksNamesOnlyIfConfigured() {
-    assertThat(answers(AllowedHosts.of(EVERYWHERE, PLAIN, Set.of()), "db.example:9000")).isTrue();
+    assertThat(allows(AllowedHosts.of(EVERYWHERE, PLAIN, Set.of()), "db.example:9000")).isTrue();
     AllowedHosts named = AllowedHosts.of(EVERYWHERE, PLAIN, Set.of("DB.example"));
-    assertThat(answers(named, "db.Example:9000")).isTrue();
-    assertThat(answers(named, "evil.example:9000")).isFalse();
-    assertThat(answers(named, "10.0.0.2:9000")).isTrue();
+    assertThat(allows(named, "db.Example:9000")).isTrue();
+    assertThat(allows(named, "evil.example:9000")).isFalse();
+    assertThat(allows(named, "10.0.0.2:9000")).isTrue();
   }
 
   @Test
   void wildcardOrTlsAllowsAnyName() {
-    assertThat(answers(AllowedHosts.of(HERE, PLAIN, Set.of("*")), "evil.example")).isTrue();
+    assertThat(allows(AllowedHosts.of(HERE, PLAIN, Set.of("*")), "evil.example")).isTrue();
     Security tls = new Security.Tls(TlsFiles.of(Path.of("c"), Path.of("k"), Path.of("ca")));
-    assertThat(answers(AllowedHosts.of(HERE, tls, Set.of()), "db.example")).isTrue();
+    assertThat(allows(AllowedHosts.of(HERE, tls, Set.of()), "db.example")).isTrue();
   }
 
   @Test
   void hostHeaderIsOptionalOnlyForHttp10() {
     AllowedHosts hosts = AllowedHosts.of(HERE, PLAIN, Set.of());
-    assertThat(hosts.refusal(List.of(), false)).isNull();
-    assertThat(hosts.refusal(List.of(), true)).isNotNull();
-    assertThat(hosts.refusal(List.of("localhost", "localhost"), false)).isNotNull();
+    assertThat(hosts.rejection(List.of(), false)).isNull();
+    assertThat(hosts.rejection(List.of(), true)).isNotNull();
+    assertThat(hosts.rejection(List.of("localhost", "localhost"), false)).isNotNull();
   }
 }

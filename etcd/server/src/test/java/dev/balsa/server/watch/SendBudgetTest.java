@@ -21,17 +21,17 @@ class SendBudgetTest {
 
   @Test
   void keepsFullStreamsIfNoneIsWaiting() {
-    budget.turn(1_000_000);
+    budget.step(1_000_000);
     assertThat(calls).isEmpty();
   }
 
   @Test
   void resumesWaiterWhenStreamDrains() {
     assertThat(budget.admits(waiter)).isFalse();
-    budget.turn(1999);
+    budget.step(1999);
     assertThat(calls).isEmpty();
     budget.release(older);
-    budget.turn(1999);
+    budget.step(1999);
     assertThat(calls).containsExactly("resume waiter");
   }
 
@@ -39,7 +39,7 @@ class SendBudgetTest {
   void abortsOnlyAsManyStalledStreamsAsNeeded() {
     assertThat(budget.admits(waiter)).isFalse();
     assertThat(budget.deadlineMillis()).isEqualTo(2000);
-    budget.turn(5000);
+    budget.step(5000);
     assertThat(calls).containsExactly("abort older", "resume waiter");
   }
 

@@ -6,8 +6,8 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.Deadline;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.member.Signal;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
@@ -31,7 +31,7 @@ final class GrantedLease {
   private static final int REPEATS_PER_TTL = 20;
 
   private final Requests requests;
-  private final ProgramThreads threads;
+  private final ApplicationThreads threads;
   private final long id;
   private final AtomicLong names = new AtomicLong();
   private final Signal lost = new Signal();
@@ -40,7 +40,7 @@ final class GrantedLease {
   /** The keys held by the application, each with the thread that acquired it. */
   private final Map<LeasedKey, Thread> holders = new HashMap<>();
 
-  private volatile Renewal answered;
+  private volatile Renewal acknowledged;
   private volatile boolean isClosing;
 
   /** Completes when a holder is removed or the lease is lost. Guarded by this. */
@@ -52,7 +52,7 @@ final class GrantedLease {
     this.requests = requests;
     this.threads = requests.threads();
     this.id = id;
-    this.answered = grant;
+    this.acknowledged = grant;
   }
 
   long id() {
@@ -66,7 +66,7 @@ final class GrantedLease {
 
   /** Returns whether the lease is guaranteed to exist. Once false, it stays false. */
   boolean isValid() {
-    if (lossReason == null && !answered.covers(threads.wallMillis(), threads.nanos())) {
+    if (lossReason == null && !acknowledged.covers(threads.wallMillis(), threads.nanos())) {
       lose("the member could not renew its lease in time");
     }
     return lossReason == null;
@@ -99,8 +99,8 @@ final class GrantedLease {
   <R extends Response> R write(Request request, Class<R> kind) {
     try {
       return requests.write(request, kind).await();
-    } catch (KvException refused) {
-      refused.throwUnless(KvError.LEASE_NOT_FOUND);
+    } catch (KvException rejected) {
+      rejected.throwUnless(KvError.LEASE_NOT_FOUND);
       lose(NOT_FOUND);
       throw new NotDone(NotDone.Reason.SESSION_EXPIRED, NOT_FOUND + "; it is safe to retry");
     }
@@ -169,7 +169,7 @@ final class GrantedLease {
 
   /** Waits until all other threads have released their holds, or the lease is lost. */
   void awaitOtherHolders(Deadline deadline) throws InterruptedException {
-    while (!deadline.isOver()) {
+    while (!deadline.hasExpired()) {
       CompletableFuture<Boolean> next;
       synchronized (this) {
         if (lossReason != null
@@ -178,28 +178,28 @@ final class GrantedLease {
         }
         next = released;
       }
-      threads.await(next, deadline.leftNanos());
+      threads.await(next, deadline.remainingNanos());
     }
   }
 
   /** Renews the lease until it is lost. */
   void keepAlive() throws InterruptedException {
-    long ttlNanos = TimeUnit.SECONDS.toNanos(answered.ttlSeconds());
+    long ttlNanos = TimeUnit.SECONDS.toNanos(acknowledged.ttlSeconds());
     while (isValid()) {
-      Renewal last = answered;
+      Renewal last = acknowledged;
       long nowNanos = threads.nanos();
       long ageNanos = nowNanos - last.sentNanos();
       long restNanos = ttlNanos / RENEWALS_PER_TTL - ageNanos;
       if (restNanos <= 0) {
         renew();
-        restNanos = Math.min(ttlNanos / REPEATS_PER_TTL, last.certainNanos() - ageNanos);
+        restNanos = Math.min(ttlNanos / REPEATS_PER_TTL, last.guaranteedNanos() - ageNanos);
       }
       lost.await(new Deadline(threads, nowNanos, restNanos));
     }
   }
 
   private void renew() {
-    Renewal sent = Renewal.sentNow(threads, answered.ttlSeconds());
+    Renewal sent = Renewal.sentNow(threads, acknowledged.ttlSeconds());
     var unused =
         requests
             .writeIdempotent(new LeaseRenewRequest(List.of(id)), LeaseRenewResponse.class)
@@ -214,8 +214,8 @@ final class GrantedLease {
   }
 
   private synchronized void extend(Renewal renewal) {
-    if (renewal.sentNanos() - answered.sentNanos() > 0) {
-      answered = renewal;
+    if (renewal.sentNanos() - acknowledged.sentNanos() > 0) {
+      acknowledged = renewal;
     }
   }
 }

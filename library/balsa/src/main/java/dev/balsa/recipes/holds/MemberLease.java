@@ -14,8 +14,8 @@ import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.Deadline;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
@@ -46,7 +46,7 @@ public final class MemberLease {
   private static final String STOPPED = "the member has stopped";
 
   private final Requests requests;
-  private final ProgramThreads threads;
+  private final ApplicationThreads threads;
   private final Bytes prefix;
   private final int ttlSeconds;
   private @Nullable CompletableFuture<GrantedLease> granting;
@@ -127,8 +127,8 @@ public final class MemberLease {
       try {
         requests.write(PutRequest.of(key, Bytes.EMPTY).withLease(id), PutResponse.class).await();
         return new GrantedLease(requests, id, sent);
-      } catch (KvException refused) {
-        refused.throwUnless(KvError.LEASE_NOT_FOUND);
+      } catch (KvException rejected) {
+        rejected.throwUnless(KvError.LEASE_NOT_FOUND);
       }
     }
   }
@@ -148,8 +148,8 @@ public final class MemberLease {
         () -> {
           try {
             revocation(id).await();
-          } catch (KvException refused) {
-            refused.throwUnless(KvError.LEASE_NOT_FOUND);
+          } catch (KvException rejected) {
+            rejected.throwUnless(KvError.LEASE_NOT_FOUND);
           }
         });
   }

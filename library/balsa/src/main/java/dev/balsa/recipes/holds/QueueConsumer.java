@@ -103,7 +103,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
         boolean mayHave =
             hasFree(context.view()) || hasFree(context.requests().state().awaitUninterruptibly());
         R result = mayHave ? attempt.get() : null;
-        return result != null || deadline.isOver() ? result : awaitIdle(attempt, deadline);
+        return result != null || deadline.hasExpired() ? result : awaitIdle(attempt, deadline);
       } catch (NotDone failure) {
         Retries.pauseOrThrow(failure, deadline);
       }
@@ -118,13 +118,13 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     List<KeyWatches.Watch> open = new ArrayList<>();
     idle.add(prefix, changed);
     try {
-      while (!idle.isFirst(prefix, changed) && !deadline.isOver()) {
+      while (!idle.isFirst(prefix, changed) && !deadline.hasExpired()) {
         changed.await(deadline);
       }
       open.add(watches.watch(RangeRequest.prefix(prefix).keys(), changed::raise));
       open.add(watches.watch(RangeRequest.prefix(takenPrefix).keys(), changed::raise));
       R result = null;
-      while (result == null && !deadline.isOver()) {
+      while (result == null && !deadline.hasExpired()) {
         Retries.throwIfInterrupted();
         watches.requireOpen();
         if (hasFree(watches.view())) {

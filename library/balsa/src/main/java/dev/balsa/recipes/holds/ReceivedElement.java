@@ -45,7 +45,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   public void done() {
     requireHeld();
     if (!closeBy(() -> remove(requests))) {
-      throw refused();
+      throw rejected();
     }
   }
 
@@ -57,11 +57,11 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   public void doneIn(TransactionRequests transaction) {
     requireIn(transaction);
     if (!remove(transaction)) {
-      throw refused();
+      throw rejected();
     }
   }
 
-  private LockLostException refused() {
+  private LockLostException rejected() {
     requireHeld();
     abandon();
     return ended(CHANGED);

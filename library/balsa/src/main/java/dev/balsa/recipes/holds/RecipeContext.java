@@ -50,7 +50,7 @@ public record RecipeContext(
    * Rejects blocking calls in a transaction body. A retried body would wait for its own lock, or
    * lose the element that it took.
    */
-  public void refuseInTransaction() {
+  public void rejectInTransaction() {
     if (inTransaction.contains(Thread.currentThread())) {
       throw new IllegalStateException(
           "cannot wait within a transaction, because its body may be retried: make "
@@ -59,14 +59,14 @@ public record RecipeContext(
     }
   }
 
-  /** Returns the deadline for a blocking call; see {@link #refuseInTransaction}. */
+  /** Returns the deadline for a blocking call; see {@link #rejectInTransaction}. */
   public Deadline deadline(Duration time) {
-    refuseInTransaction();
+    rejectInTransaction();
     return Deadline.after(requests.threads(), time);
   }
 
   public Deadline noDeadline() {
-    refuseInTransaction();
+    rejectInTransaction();
     return Deadline.never(requests.threads());
   }
 

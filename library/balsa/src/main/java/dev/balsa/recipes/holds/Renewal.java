@@ -1,6 +1,6 @@
 package dev.balsa.recipes.holds;
 
-import dev.balsa.member.ProgramThreads;
+import dev.balsa.member.ApplicationThreads;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,12 +19,12 @@ record Renewal(long sentNanos, long sentWallMillis, int ttlSeconds) {
 
   private static final long CLOCK_GAP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  static Renewal sentNow(ProgramThreads threads, int ttlSeconds) {
+  static Renewal sentNow(ApplicationThreads threads, int ttlSeconds) {
     return new Renewal(threads.nanos(), threads.wallMillis(), ttlSeconds);
   }
 
   /** Returns how long after the send time the lease is guaranteed to exist. */
-  long certainNanos() {
+  long guaranteedNanos() {
     return ttlSeconds * CERTAIN_NANOS_PER_SECOND;
   }
 
@@ -38,7 +38,7 @@ record Renewal(long sentNanos, long sentWallMillis, int ttlSeconds) {
   boolean covers(long wallMillis, long nanos) {
     long passedNanos = nanos - sentNanos;
     long wallNanos = TimeUnit.MILLISECONDS.toNanos(wallMillis - sentWallMillis);
-    return Math.max(passedNanos, wallNanos) < certainNanos()
+    return Math.max(passedNanos, wallNanos) < guaranteedNanos()
         && wallNanos - passedNanos < CLOCK_GAP_NANOS_MAX;
   }
 }

@@ -1,7 +1,7 @@
 package dev.balsa.recipes.holds;
 
+import dev.balsa.member.ApplicationThreads;
 import dev.balsa.member.Deadline;
-import dev.balsa.member.ProgramThreads;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +39,12 @@ public final class Retries {
   public static void pauseOrThrow(RequestException failure, Deadline deadline)
       throws InterruptedException {
     throwIfInterrupted();
-    if (deadline.isOver() || isPermanent(failure)) {
+    if (deadline.hasExpired() || isPermanent(failure)) {
       throw failure;
     }
     deadline
         .threads()
-        .await(new CompletableFuture<>(), Math.min(PAUSE_NANOS, deadline.leftNanos()));
+        .await(new CompletableFuture<>(), Math.min(PAUSE_NANOS, deadline.remainingNanos()));
   }
 
   /** Throws if the interrupt status is set, as it is after an interrupted request. */
@@ -66,7 +66,8 @@ public final class Retries {
    * Retries requests on a dedicated thread until they succeed, are no longer needed, or the member
    * stops.
    */
-  static void inBackground(ProgramThreads threads, BooleanSupplier isNeeded, Runnable requests) {
+  static void inBackground(
+      ApplicationThreads threads, BooleanSupplier isNeeded, Runnable requests) {
     threads
         .callbacks()
         .execute(() -> {

@@ -68,7 +68,7 @@ public record WaitQueue(RecipeContext context, Bytes prefix) {
       if (awaitTurn(own, rule, deadline, changed)) {
         return own;
       }
-    } while (!deadline.isOver());
+    } while (!deadline.hasExpired());
     return null;
   }
 
@@ -89,7 +89,7 @@ public record WaitQueue(RecipeContext context, Bytes prefix) {
         if (blockers.isEmpty() && own.existsIn(view)) {
           return own.grant();
         }
-        if (deadline.isOver()) {
+        if (deadline.hasExpired()) {
           own.abandon();
         } else {
           awaitChange(blockers, view, deadline, changed);

@@ -9,5 +9,5 @@ public interface Criterion {
   Requirement requirement();
 
   /** Evaluates the check. */
-  Outcome judge();
+  Outcome evaluate();
 }

@@ -21,7 +21,7 @@ public record Fact(Requirement requirement, boolean holds, String expected, Stri
   }
 
   @Override
-  public Outcome judge() {
+  public Outcome evaluate() {
     return holds ? Outcome.pass(found) : Outcome.fail(expected, found);
   }
 }

@@ -23,10 +23,10 @@ public final class Leadership {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       long highest = views.stream().mapToLong(NodeView::term).max().orElse(0);
       List<NodeView> leaders =
-          views.stream().filter(view -> view.leads() && view.term() == highest).toList();
+          views.stream().filter(view -> view.isLeader() && view.term() == highest).toList();
       if (leaders.size() != 1) {
         return Outcome.fail("one leader in term " + highest, leaders.size() + " among " + views);
       }
@@ -50,9 +50,9 @@ public final class Leadership {
   public record NoLeader(Requirement requirement, List<NodeView> views, long windowMillis)
       implements Criterion {
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       for (NodeView view : views) {
-        if (view.leads() || view.leader() != 0) {
+        if (view.isLeader() || view.leader() != 0) {
           return Outcome.fail("no leader", view);
         }
       }
@@ -69,7 +69,7 @@ public final class Leadership {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       for (NodeView view : before) {
         NodeView then =
             after.stream().filter(each -> each.node() == view.node()).findFirst().orElse(view);
@@ -109,7 +109,7 @@ public final class Leadership {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       List<String> expected =
           List.of(NodeFiles.LEADER_LINE + "None", NodeFiles.LEADER_LINE + newLeader);
       for (List<String> each : lines) {
@@ -141,7 +141,7 @@ public final class Leadership {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       String loss = NodeFiles.LEADER_LINE + "None";
       int losses = 0;
       for (NodeFiles each : files) {

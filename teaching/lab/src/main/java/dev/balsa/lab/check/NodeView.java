@@ -55,7 +55,7 @@ public record NodeView(
   }
 
   /** Returns whether the node is the leader. */
-  public boolean leads() {
+  public boolean isLeader() {
     return role.equals("leader");
   }
 

@@ -21,7 +21,7 @@ public final class Writes {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       NodeFiles one = nodes.getFirst();
       for (NodeFiles each : nodes) {
         List<LogLine> lines = each.logLines();
@@ -53,7 +53,7 @@ public final class Writes {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       for (NodeFiles each : nodes) {
         List<LogLine> lines = each.logLines();
         if (lines.size() != 2
@@ -76,7 +76,7 @@ public final class Writes {
   public record Untouched(Requirement requirement, NodeFiles before, NodeFiles after)
       implements Criterion {
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       return before.equals(after)
           ? Outcome.pass("the files of node " + before.node() + " are unchanged")
           : Outcome.fail(before.toString(), after);
@@ -94,7 +94,7 @@ public final class Writes {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       for (Map.Entry<Long, List<String>> each : lines.entrySet()) {
         List<String> said = new ArrayList<>(each.getValue());
         said.removeIf(line -> !line.startsWith(DONE) && !line.equals(LOOK));
@@ -112,7 +112,7 @@ public final class Writes {
   public record NotDone(Requirement requirement, long node, List<String> lines)
       implements Criterion {
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       for (String line : lines) {
         if (line.startsWith(DONE)) {
           return Outcome.fail("no '" + DONE + "…' at node " + node, line);
@@ -142,7 +142,7 @@ public final class Writes {
     }
 
     @Override
-    public Outcome judge() {
+    public Outcome evaluate() {
       if (!view.role().equals("follower") || view.leader() != leader.node()) {
         return Outcome.fail("a follower of node " + leader.node(), view);
       }

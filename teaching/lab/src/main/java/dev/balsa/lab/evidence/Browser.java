@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /**
  * A locally installed browser, used to print a page to PDF.
  *
- * @param program the path of a Chromium-based browser
+ * @param executable the path of a Chromium-based browser
  */
-public record Browser(Path program) {
+public record Browser(Path executable) {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome", "chrome", "microsoft-edge");
   private static final Path ON_MACOS =
@@ -30,8 +30,8 @@ public record Browser(Path program) {
     String path = System.getenv().getOrDefault("PATH", "");
     Stream<Path> onPath =
         Stream.of(path.split(Pattern.quote(File.pathSeparator), -1))
-            .filter(folder -> !folder.isEmpty())
-            .flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)));
+            .filter(directory -> !directory.isEmpty())
+            .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)));
     return Stream.concat(onPath, Stream.of(ON_MACOS))
         .filter(Files::isExecutable)
         .findFirst()
@@ -48,7 +48,7 @@ public record Browser(Path program) {
     List<String> command =
         new ArrayList<>(
             List.of(
-                program.toString(),
+                executable.toString(),
                 "--headless=new",
                 "--disable-gpu",
                 "--no-first-run",
@@ -75,8 +75,8 @@ public record Browser(Path program) {
     return ended && process.exitValue() == 0 && Files.exists(pdf);
   }
 
-  private static void clear(Path folder) {
-    try (Stream<Path> all = Files.walk(folder)) {
+  private static void clear(Path directory) {
+    try (Stream<Path> all = Files.walk(directory)) {
       for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(each);
       }

@@ -6,9 +6,9 @@ import static dev.balsa.lab.evidence.Markup.text;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.replay.Moment;
 import dev.balsa.lab.replay.Moment.Committed;
-import dev.balsa.lab.replay.Moment.Ended;
-import dev.balsa.lab.replay.Moment.Leads;
-import dev.balsa.lab.replay.Moment.Names;
+import dev.balsa.lab.replay.Moment.Elected;
+import dev.balsa.lab.replay.Moment.Exited;
+import dev.balsa.lab.replay.Moment.LeaderChanged;
 import dev.balsa.lab.replay.Moment.Started;
 import dev.balsa.server.text.CommandText;
 import java.util.List;
@@ -24,11 +24,11 @@ final class Lanes {
   private static final double TOP = 44;
   private static final double LANE = 58;
   private static final double BAR = 22;
-  private static final double LETTER = 6.3;
+  private static final double CHAR_WIDTH = 6.3;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double[] STEPS = {0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60, 120, 300, 600, 3_600};
   private static final int TICKS_MAX = 12;
-  private static final int COLOURS = 5;
+  private static final int COLORS = 5;
 
   private final Layout layout;
   private final List<Moment> moments;
@@ -58,12 +58,12 @@ final class Lanes {
         .append("\" role=\"img\"><title>")
         .append(text(title))
         .append("</title>\n");
-    say(0, 16, "title", title);
+    drawText(0, 16, "title", title);
     ticks(height);
     for (long node : layout.nodes()) {
       double y = TOP + LANE * (node - 1);
-      say(0, y + 16, "node", "node " + node);
-      say(0, y + 31, "value", layout.address(node));
+      drawText(0, y + 16, "node", "node " + node);
+      drawText(0, y + 31, "value", layout.address(node));
       lane(moments.stream().filter(each -> each.node() == node).toList(), y);
     }
     return out.append("</svg>\n").toString();
@@ -90,7 +90,7 @@ final class Lanes {
       double x = x(begin + (long) (i * step * NANOS_PER_SECOND));
       line(x, TOP - 10, x, height - 24, "tick");
       String label = step < 1 ? length(i * step) : Long.toString(Math.round(i * step));
-      say(x, height - 8, "time", label + " s");
+      drawText(x, height - 8, "time", label + " s");
     }
   }
 
@@ -99,7 +99,7 @@ final class Lanes {
     for (Moment each : own) {
       if (each instanceof Started) {
         started = each.nanos();
-      } else if (each instanceof Ended) {
+      } else if (each instanceof Exited) {
         runs(started, each.nanos(), y);
         started = -1;
       }
@@ -108,7 +108,7 @@ final class Lanes {
       runs(started, to, y);
     }
     for (int i = 0; i < own.size(); i++) {
-      if (own.get(i) instanceof Leads leads) {
+      if (own.get(i) instanceof Elected leads) {
         leads(leads, end(own, i), y);
       }
     }
@@ -122,8 +122,8 @@ final class Lanes {
   /** Returns the time at which the leadership that starts at the given position ends. */
   private long end(List<Moment> own, int leads) {
     for (Moment each : own.subList(leads + 1, own.size())) {
-      boolean another = each instanceof Names names && names.leader() != each.node();
-      if (another || each instanceof Ended) {
+      boolean another = each instanceof LeaderChanged names && names.leader() != each.node();
+      if (another || each instanceof Exited) {
         return each.nanos();
       }
     }
@@ -136,24 +136,24 @@ final class Lanes {
     }
   }
 
-  private void leads(Leads leads, long end, double y) {
+  private void leads(Elected leads, long end, double y) {
     if (end <= from || leads.nanos() >= to) {
       return;
     }
     double left = x(leads.nanos());
     double width = Math.max(x(end) - left, 3);
-    out.append("<rect class=\"").append(colour(leads.term())).append("\" x=\"");
+    out.append("<rect class=\"").append(color(leads.term())).append("\" x=\"");
     out.append(length(left)).append("\" y=\"").append(length(y));
     out.append("\" width=\"").append(length(width)).append("\" height=\"").append(length(BAR));
     out.append("\" rx=\"3\"/>\n");
     String label = "leader, term " + leads.term();
-    if (width > label.length() * LETTER + 12) {
-      say(left + 8, y + 15, "on " + colour(leads.term()), label);
+    if (width > label.length() * CHAR_WIDTH + 12) {
+      drawText(left + 8, y + 15, "on " + color(leads.term()), label);
     }
   }
 
-  private static String colour(long term) {
-    return "term-" + (term < 1 ? 0 : 1 + (term - 1) % COLOURS);
+  private static String color(long term) {
+    return "term-" + (term < 1 ? 0 : 1 + (term - 1) % COLORS);
   }
 
   private void mark(Moment moment, double y) {
@@ -165,13 +165,13 @@ final class Lanes {
               .append("\" cy=\"")
               .append(length(y + BAR / 2))
               .append("\"/>\n");
-      case Ended ended -> {
+      case Exited ended -> {
         line(x - 5, y + BAR / 2 - 5, x + 5, y + BAR / 2 + 5, "end");
         line(x - 5, y + BAR / 2 + 5, x + 5, y + BAR / 2 - 5, "end");
         beside(x, y + 15, ended.killed() ? "killed" : "stopped", "ended");
       }
       case Committed committed when CommandText.isRequest(committed.entry().payload()) -> {
-        out.append("<rect class=\"").append(colour(committed.entry().term())).append("\" x=\"");
+        out.append("<rect class=\"").append(color(committed.entry().term())).append("\" x=\"");
         out.append(length(x - 4)).append("\" y=\"").append(length(y + BAR + 7));
         out.append("\" width=\"8\" height=\"8\"/>\n");
         String command = CommandText.json(committed.entry().payload());
@@ -187,11 +187,11 @@ final class Lanes {
 
   /** Draws a label to the right of a mark, or to the left if it does not fit. */
   private void beside(double x, double y, String words, String kind) {
-    boolean fits = x + 9 + words.length() * LETTER < WIDTH;
-    say(fits ? x + 9 : x - 9, y, fits ? kind : kind + " before", words);
+    boolean fits = x + 9 + words.length() * CHAR_WIDTH < WIDTH;
+    drawText(fits ? x + 9 : x - 9, y, fits ? kind : kind + " before", words);
   }
 
-  private void say(double x, double y, String kind, String words) {
+  private void drawText(double x, double y, String kind, String words) {
     out.append("<text class=\"").append(kind).append("\" x=\"").append(length(x));
     out.append("\" y=\"").append(length(y)).append("\">").append(text(words)).append("</text>\n");
   }

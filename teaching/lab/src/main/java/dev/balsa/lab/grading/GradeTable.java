@@ -155,8 +155,8 @@ public final class GradeTable {
             .text("section", result.student().section())
             .text("srn", result.student().srn())
             .text("name", result.student().name())
-            .truth("ok", result.passed());
-    Inspection.PARTS.forEach(part -> json.truth(part, Step.passed(result.steps(), part)));
+            .bool("ok", result.passed());
+    Inspection.PARTS.forEach(part -> json.bool(part, Step.passed(result.steps(), part)));
     Quiz quiz = result.quiz();
     Challenges challenges = result.challenges();
     return json.json(
@@ -181,7 +181,7 @@ public final class GradeTable {
     return new JsonWriter()
         .text("step", step.part())
         .text("check", step.requirement().id())
-        .truth("ok", step.outcome().passed())
+        .bool("ok", step.outcome().passed())
         .text("found", step.outcome().text())
         .end();
   }

@@ -46,7 +46,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
       return switch (upload.source()) {
         case Upload.Unusable(String reason) -> Graded.failed(upload, reason);
         case Upload.Directory(Path directory) ->
-            graded(upload, Inspection.ofFolder(directory, course, anyBuild), 0);
+            graded(upload, Inspection.ofDirectory(directory, course, anyBuild), 0);
         case Upload.Archive(Path file) ->
             archive(upload, Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS), 0);
         case Upload.NestedArchive(Path download, String entry) -> {

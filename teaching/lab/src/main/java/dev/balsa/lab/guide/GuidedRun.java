@@ -3,15 +3,15 @@ package dev.balsa.lab.guide;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.process.BusyException;
+import dev.balsa.lab.screen.ClusterScreen;
 import dev.balsa.lab.screen.Controls;
-import dev.balsa.lab.screen.Pictures;
-import dev.balsa.lab.screen.SixAreas;
+import dev.balsa.lab.screen.NodePoller;
 import dev.balsa.lab.screen.Terminal;
-import dev.balsa.lab.script.Folder;
+import dev.balsa.lab.script.Directory;
 import dev.balsa.lab.script.LabCluster;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
-import dev.balsa.lab.script.Starts;
+import dev.balsa.lab.script.StartupChecks;
 import dev.balsa.lab.script.ThreeNodes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,8 +39,8 @@ public final class GuidedRun {
   private final PageOpener page;
   private final List<Scene> scenes;
   private int position;
-  private @Nullable Thread acting;
-  private volatile @Nullable String trouble;
+  private @Nullable Thread worker;
+  private volatile @Nullable String failure;
   private volatile Guide.Leaders leaders = Guide.Leaders.NONE;
   private int earlierFailures;
 
@@ -48,7 +48,7 @@ public final class GuidedRun {
     this.labCluster = labCluster;
     this.page = page;
     this.report = report;
-    Starts starts = new Starts(labCluster, report);
+    StartupChecks starts = new StartupChecks(labCluster, report);
     ThreeNodes three = new ThreeNodes(labCluster, report);
     this.scenes =
         List.of(
@@ -65,11 +65,11 @@ public final class GuidedRun {
             new Scene(
                 Guide.REPLICATED,
                 () -> {
-                  long old = three.loseLeader(ThreeNodes.Ending.CTRL_C);
+                  long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C);
                   NodeView leader = labCluster.leader();
                   leaders = new Guide.Leaders(leader.node(), leader.term(), old);
                 }),
-            new Scene(Guide.LOST, () -> three.returnOf(leaders.old())),
+            new Scene(Guide.LOST, () -> three.restartOldLeader(leaders.old())),
             new Scene(Guide.RETURNED, () -> {}),
             new Scene(Guide.FREE, () -> {}));
   }
@@ -80,11 +80,11 @@ public final class GuidedRun {
    * @return whether all checks that ran passed
    */
   public static boolean run(RunPlan plan, Report report) throws IOException, BusyException {
-    Folder.clear(plan.layout("", 3));
-    try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of());
+    Directory.clear(plan.layout("", 3));
+    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of());
         PageOpener page = new PageOpener(labCluster);
         Terminal terminal = Terminal.open();
-        Pictures pictures = new Pictures(labCluster)) {
+        NodePoller pictures = new NodePoller(labCluster)) {
       GuidedRun run = new GuidedRun(labCluster, report, page);
       Controls controls = new Controls(labCluster, pictures);
       for (char key = 0; key != 'q'; key = terminal.key()) {
@@ -98,9 +98,9 @@ public final class GuidedRun {
   }
 
   private void press(char key, Controls controls) {
-    boolean busy = acting != null && acting.isAlive();
-    if (!busy && acting != null && trouble == null) {
-      acting = null;
+    boolean busy = worker != null && worker.isAlive();
+    if (!busy && worker != null && failure == null) {
+      worker = null;
       position++;
     }
     boolean free = position == scenes.size() - 1;
@@ -110,10 +110,10 @@ public final class GuidedRun {
       controls.press(key);
     } else if (key == 'f') {
       controls.toggleFiles();
-    } else if (!busy && trouble == null && (key == ' ' || key == '\n' || key == '\r')) {
+    } else if (!busy && failure == null && (key == ' ' || key == '\n' || key == '\r')) {
       earlierFailures = report.failures();
       Action action = scenes.get(position).action();
-      acting = Thread.ofPlatform().name("scene").daemon().start(() -> act(action));
+      worker = Thread.ofPlatform().name("scene").daemon().start(() -> act(action));
     }
   }
 
@@ -121,15 +121,15 @@ public final class GuidedRun {
     try {
       action.act();
     } catch (IOException failed) {
-      trouble = "This step failed: " + failed.getMessage() + ". Press q, then run the lab again.";
+      failure = "This step failed: " + failed.getMessage() + ". Press q, then run the lab again.";
     } catch (InterruptedException leaving) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private SixAreas areas(Pictures pictures, Controls controls) {
+  private ClusterScreen areas(NodePoller pictures, Controls controls) {
     Guide.Step step = scenes.get(position).step();
-    boolean busy = acting != null;
+    boolean busy = worker != null;
     boolean free = position == scenes.size() - 1;
     List<String> text = new ArrayList<>();
     if (controls.showFiles()) {
@@ -145,20 +145,20 @@ public final class GuidedRun {
         .distinct()
         .map(GuidedRun::failure)
         .forEach(text::add);
-    String wrong = trouble;
+    String wrong = failure;
     if (wrong != null) {
       text.add(wrong);
     } else if (pictures.advice() != null) {
       text.add(String.valueOf(pictures.advice()));
     }
-    if (page.news() != null) {
-      text.add(String.valueOf(page.news()));
+    if (page.status() != null) {
+      text.add(String.valueOf(page.status()));
     }
     if (free && !controls.message().isEmpty()) {
       text.add("> " + controls.message());
     }
     String footer = free ? Controls.KEYS : wrong != null ? STUCK : busy ? ACTING : WAITING;
-    return new SixAreas(
+    return new ClusterScreen(
         " "
             + step.title()
             + "   ("
@@ -166,7 +166,7 @@ public final class GuidedRun {
             + " of "
             + scenes.size()
             + ")   "
-            + labCluster.layout().folder(),
+            + labCluster.layout().directory(),
         text,
         pictures.latest(),
         free ? controls.selected() : 0,
@@ -179,8 +179,8 @@ public final class GuidedRun {
   }
 
   private void stop() {
-    if (acting != null) {
-      acting.interrupt();
+    if (worker != null) {
+      worker.interrupt();
     }
   }
 }

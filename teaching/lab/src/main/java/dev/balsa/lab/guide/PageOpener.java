@@ -11,7 +11,7 @@ final class PageOpener implements AutoCloseable {
   private final LabCluster labCluster;
   private @Nullable Thread opening;
   private volatile @Nullable PageServer server;
-  private volatile @Nullable String news;
+  private volatile @Nullable String status;
 
   PageOpener(LabCluster labCluster) {
     this.labCluster = labCluster;
@@ -23,7 +23,7 @@ final class PageOpener implements AutoCloseable {
     if (present != null) {
       BuiltPage.open(present.address());
     } else if (opening == null || !opening.isAlive()) {
-      news = "Building the page, which takes about 20 s the first time ...";
+      status = "Building the page, which takes about 20 s the first time ...";
       opening = Thread.ofPlatform().name("page").daemon().start(this::serve);
     }
   }
@@ -32,18 +32,18 @@ final class PageOpener implements AutoCloseable {
     try {
       PageServer fresh = labCluster.serve(BuiltPage.read(ProcessBuilder.Redirect.DISCARD));
       server = fresh;
-      news = "The page is at " + fresh.address();
+      status = "The page is at " + fresh.address();
       BuiltPage.open(fresh.address());
     } catch (IOException failed) {
-      news = failed.getMessage();
+      status = failed.getMessage();
     } catch (InterruptedException leaving) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Returns the page's URL or status as a message, or null if the page has not been requested. */
-  @Nullable String news() {
-    return news;
+  @Nullable String status() {
+    return status;
   }
 
   @Override

@@ -39,12 +39,12 @@ public final class Narrator implements NodeObserver {
       "Compacted the log: a snapshot replaces the entries through index ";
 
   /** The leader's latest probe of a follower's log, and the number of probes so far. */
-  private record Walk(long prevLogIndex, int probes) {}
+  private record Probe(long prevLogIndex, int probes) {}
 
   private final LongFunction<String> addressOf;
-  private final Consumer<String> say;
-  private final Map<Long, Walk> walks = new HashMap<>();
-  private final Map<Long, Message.AppendEntriesResponse> refusals = new HashMap<>();
+  private final Consumer<String> output;
+  private final Map<Long, Probe> probes = new HashMap<>();
+  private final Map<Long, Message.AppendEntriesResponse> rejections = new HashMap<>();
   private long lastIndex;
 
   /**
@@ -52,23 +52,23 @@ public final class Narrator implements NodeObserver {
    *
    * @param lastIndex the last index of the node's log
    * @param addressOf maps a member ID to its address
-   * @param say receives each line
+   * @param output receives each line
    */
-  public Narrator(long lastIndex, LongFunction<String> addressOf, Consumer<String> say) {
+  public Narrator(long lastIndex, LongFunction<String> addressOf, Consumer<String> output) {
     this.lastIndex = lastIndex;
     this.addressOf = addressOf;
-    this.say = say;
+    this.output = output;
   }
 
   @Override
   public void on(NodeEvent event) {
     if (event instanceof NodeEvent.TurnEnded turn) {
-      turned(turn.events(), turn.effects());
+      onTurn(turn.events(), turn.effects());
     }
   }
 
-  private void turned(List<Event> events, List<Effect> effects) {
-    refusals.clear();
+  private void onTurn(List<Event> events, List<Effect> effects) {
+    rejections.clear();
     for (Event event : events) {
       note(event);
     }
@@ -77,7 +77,7 @@ public final class Narrator implements NodeObserver {
       if (effect instanceof Effect.RestoreSnapshot restore) {
         installed = true;
         lastIndex = restore.meta().index();
-        say.accept(INSTALLED + lastIndex + ".");
+        output.accept(INSTALLED + lastIndex + ".");
       }
     }
     for (Effect effect : effects) {
@@ -87,17 +87,17 @@ public final class Narrator implements NodeObserver {
 
   private void note(Event event) {
     switch (event) {
-      case Event.Received(Message.AppendEntriesResponse answer) -> {
-        if (answer.success()) {
-          agreed(answer);
+      case Event.Received(Message.AppendEntriesResponse response) -> {
+        if (response.success()) {
+          onMatch(response);
         } else {
-          refusals.put(answer.from(), answer);
+          rejections.put(response.from(), response);
         }
       }
       case Event.SnapshotTaken taken ->
-          say.accept("Took a snapshot through index " + taken.meta().index() + ".");
+          output.accept("Took a snapshot through index " + taken.meta().index() + ".");
       case Event.SnapshotSent sent ->
-          say.accept(
+          output.accept(
               address(sent.to())
                   + (sent.arrived() ? " received the snapshot" : " did not receive the snapshot")
                   + " through index "
@@ -107,14 +107,14 @@ public final class Narrator implements NodeObserver {
     }
   }
 
-  private void agreed(Message.AppendEntriesResponse answer) {
-    Walk walk = walks.get(answer.from());
-    if (walk != null && walk.prevLogIndex() == answer.prevLogIndex()) {
-      walks.remove(answer.from());
-      say.accept(
-          address(answer.from())
+  private void onMatch(Message.AppendEntriesResponse response) {
+    Probe walk = probes.get(response.from());
+    if (walk != null && walk.prevLogIndex() == response.prevLogIndex()) {
+      probes.remove(response.from());
+      output.accept(
+          address(response.from())
               + MATCHES
-              + answer.prevLogIndex()
+              + response.prevLogIndex()
               + " after "
               + walk.probes()
               + " probes; sending the later entries.");
@@ -123,9 +123,9 @@ public final class Narrator implements NodeObserver {
 
   private void note(Effect effect, boolean installed) {
     switch (effect) {
-      case Effect.Send(Message.AppendEntries question) -> asked(question);
+      case Effect.Send(Message.AppendEntries request) -> onAppendEntriesSent(request);
       case Effect.SendSnapshot send ->
-          say.accept(
+          output.accept(
               SENDS
                   + address(send.to())
                   + ", which needs discarded entries; the snapshot ends at index "
@@ -133,7 +133,7 @@ public final class Narrator implements NodeObserver {
                   + ".");
       case Effect.RoleChanged changed -> {
         if (changed.role() != RoleName.LEADER) {
-          walks.clear();
+          probes.clear();
         }
       }
       case Effect.Persist write -> written(write, installed);
@@ -141,29 +141,29 @@ public final class Narrator implements NodeObserver {
     }
   }
 
-  private void asked(Message.AppendEntries question) {
-    long to = question.to();
-    Message.AppendEntriesResponse refusal = refusals.get(to);
-    if (refusal == null || question.prevLogIndex() >= refusal.prevLogIndex()) {
+  private void onAppendEntriesSent(Message.AppendEntries request) {
+    long to = request.to();
+    Message.AppendEntriesResponse rejection = rejections.get(to);
+    if (rejection == null || request.prevLogIndex() >= rejection.prevLogIndex()) {
       return;
     }
-    Walk before = walks.get(to);
-    walks.put(to, new Walk(question.prevLogIndex(), before == null ? 2 : before.probes() + 1));
-    say.accept(
+    Probe before = probes.get(to);
+    probes.put(to, new Probe(request.prevLogIndex(), before == null ? 2 : before.probes() + 1));
+    output.accept(
         address(to)
             + " rejected AppendEntries with prevLogIndex "
-            + refusal.prevLogIndex()
+            + rejection.prevLogIndex()
             + STEP
-            + (refusal.prevLogIndex() + 1)
+            + (rejection.prevLogIndex() + 1)
             + " -> "
-            + (question.prevLogIndex() + 1)
+            + (request.prevLogIndex() + 1)
             + ".");
-    refusals.remove(to);
+    rejections.remove(to);
   }
 
   private void written(Effect.Persist write, boolean installed) {
     if (write.start() != null && !installed) {
-      say.accept(COMPACTED + write.start().index() + ".");
+      output.accept(COMPACTED + write.start().index() + ".");
     }
     List<Entry> entries = write.entries();
     if (entries.isEmpty()) {
@@ -171,7 +171,7 @@ public final class Narrator implements NodeObserver {
     }
     long first = entries.getFirst().index();
     if (first <= lastIndex && !installed) {
-      say.accept("Entries " + first + " to " + lastIndex + CONFLICT);
+      output.accept("Entries " + first + " to " + lastIndex + CONFLICT);
     }
     lastIndex = entries.getLast().index();
   }

@@ -60,30 +60,30 @@ public final class SingleStepBacktracking implements Transport {
   }
 
   private PeerMessage changed(long from, PeerMessage message) {
-    return message instanceof PeerMessage.Consensus(Message.AppendEntriesResponse answer)
-            && !answer.success()
-        ? new PeerMessage.Consensus(changed(from, answer))
+    return message instanceof PeerMessage.Consensus(Message.AppendEntriesResponse response)
+            && !response.success()
+        ? new PeerMessage.Consensus(changed(from, response))
         : message;
   }
 
-  private Message changed(long from, Message.AppendEntriesResponse answer) {
+  private Message changed(long from, Message.AppendEntriesResponse response) {
     long nowNanos = clock.nanos();
     Long before = steppedNanos.get(from);
     boolean steps = before == null || nowNanos - before >= pauseNanos;
     if (steps) {
       steppedNanos.put(from, nowNanos);
     }
-    long asked = steps ? answer.prevLogIndex() : 0;
+    long prevLogIndex = steps ? response.prevLogIndex() : 0;
     return new Message.AppendEntriesResponse(
-        answer.from(),
-        answer.to(),
-        answer.term(),
-        answer.round(),
+        response.from(),
+        response.to(),
+        response.term(),
+        response.round(),
         false,
-        asked,
+        prevLogIndex,
         0,
         ANY_TERM,
-        Math.max(0, asked - 1));
+        Math.max(0, prevLogIndex - 1));
   }
 
   @Override

@@ -26,7 +26,7 @@ final class AtomicFile {
    */
 
   /** The suffix of temporary files. One that is left behind after a kill is safe to delete. */
-  static final String UNFINISHED_SUFFIX = ".unfinished";
+  static final String TEMP_SUFFIX = ".unfinished";
 
   /** The attributes that reveal a change to a file. */
   private record Stamp(@Nullable Object key, long bytes, FileTime changed) {
@@ -37,12 +37,12 @@ final class AtomicFile {
   }
 
   private final Path path;
-  private final Path unfinished;
+  private final Path temp;
   private @Nullable Stamp expected;
 
   AtomicFile(Path path) {
     this.path = path;
-    this.unfinished = path.resolveSibling(path.getFileName() + UNFINISHED_SUFFIX);
+    this.temp = path.resolveSibling(path.getFileName() + TEMP_SUFFIX);
   }
 
   Path path() {
@@ -54,14 +54,14 @@ final class AtomicFile {
    * expected one.
    */
   void open() throws IOException {
-    Files.deleteIfExists(unfinished);
+    Files.deleteIfExists(temp);
     expected = Files.exists(path) ? Stamp.of(path) : null;
   }
 
   void replace(ByteBuffer content) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
-            unfinished,
+            temp,
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -69,9 +69,8 @@ final class AtomicFile {
         channel.write(content);
       }
     }
-    Stamp stamp = Stamp.of(unfinished);
-    Files.move(
-        unfinished, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Stamp stamp = Stamp.of(temp);
+    Files.move(temp, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     expected = stamp;
   }
 

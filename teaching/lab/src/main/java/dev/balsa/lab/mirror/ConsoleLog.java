@@ -27,7 +27,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
    */
 
   /** The maximum number of queued lines. Further lines are dropped and counted. */
-  static final int WAITING_MAX = 10_000;
+  static final int QUEUED_LINES_MAX = 10_000;
 
   private sealed interface Task {
     record Append(Path file, String text) implements Task {}
@@ -38,7 +38,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
   private final ConsoleWording wording;
   private final List<Path> files;
   private final Layout layout;
-  private final LinkedBlockingQueue<Task> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
+  private final LinkedBlockingQueue<Task> waiting = new LinkedBlockingQueue<>(QUEUED_LINES_MAX);
   private final Thread thread;
   private long leader;
   private boolean hadLeader;
@@ -85,31 +85,31 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
       return;
     }
     if (member != HardState.NONE && leader != HardState.NONE) {
-      say(wording.leader(null, HardState.NONE, false));
+      enqueue(wording.leader(null, HardState.NONE, false));
     }
     leader = member;
     String address = member == HardState.NONE ? null : layout.address(member);
-    say(wording.leader(address, member, !hadLeader));
+    enqueue(wording.leader(address, member, !hadLeader));
     hadLeader = hadLeader || address != null;
   }
 
   /** Logs that the demo client has written the variable. */
   public synchronized void done(String variable) {
-    say(wording.done(variable));
+    enqueue(wording.done(variable));
   }
 
   /** Logs a line of text. */
-  public synchronized void tell(String text) {
-    say(List.of(new ConsoleWording.Line(0, text)));
+  public synchronized void info(String text) {
+    enqueue(List.of(new ConsoleWording.Line(0, text)));
   }
 
   /** Logs a warning and also prints it to standard error. */
   public synchronized void warn(String text) {
     System.err.println(text);
-    say(List.of(new ConsoleWording.Line(0, text)));
+    enqueue(List.of(new ConsoleWording.Line(0, text)));
   }
 
-  private void say(List<ConsoleWording.Line> lines) {
+  private void enqueue(List<ConsoleWording.Line> lines) {
     for (ConsoleWording.Line line : lines) {
       if (!closed && !waiting.offer(new Task.Append(files.get(line.file()), line.text()))) {
         dropped++;
@@ -118,20 +118,20 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
   }
 
   private void run() {
-    boolean complained = false;
+    boolean warned = false;
     while (true) {
       try {
         if (!(waiting.take() instanceof Task.Append(Path file, String text))) {
           return;
         }
         append(file, text);
-        complained = false;
+        warned = false;
       } catch (InterruptedException stop) {
         return;
       } catch (UncheckedIOException failed) {
-        if (!complained) {
+        if (!warned) {
           System.err.println(failed.getMessage());
-          complained = true;
+          warned = true;
         }
       }
     }

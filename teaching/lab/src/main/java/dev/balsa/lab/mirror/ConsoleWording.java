@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The wording of a node's messages and the files that they are written to. */
 public enum ConsoleWording {
   /** One file, {@code nodeK_CUSTOMLOG.log}. */
-  STANDARD {
+  DEFAULT {
     @Override
     public List<Path> files(Layout layout, long node) {
       return List.of(layout.customLog(node));
@@ -35,8 +35,8 @@ public enum ConsoleWording {
     @Override
     public List<Path> files(Layout layout, long node) {
       return List.of(
-          layout.folder().resolve("task2_node" + node + ".txt"),
-          layout.folder().resolve("task3_node" + node + ".txt"));
+          layout.directory().resolve("task2_node" + node + ".txt"),
+          layout.directory().resolve("task3_node" + node + ".txt"));
     }
 
     @Override
@@ -84,7 +84,7 @@ public enum ConsoleWording {
    */
   public static ConsoleWording named(String name) {
     return switch (name) {
-      case "standard" -> STANDARD;
+      case "standard" -> DEFAULT;
       case "2021" -> EDITION_2021;
       default ->
           throw new IllegalArgumentException(
@@ -94,6 +94,6 @@ public enum ConsoleWording {
 
   /** Returns the command-line name of this wording. */
   public String label() {
-    return this == STANDARD ? "standard" : "2021";
+    return this == DEFAULT ? "standard" : "2021";
   }
 }

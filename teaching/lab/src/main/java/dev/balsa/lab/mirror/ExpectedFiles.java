@@ -33,7 +33,7 @@ public record ExpectedFiles(String log, String storage, String state) {
       List<Entry> entries,
       List<Entry> committed,
       LongFunction<String> addressOf) {
-    MirrorState mirrorState = new MirrorState(MirrorSettings.STANDARD, hardState, addressOf);
+    MirrorState mirrorState = new MirrorState(MirrorSettings.DEFAULT, hardState, addressOf);
     mirrorState.fold(new MirrorUpdate.Durable(null, null, entries));
     Sessions machine = new Sessions(new Store());
     for (Entry entry : committed) {

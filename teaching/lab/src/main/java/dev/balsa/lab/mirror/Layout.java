@@ -14,11 +14,11 @@ import java.util.stream.LongStream;
  * The directory, file names and addresses of a lab cluster. Node k listens on {@code
  * 127.0.0.1:(basePort+k-1)}.
  *
- * @param folder the working directory
+ * @param directory the working directory
  * @param size the number of nodes, 1 to {@value #SIZE_MAX}
  * @param basePort the peer port of node 1, 1,024 to 64,000
  */
-public record Layout(Path folder, int size, int basePort) {
+public record Layout(Path directory, int size, int basePort) {
   /** The maximum number of nodes. */
   public static final int SIZE_MAX = 9;
 
@@ -84,15 +84,15 @@ public record Layout(Path folder, int size, int basePort) {
   public MirrorFiles mirrors(long node) {
     String stem = address(node).replace(':', '_');
     return new MirrorFiles(
-        folder.resolve(stem + ".log"),
-        folder.resolve(stem + ".storage"),
-        folder.resolve(stem + ".state_machine"),
+        directory.resolve(stem + ".log"),
+        directory.resolve(stem + ".storage"),
+        directory.resolve(stem + ".state_machine"),
         hidden("node" + node + ".shown"));
   }
 
   /** Returns the path of a node's console log in the default wording. */
   public Path customLog(long node) {
-    return folder.resolve("node" + node + "_CUSTOMLOG.log");
+    return directory.resolve("node" + node + "_CUSTOMLOG.log");
   }
 
   /**
@@ -100,21 +100,21 @@ public record Layout(Path folder, int size, int basePort) {
    * incarnations.
    */
   public Path transcript(long node) {
-    return folder.resolve("node" + node + "_TRANSCRIPT.ndjson");
+    return directory.resolve("node" + node + "_TRANSCRIPT.ndjson");
   }
 
   /** Returns the data directory of a node. */
   public Path store(long node) {
-    return folder.resolve("node" + node);
+    return directory.resolve("node" + node);
   }
 
   /** Returns the path of an internal file. */
   public Path hidden(String name) {
-    return folder.resolve(HIDDEN).resolve(name);
+    return directory.resolve(HIDDEN).resolve(name);
   }
 
   /** Returns a copy with the given directory. */
-  public Layout in(Path otherFolder) {
-    return new Layout(otherFolder, size, basePort);
+  public Layout in(Path otherDirectory) {
+    return new Layout(otherDirectory, size, basePort);
   }
 }

@@ -34,7 +34,7 @@ final class LogLines {
   }
 
   /** Removes the entries at and after the given index. */
-  void cutFrom(long index) {
+  void truncateFrom(long index) {
     while (!lines.isEmpty() && lines.getLast().index() >= index) {
       forget(lines.removeLast());
     }
@@ -44,7 +44,7 @@ final class LogLines {
    * Removes the entries that a snapshot covers. Later entries are kept only if the log contained
    * the snapshot's last entry.
    */
-  void beginAfter(long index, long term) {
+  void compactThrough(long index, long term) {
     boolean held = lines.isEmpty() || lines.getFirst().index() > index;
     while (!lines.isEmpty() && lines.getFirst().index() <= index) {
       Line line = lines.removeFirst();
@@ -52,7 +52,7 @@ final class LogLines {
       held = line.index() == index && line.term() == term;
     }
     if (!held) {
-      cutFrom(0);
+      truncateFrom(0);
     }
   }
 

@@ -18,7 +18,7 @@ public record MirrorSettings(
   private static final int GIB = 1 << 30;
 
   /** The defaults: 10,000 lines, 8 MiB per file, 32 MiB queued, and a check every 500 ms. */
-  public static final MirrorSettings STANDARD = new MirrorSettings(10_000, 8 * MIB, 32 * MIB, 500);
+  public static final MirrorSettings DEFAULT = new MirrorSettings(10_000, 8 * MIB, 32 * MIB, 500);
 
   /**
    * Validates the limits.

@@ -53,7 +53,7 @@ final class MirrorState {
           storageChanged = true;
         }
         if (start != null) {
-          lines.beginAfter(start.index(), start.term());
+          lines.compactThrough(start.index(), start.term());
           logChanged = true;
         }
         if (!entries.isEmpty()) {
@@ -66,7 +66,7 @@ final class MirrorState {
           appliedIndex = entry.index();
           if (entry.kind() == EntryKind.COMMAND) {
             StateChanges.apply(entry.payload(), result, state);
-            state.commandEnds();
+            state.endCommand();
           }
           stateChanged = true;
         }
@@ -80,7 +80,7 @@ final class MirrorState {
   }
 
   private void append(List<Entry> entries) {
-    lines.cutFrom(entries.getFirst().index());
+    lines.truncateFrom(entries.getFirst().index());
     for (Entry entry : entries) {
       if (entry.kind() == EntryKind.COMMAND && CommandText.isRequest(entry.payload())) {
         lines.add(entry.index(), entry.term(), CommandText.json(entry.payload()));

@@ -38,12 +38,12 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
    * has reflected is written to a separate file first, and older states are skipped.
    */
 
-  private static final int REST_FACTOR = 9;
-  private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final int SLEEP_FACTOR = 9;
+  private static final long SLEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final MirrorSettings settings;
-  private final Consumer<String> complaints;
+  private final Consumer<String> warnings;
   private final AtomicFile logFile;
   private final AtomicFile storageFile;
   private final AtomicFile stateFile;
@@ -55,24 +55,24 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   private final Condition finished = inboxLock.newCondition();
   private List<MirrorUpdate> inbox = new ArrayList<>();
   private long inboxBytes;
-  private long asked;
-  private long served;
+  private long flushesRequested;
+  private long flushesCompleted;
   private boolean closing;
 
   private final ReentrantLock foldLock = new ReentrantLock();
   private final MirrorState mirrorState;
 
   private long shownIndex;
-  private boolean complained;
+  private boolean warned;
 
   private Mirrors(
       MirrorFiles files,
       MirrorSettings settings,
       HardState hardState,
       LongFunction<String> addressOf,
-      Consumer<String> complaints) {
+      Consumer<String> warnings) {
     this.settings = settings;
-    this.complaints = complaints;
+    this.warnings = warnings;
     this.logFile = new AtomicFile(files.log());
     this.storageFile = new AtomicFile(files.storage());
     this.stateFile = new AtomicFile(files.state());
@@ -86,7 +86,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
    *
    * @param recovered the entries in the store, oldest first; only the most recent are needed
    * @param addressOf maps a member ID to its address
-   * @param complaints receives a warning, on the mirrors' thread, if a file was changed by another
+   * @param warnings receives a warning, on the mirrors' thread, if a file was changed by another
    *     process or cannot be written
    * @throws IOException if a file cannot be written
    */
@@ -96,9 +96,9 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
       HardState hardState,
       List<Entry> recovered,
       LongFunction<String> addressOf,
-      Consumer<String> complaints)
+      Consumer<String> warnings)
       throws IOException {
-    Mirrors mirrors = new Mirrors(files, settings, hardState, addressOf, complaints);
+    Mirrors mirrors = new Mirrors(files, settings, hardState, addressOf, warnings);
     mirrors.open(recovered);
     mirrors.thread.start();
     return mirrors;
@@ -175,9 +175,9 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
     long nanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     inboxLock.lock();
     try {
-      long ticket = ++asked;
+      long ticket = ++flushesRequested;
       arrived.signal();
-      while (served < ticket) {
+      while (flushesCompleted < ticket) {
         if (nanos <= 0 || !thread.isAlive()) {
           return false;
         }
@@ -216,11 +216,11 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
       inboxLock.lock();
       try {
         long wait = nextLook - System.nanoTime();
-        while (inbox.isEmpty() && asked == served && !closing && wait > 0) {
+        while (inbox.isEmpty() && flushesRequested == flushesCompleted && !closing && wait > 0) {
           wait = arrived.awaitNanos(wait);
         }
         last = closing;
-        ticket = asked;
+        ticket = flushesRequested;
       } catch (InterruptedException stop) {
         return;
       } finally {
@@ -229,20 +229,20 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
       long begun = System.nanoTime();
       try {
         if (begun >= nextLook) {
-          lookForTampering();
+          checkForTampering();
           nextLook = System.nanoTime() + watchNanos;
         }
         foldInbox();
         write();
-        complained = false;
+        warned = false;
         finish(ticket);
-        rest(Math.min(REST_FACTOR * (System.nanoTime() - begun), REST_NANOS_MAX));
+        sleep(Math.min(SLEEP_FACTOR * (System.nanoTime() - begun), SLEEP_NANOS_MAX));
       } catch (IOException failed) {
-        if (!complained) {
-          complaints.accept("Cannot write the mirror files (the store is not affected): " + failed);
-          complained = true;
+        if (!warned) {
+          warnings.accept("Cannot write the mirror files (the store is not affected): " + failed);
+          warned = true;
         }
-        rest(RETRY_NANOS);
+        sleep(RETRY_NANOS);
       }
     }
   }
@@ -250,14 +250,14 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
   private void finish(long ticket) {
     inboxLock.lock();
     try {
-      served = ticket;
+      flushesCompleted = ticket;
       finished.signalAll();
     } finally {
       inboxLock.unlock();
     }
   }
 
-  private void rest(long nanos) {
+  private void sleep(long nanos) {
     inboxLock.lock();
     try {
       while (nanos > 0 && !closing) {
@@ -330,11 +330,11 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private void lookForTampering() throws IOException {
+  private void checkForTampering() throws IOException {
     for (AtomicFile file : List.of(logFile, storageFile, stateFile)) {
       String what = file.tampered();
       if (what != null) {
-        complaints.accept(
+        warnings.accept(
             file.path().toAbsolutePath().normalize()
                 + " was "
                 + what

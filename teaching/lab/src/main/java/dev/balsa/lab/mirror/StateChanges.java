@@ -23,8 +23,8 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TickResponse;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.node.sessions.SessionAnswer;
 import dev.balsa.node.sessions.SessionCommand;
+import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.server.text.CommandText;
 import java.util.List;
 
@@ -51,7 +51,7 @@ final class StateChanges {
   }
 
   private static void applyOnce(Bytes command, Bytes result, StateFields fields) {
-    if (SessionAnswer.decode(result) instanceof SessionAnswer.Done done && !done.repeated()) {
+    if (SessionResult.decode(result) instanceof SessionResult.Done done && !done.repeated()) {
       apply(Commands.decode(command).request(), Commands.decodeResponse(done.result()), fields);
     }
   }
@@ -61,8 +61,8 @@ final class StateChanges {
       return;
     }
     switch (request) {
-      case LeaseRevokeRequest revoke -> fields.leasesEnded(List.of(revoke.id()));
-      case TickRequest tick -> fields.leasesEnded(response.as(TickResponse.class).expired());
+      case LeaseRevokeRequest revoke -> fields.removeLeases(List.of(revoke.id()));
+      case TickRequest tick -> fields.removeLeases(response.as(TickResponse.class).expired());
       case ControlRequest control -> {}
       case PutRequest put -> {
         if (!put.ignoreValue()) {

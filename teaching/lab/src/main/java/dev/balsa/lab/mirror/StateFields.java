@@ -61,7 +61,7 @@ final class StateFields {
   }
 
   /** Removes the keys of leases that have expired or were revoked. */
-  void leasesEnded(List<Long> ids) {
+  void removeLeases(List<Long> ids) {
     if (!ids.isEmpty()) {
       Set<Long> ended = Set.copyOf(ids);
       removeIf(key -> ended.contains(leases.getOrDefault(key, 0L)));
@@ -72,7 +72,7 @@ final class StateFields {
    * Completes a command. The keys that it created are sorted, because a snapshot does not record
    * their relative creation order.
    */
-  void commandEnds() {
+  void endCommand() {
     if (created.size() > 1) {
       created.sort(null);
       for (Bytes key : created) {

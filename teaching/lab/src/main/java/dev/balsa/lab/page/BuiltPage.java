@@ -36,8 +36,8 @@ public final class BuiltPage {
       throw new IOException(
           "This jar does not include the page. Run ./balsa page in a checkout of Balsa.");
     }
-    Path folder = Files.createTempDirectory("balsa-page");
-    Path copy = folder.resolve("index.html");
+    Path directory = Files.createTempDirectory("balsa-page");
+    Path copy = directory.resolve("index.html");
     try {
       int code =
           new ProcessBuilder(launcher, "page", "--write", copy.toString())
@@ -52,7 +52,7 @@ public final class BuiltPage {
       return Files.readAllBytes(copy);
     } finally {
       Files.deleteIfExists(copy);
-      Files.delete(folder);
+      Files.delete(directory);
     }
   }
 

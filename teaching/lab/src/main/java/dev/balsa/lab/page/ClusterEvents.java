@@ -69,7 +69,7 @@ public final class ClusterEvents implements AutoCloseable {
   private final AtomicBoolean closing = new AtomicBoolean();
   private final List<String> lines = new ArrayList<>();
   private volatile boolean reportsSilence;
-  private long forgotten;
+  private long discarded;
   private long releasedNanos;
   private @Nullable String failure;
 
@@ -206,7 +206,7 @@ public final class ClusterEvents implements AutoCloseable {
         EventsResponse response = events.next(Duration.ofMillis(POLL_MILLIS));
         for (String line : response == null ? List.<String>of() : response.getLinesList()) {
           if (isFirst) {
-            merger.begins(member);
+            merger.streamStarted(member);
             isFirst = false;
           }
           heardNanos.put(member, System.nanoTime());
@@ -224,7 +224,7 @@ public final class ClusterEvents implements AutoCloseable {
       MemberStatus status = status(port);
       statuses.put(member, status);
       stopped.remove(member);
-      if (!merger.tellsState(member)) {
+      if (!merger.reportsState(member)) {
         add("state", member, StatusLines.state(status));
       }
       add("facts", member, StatusLines.facts(status, merger.shiftNanos(member)));
@@ -278,11 +278,11 @@ public final class ClusterEvents implements AutoCloseable {
   /**
    * Adds the event that a member has stopped.
    *
-   * @param why {@code killed}, {@code interrupted}, or {@code silent} if the reason is unknown
+   * @param reason {@code killed}, {@code interrupted}, or {@code silent} if the reason is unknown
    */
-  void stopped(long member, String why) {
+  void stopped(long member, String reason) {
     stopped.add(member);
-    add("stopped", member, Recording.JSON.createObjectNode().put("why", why));
+    add("stopped", member, Recording.JSON.createObjectNode().put("why", reason));
   }
 
   /** Adds an event that no member can report. */
@@ -293,7 +293,7 @@ public final class ClusterEvents implements AutoCloseable {
   /** Adds several events with the same time, so that the page never shows only some of them. */
   void add(String kind, long member, List<ObjectNode> events) {
     long nanos = System.nanoTime();
-    events.forEach(fields -> merger.tell(kind, member, fields, nanos));
+    events.forEach(fields -> merger.add(kind, member, fields, nanos));
   }
 
   /** Does nothing after {@link #close}, when the periodic thread may still make one last call. */
@@ -310,7 +310,7 @@ public final class ClusterEvents implements AutoCloseable {
     if (lines.size() > linesKept) {
       int surplus = lines.size() - linesKept / 4 * 3;
       lines.subList(0, surplus).clear();
-      forgotten += surplus;
+      discarded += surplus;
     }
     notifyAll();
     if (file != null && failure == null) {
@@ -334,17 +334,17 @@ public final class ClusterEvents implements AutoCloseable {
    * @param next the position at which to continue
    * @param nanos all events up to this time have been delivered
    */
-  record Portion(List<String> lines, long next, long nanos) {}
+  record Batch(List<String> lines, long next, long nanos) {}
 
   /** Returns the lines from a position on. If there are none, waits for the next release. */
-  synchronized Portion from(long place) throws InterruptedException {
+  synchronized Batch from(long position) throws InterruptedException {
     long before = releasedNanos;
-    while (place >= forgotten + lines.size() && releasedNanos == before) {
+    while (position >= discarded + lines.size() && releasedNanos == before) {
       wait();
     }
-    long next = forgotten + lines.size();
-    int first = (int) (Math.max(place, forgotten) - forgotten);
-    return new Portion(List.copyOf(lines.subList(first, lines.size())), next, releasedNanos);
+    long next = discarded + lines.size();
+    int first = (int) (Math.max(position, discarded) - discarded);
+    return new Batch(List.copyOf(lines.subList(first, lines.size())), next, releasedNanos);
   }
 
   /** Returns why the recording is incomplete, or null if it is complete. */

@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
  * @param members the voters and learners, each with its client address if that was among those
  *     queried
  * @param clusters the cluster ID for each address that responded
- * @param silent the error for each address that did not respond
+ * @param unreachable the error for each address that did not respond
  */
 public record ClusterSearch(
     List<ObservedMember> members,
     Map<InetSocketAddress, String> clusters,
-    Map<InetSocketAddress, String> silent) {
+    Map<InetSocketAddress, String> unreachable) {
   /**
    * Queries all addresses concurrently.
    *
@@ -41,18 +41,19 @@ public record ClusterSearch(
    */
   public static ClusterSearch among(
       List<InetSocketAddress> ports, Function<InetSocketAddress, EtcdClient> clients) {
-    Map<InetSocketAddress, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
+    Map<InetSocketAddress, CompletableFuture<MemberStatus>> requests = new LinkedHashMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (InetSocketAddress port : ports) {
-        asked.put(port, CompletableFuture.supplyAsync(() -> ask(port, clients), threads));
+        requests.put(
+            port, CompletableFuture.supplyAsync(() -> requestStatus(port, clients), threads));
       }
     }
     Map<InetSocketAddress, String> clusters = new LinkedHashMap<>();
     Map<InetSocketAddress, String> silent = new LinkedHashMap<>();
-    Map<Long, InetSocketAddress> places = new HashMap<>();
+    Map<Long, InetSocketAddress> clientAddresses = new HashMap<>();
     Membership newest = Membership.newBuilder().setIndex(-1).build();
     InetSocketAddress source = null;
-    for (Map.Entry<InetSocketAddress, CompletableFuture<MemberStatus>> each : asked.entrySet()) {
+    for (Map.Entry<InetSocketAddress, CompletableFuture<MemberStatus>> each : requests.entrySet()) {
       InetSocketAddress port = each.getKey();
       if (each.getValue().isCompletedExceptionally()) {
         Throwable failure = each.getValue().exceptionNow();
@@ -63,7 +64,7 @@ public record ClusterSearch(
       }
       MemberStatus status = each.getValue().join();
       clusters.put(port, status.getCluster());
-      places.putIfAbsent(MemberId.number(status.getMember()), port);
+      clientAddresses.putIfAbsent(MemberId.number(status.getMember()), port);
       if (status.getMembers().getIndex() > newest.getIndex()
           && status.getMembers().getMembersCount() > 0) {
         newest = status.getMembers();
@@ -74,7 +75,7 @@ public record ClusterSearch(
       return new ClusterSearch(List.of(), clusters, silent);
     }
     try (EtcdClient client = clients.apply(source)) {
-      return new ClusterSearch(members(client, newest, places), clusters, silent);
+      return new ClusterSearch(members(client, newest, clientAddresses), clusters, silent);
     }
   }
 
@@ -82,10 +83,10 @@ public record ClusterSearch(
    * Adds their names to a list of members. A member without a name, for example one that has not
    * started yet, is shown by its ID: in hexadecimal, as by etcdctl, if etcd's API generated it.
    *
-   * @param places the known client addresses by member ID
+   * @param clientAddresses the known client addresses by member ID
    */
   static List<ObservedMember> members(
-      EtcdClient client, Membership list, Map<Long, InetSocketAddress> places) {
+      EtcdClient client, Membership list, Map<Long, InetSocketAddress> clientAddresses) {
     Map<Long, String> names;
     try {
       names =
@@ -106,12 +107,13 @@ public record ClusterSearch(
         name = id <= MemberId.NUMBER_MAX ? Long.toString(id) : Long.toHexString(id);
       }
       boolean isLearner = row.getKind().equals("learner") || row.getKind().equals("catching-up");
-      members.put(id, new ObservedMember(id, name, row.getAddress(), isLearner, places.get(id)));
+      members.put(
+          id, new ObservedMember(id, name, row.getAddress(), isLearner, clientAddresses.get(id)));
     }
     return List.copyOf(members.values());
   }
 
-  private static MemberStatus ask(
+  private static MemberStatus requestStatus(
       InetSocketAddress port, Function<InetSocketAddress, EtcdClient> clients) {
     try (EtcdClient client = clients.apply(port)) {
       return client.call(AdminRpc.STATUS, MemberStatusRequest.getDefaultInstance());

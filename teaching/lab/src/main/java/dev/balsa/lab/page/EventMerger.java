@@ -84,12 +84,12 @@ public final class EventMerger {
   /** The state of one member's event stream. */
   private static final class Stream {
     private long latestNanos = Long.MIN_VALUE;
-    private long toldUntilNanos = Long.MIN_VALUE;
+    private long deliveredUntilNanos = Long.MIN_VALUE;
     private long shiftNanos;
     private long dropped;
     private long second;
     private int inSecond;
-    private boolean tellsState;
+    private boolean reportsState;
     private boolean begun;
     private ObjectNode state = Recording.JSON.createObjectNode();
     private long stateNanos;
@@ -123,11 +123,11 @@ public final class EventMerger {
    * Called when a member's stream starts or restarts. Lines that it has already delivered will be
    * skipped.
    */
-  synchronized void begins(long member) {
+  synchronized void streamStarted(long member) {
     Stream stream = stream(member);
     stream.begun = true;
     stream.state = Recording.JSON.createObjectNode();
-    stream.toldUntilNanos = stream.latestNanos;
+    stream.deliveredUntilNanos = stream.latestNanos;
   }
 
   private Stream stream(long member) {
@@ -151,7 +151,7 @@ public final class EventMerger {
     }
     long own = json.path("nanos").asLong();
     List<String> names = KINDS.get(kind);
-    if (names == null || own <= stream.toldUntilNanos) {
+    if (names == null || own <= stream.deliveredUntilNanos) {
       return;
     }
     if (stream.latestNanos == Long.MIN_VALUE) {
@@ -167,12 +167,12 @@ public final class EventMerger {
     if (nanos < nowNanos - HISTORY_NANOS || nanos <= skippedUntilNanos) {
       return;
     }
-    if (!RARE.contains(kind) && isTooMuch(stream, nanos)) {
+    if (!RARE.contains(kind) && exceedsRateLimit(stream, nanos)) {
       stream.dropped++;
       return;
     }
     if (stream.dropped > 0) {
-      tell(
+      add(
           "dropped",
           member,
           Recording.JSON
@@ -184,10 +184,10 @@ public final class EventMerger {
     }
     ObjectNode fields = fields(json, names);
     if (kind.equals("state")) {
-      stream.tellsState = true;
+      stream.reportsState = true;
       // A reader that connects after a restart has missed the writes that produced these entries.
       if (!json.path("entries").isEmpty()) {
-        tell("log", member, fields(json, List.of("entries")), nanos);
+        add("log", member, fields(json, List.of("entries")), nanos);
       }
       // Skip duplicates: every heartbeat changes a deadline that is not among these fields.
       if (fields.equals(stream.state) && nanos < stream.stateNanos + SECOND_NANOS) {
@@ -211,7 +211,7 @@ public final class EventMerger {
     }
   }
 
-  private static boolean isTooMuch(Stream stream, long nanos) {
+  private static boolean exceedsRateLimit(Stream stream, long nanos) {
     long second = nanos / SECOND_NANOS;
     if (second != stream.second) {
       stream.second = second;
@@ -243,7 +243,7 @@ public final class EventMerger {
   }
 
   /** Adds an event that no member can report, such as that its process was killed. */
-  synchronized void tell(String kind, long member, ObjectNode fields, long nanos) {
+  synchronized void add(String kind, long member, ObjectNode fields, long nanos) {
     held.add(new EventLine(nanos, order++, kind, member, "", fields));
   }
 
@@ -326,8 +326,8 @@ public final class EventMerger {
   }
 
   /** Returns whether the member's own stream reports its state once per second. */
-  synchronized boolean tellsState(long member) {
-    return stream(member).tellsState;
+  synchronized boolean reportsState(long member) {
+    return stream(member).reportsState;
   }
 
   /**

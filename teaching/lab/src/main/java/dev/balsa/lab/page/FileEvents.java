@@ -78,7 +78,7 @@ final class FileEvents {
       }
       for (ConsoleWording wording : ConsoleWording.values()) {
         for (Path path : wording.files(layout, node)) {
-          files.add(new WatchedFile(node, path, wording == ConsoleWording.STANDARD));
+          files.add(new WatchedFile(node, path, wording == ConsoleWording.DEFAULT));
         }
       }
     }

@@ -56,7 +56,7 @@ public final class Observation implements AutoCloseable {
         new ClusterEvents(
             variable,
             members,
-            lock == null ? null : layout.folder().resolve(Recording.FILE),
+            lock == null ? null : layout.directory().resolve(Recording.FILE),
             linesKept,
             port -> new EtcdClient(port, TIMEOUTS));
     this.processes = new ProcessEvents(layout, cluster, events);

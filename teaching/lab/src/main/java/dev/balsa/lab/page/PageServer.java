@@ -83,7 +83,7 @@ public final class PageServer implements AutoCloseable {
     this.server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.setExecutor(threads);
     server.start();
   }
@@ -94,7 +94,7 @@ public final class PageServer implements AutoCloseable {
     return URI.create(source == null ? address : address + "#key=" + key);
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       Headers headers = exchange.getResponseHeaders();
       headers.set("X-Content-Type-Options", "nosniff");
@@ -128,13 +128,13 @@ public final class PageServer implements AutoCloseable {
   }
 
   private void page(HttpExchange exchange) throws IOException {
-    boolean asksForHead = exchange.getRequestMethod().equals("HEAD");
-    if (!asksForHead && !isAllowed(exchange, "GET")) {
+    boolean isHead = exchange.getRequestMethod().equals("HEAD");
+    if (!isHead && !isAllowed(exchange, "GET")) {
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", "text/html; charset=utf-8");
-    exchange.sendResponseHeaders(OK, asksForHead ? NO_BODY : page.length);
-    if (!asksForHead) {
+    exchange.sendResponseHeaders(OK, isHead ? NO_BODY : page.length);
+    if (!isHead) {
       exchange.getResponseBody().write(page);
     }
   }
@@ -147,19 +147,19 @@ public final class PageServer implements AutoCloseable {
     return false;
   }
 
-  private boolean knowsKey(HttpExchange exchange) throws IOException {
+  private boolean checkKey(HttpExchange exchange) throws IOException {
     String given = exchange.getRequestHeaders().getFirst(KEY_HEADER);
     if (given != null && MessageDigest.isEqual(given.getBytes(UTF_8), key.getBytes(UTF_8))) {
       return true;
     }
-    say(
+    sendText(
         exchange,
         FORBIDDEN,
         "This page belongs to an earlier run. Open the most recently printed URL.");
     return false;
   }
 
-  private static void say(HttpExchange exchange, int status, String text) throws IOException {
+  private static void sendText(HttpExchange exchange, int status, String text) throws IOException {
     byte[] bytes = text.getBytes(UTF_8);
     exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
     exchange.sendResponseHeaders(status, bytes.length);
@@ -167,7 +167,7 @@ public final class PageServer implements AutoCloseable {
   }
 
   private void events(HttpExchange exchange) throws IOException {
-    if (!isAllowed(exchange, "GET") || !knowsKey(exchange)) {
+    if (!isAllowed(exchange, "GET") || !checkKey(exchange)) {
       return;
     }
     Headers headers = exchange.getResponseHeaders();
@@ -193,7 +193,7 @@ public final class PageServer implements AutoCloseable {
     out.write((events.head() + "\n").getBytes(UTF_8));
     try {
       for (long place = 0; ; ) {
-        ClusterEvents.Portion portion = events.from(place);
+        ClusterEvents.Batch portion = events.from(place);
         StringBuilder text = new StringBuilder();
         portion.lines().forEach(line -> text.append(line).append('\n'));
         text.append(
@@ -213,11 +213,11 @@ public final class PageServer implements AutoCloseable {
   }
 
   private void act(HttpExchange exchange) throws IOException {
-    if (!isAllowed(exchange, "POST") || !knowsKey(exchange)) {
+    if (!isAllowed(exchange, "POST") || !checkKey(exchange)) {
       return;
     }
     if (!(source instanceof Source.Live live) || live.actions() == null) {
-      say(exchange, FORBIDDEN, "This page is read-only and cannot modify the cluster.");
+      sendText(exchange, FORBIDDEN, "This page is read-only and cannot modify the cluster.");
       return;
     }
     byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
@@ -228,9 +228,9 @@ public final class PageServer implements AutoCloseable {
       live.actions().act(Recording.JSON.readTree(new String(body, UTF_8)));
       exchange.sendResponseHeaders(OK, NO_BODY);
     } catch (IllegalArgumentException | JacksonException wrong) {
-      say(exchange, BAD_REQUEST, "Invalid action: " + wrong.getMessage());
+      sendText(exchange, BAD_REQUEST, "Invalid action: " + wrong.getMessage());
     } catch (IOException failed) {
-      say(exchange, CONFLICT, "The action did not complete: " + failed.getMessage());
+      sendText(exchange, CONFLICT, "The action did not complete: " + failed.getMessage());
     }
   }
 

@@ -28,7 +28,7 @@ final class ProcessEvents {
   private final ProcessRegistry registry;
   private final ClusterEvents events;
   private final Map<Long, ChildProcess> children = new HashMap<>();
-  private final Map<Long, ProcessHandle> startedByHand = new HashMap<>();
+  private final Map<Long, ProcessHandle> startedManually = new HashMap<>();
   private final Set<Long> paused = new HashSet<>();
   private final Set<Link> cut = new HashSet<>();
   private boolean isFirstSearch = true;
@@ -41,7 +41,7 @@ final class ProcessEvents {
   ProcessEvents(Layout layout, @Nullable LocalCluster cluster, ClusterEvents events) {
     this.layout = layout;
     this.cluster = cluster;
-    this.registry = new ProcessRegistry(layout.folder());
+    this.registry = new ProcessRegistry(layout.directory());
     this.events = events;
   }
 
@@ -49,9 +49,9 @@ final class ProcessEvents {
   void poll() {
     Set<Link> links = new HashSet<>();
     for (long node : layout.nodes()) {
-      ProcessHandle handle = startedByHand.get(node);
+      ProcessHandle handle = startedManually.get(node);
       if (handle != null && !handle.isAlive()) {
-        startedByHand.remove(node);
+        startedManually.remove(node);
         reportExit(node);
       }
       ChildProcess child = children.get(node);
@@ -76,7 +76,7 @@ final class ProcessEvents {
 
   private void poll(long node, ChildProcess process, Set<Long> unreachable, Set<Link> links) {
     children.put(node, process);
-    startedByHand.remove(node);
+    startedManually.remove(node);
     boolean isPaused = process.isPaused();
     if (isPaused ? paused.add(node) : paused.remove(node)) {
       events.add(isPaused ? "paused" : "resumed", node, Recording.JSON.createObjectNode());
@@ -93,10 +93,10 @@ final class ProcessEvents {
    */
   void search() {
     for (long node : layout.nodes()) {
-      if (!children.containsKey(node) && !startedByHand.containsKey(node)) {
+      if (!children.containsKey(node) && !startedManually.containsKey(node)) {
         Optional<ProcessHandle> handle = registered(node).flatMap(ProcessRecord::alive);
         if (handle.isPresent()) {
-          startedByHand.put(node, handle.get());
+          startedManually.put(node, handle.get());
         } else if (isFirstSearch) {
           reportExit(node);
         }

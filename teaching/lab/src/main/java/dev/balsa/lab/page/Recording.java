@@ -55,7 +55,7 @@ public final class Recording {
             .text("kind", "recording")
             .number("schema", SCHEMA)
             .text("build", build == null ? "unknown" : build)
-            .truth("files", variable != null);
+            .bool("files", variable != null);
     if (variable != null) {
       head.text("variable", variable);
     }
@@ -70,7 +70,7 @@ public final class Recording {
                 .number("id", numbers.of(member.id()))
                 .text("name", member.name())
                 .text("address", member.address())
-                .truth("learner", member.isLearner())
+                .bool("learner", member.isLearner())
                 .end())
         .collect(Collectors.joining(",", "[", "]"));
   }
@@ -79,15 +79,15 @@ public final class Recording {
    * Reads an untrusted recording. Only the header and the limits are checked here; the page
    * validates each line.
    *
-   * @throws RefusedException if the file is not a recording or exceeds a limit
+   * @throws RejectedException if the file is not a recording or exceeds a limit
    */
-  public static String read(Path file) throws IOException, RefusedException {
+  public static String read(Path file) throws IOException, RejectedException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes((int) BYTES_MAX + 1);
     }
     if (bytes.length > BYTES_MAX) {
-      throw new RefusedException("it is larger than " + (BYTES_MAX >> 20) + " MiB");
+      throw new RejectedException("it is larger than " + (BYTES_MAX >> 20) + " MiB");
     }
     int lines = 0;
     int begin = 0;
@@ -96,10 +96,10 @@ public final class Recording {
         continue;
       }
       if (i > begin && ++lines > LINES_MAX) {
-        throw new RefusedException("it has more than " + LINES_MAX + " lines");
+        throw new RejectedException("it has more than " + LINES_MAX + " lines");
       }
       if (i - begin > LINE_BYTES_MAX) {
-        throw new RefusedException(
+        throw new RejectedException(
             "line " + Math.max(1, lines) + " is longer than " + LINE_BYTES_MAX + " bytes");
       }
       if (lines == 1 && i > begin) {
@@ -108,34 +108,34 @@ public final class Recording {
       begin = i + 1;
     }
     if (lines == 0) {
-      throw new RefusedException("it is empty");
+      throw new RejectedException("it is empty");
     }
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  private static void checkHead(String line) throws RefusedException {
+  private static void checkHead(String line) throws RejectedException {
     try {
       JsonNode head = JSON.readTree(line);
       if (!head.path("kind").asString().equals("recording")) {
-        throw new RefusedException("its first line is not a recording header");
+        throw new RejectedException("its first line is not a recording header");
       }
       if (head.path("schema").asLong() != SCHEMA) {
-        throw new RefusedException(
+        throw new RejectedException(
             "it has schema "
                 + head.path("schema").asLong()
                 + ", but this release reads schema "
                 + SCHEMA);
       }
     } catch (JacksonException noJson) {
-      throw new RefusedException("its first line is not a recording header");
+      throw new RejectedException("its first line is not a recording header");
     }
   }
 
   /** Thrown if a file is not a valid recording. The message gives the reason. */
-  public static final class RefusedException extends Exception {
+  public static final class RejectedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    RefusedException(String message) {
+    RejectedException(String message) {
       super(message);
     }
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandbyRecorder implements AutoCloseable {
   private final long node;
-  private final Thread waiting;
+  private final Thread thread;
   private volatile @Nullable Observation observation;
   private volatile boolean closed;
 
@@ -23,7 +23,7 @@ public final class StandbyRecorder implements AutoCloseable {
    */
   public StandbyRecorder(Layout layout, long node, String variable) {
     this.node = node;
-    this.waiting =
+    this.thread =
         Thread.ofPlatform().name("standby recorder").daemon().start(() -> record(layout, variable));
   }
 
@@ -41,9 +41,9 @@ public final class StandbyRecorder implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    waiting.interrupt();
+    thread.interrupt();
     try {
-      waiting.join();
+      thread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

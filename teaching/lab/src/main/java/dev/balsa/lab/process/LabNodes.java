@@ -25,7 +25,7 @@ public record LabNodes(Layout layout, Launch launch, List<String> options)
    */
   public LocalCluster cluster() throws IOException, BusyException {
     checkFree(layout);
-    Files.createDirectories(layout.folder().resolve(Layout.HIDDEN));
+    Files.createDirectories(layout.directory().resolve(Layout.HIDDEN));
     return LocalCluster.of(
         layout.nodes().stream().map(node -> member(layout, node)).toList(), this);
   }
@@ -48,18 +48,18 @@ public record LabNodes(Layout layout, Launch launch, List<String> options)
    * @throws BusyException if a port is in use or a node of this directory is running
    */
   public static void checkFree(Layout layout) throws IOException, BusyException {
-    List<ProcessRecord> alive = new ProcessRegistry(layout.folder()).alive();
+    List<ProcessRecord> alive = new ProcessRegistry(layout.directory()).alive();
     if (!alive.isEmpty()) {
       throw new BusyException(
           "Node %s of %s is still running (pid %s). Stop it with: balsa lab stop --all --dir %2$s"
-              .formatted(alive.getFirst().node(), layout.folder(), alive.getFirst().pid()),
+              .formatted(alive.getFirst().node(), layout.directory(), alive.getFirst().pid()),
           false);
     }
     for (long node : layout.nodes()) {
       for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.free(port)) {
+        if (!PortOwner.isFree(port)) {
           throw new BusyException(
-              PortOwner.sentence(port)
+              PortOwner.inUseMessage(port)
                   + " Stop that process, or choose other ports with --base-port.",
               true);
         }
@@ -72,7 +72,7 @@ public record LabNodes(Layout layout, Launch launch, List<String> options)
     List<String> line = new ArrayList<>(launch.with("node", "--node", Long.toString(member.id())));
     line.addAll(List.of("--size", Integer.toString(members.size())));
     line.addAll(List.of("--base-port", Integer.toString(layout.basePort())));
-    line.addAll(List.of("--dir", layout.folder().toString(), "--supervised"));
+    line.addAll(List.of("--dir", layout.directory().toString(), "--supervised"));
     line.addAll(options);
     process.command(line);
   }

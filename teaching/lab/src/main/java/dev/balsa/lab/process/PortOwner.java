@@ -19,7 +19,7 @@ public final class PortOwner {
   private PortOwner() {}
 
   /** Returns whether the port can currently be bound. */
-  public static boolean free(int port) {
+  public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -43,7 +43,7 @@ public final class PortOwner {
   }
 
   /** Returns a message that names the process that uses a port. */
-  public static String sentence(int port) {
+  public static String inUseMessage(int port) {
     OptionalLong owner = of(port);
     if (owner.isEmpty()) {
       return "Port " + port + " is in use by another process.";

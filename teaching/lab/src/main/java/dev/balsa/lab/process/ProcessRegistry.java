@@ -23,21 +23,21 @@ public final class ProcessRegistry {
   private static final String SUFFIX = ".process";
   private static final long STOP_SECONDS = 5;
 
-  private final Path folder;
+  private final Path directory;
 
   /** Creates the registry of a working directory, which need not exist yet. */
-  public ProcessRegistry(Path workingFolder) {
-    this.folder = workingFolder.resolve(Layout.HIDDEN);
+  public ProcessRegistry(Path workingDirectory) {
+    this.directory = workingDirectory.resolve(Layout.HIDDEN);
   }
 
   /** Registers the current process as the given node. */
-  public void enter(long node) throws IOException {
-    Files.createDirectories(folder);
+  public void register(long node) throws IOException {
+    Files.createDirectories(directory);
     Files.writeString(file(node), ProcessRecord.current(node).line());
   }
 
   /** Unregisters the given node if it is registered to the current process. */
-  public void leave(long node) throws IOException {
+  public void unregister(long node) throws IOException {
     for (ProcessRecord record : all()) {
       if (record.node() == node && record.pid() == ProcessHandle.current().pid()) {
         Files.deleteIfExists(file(node));
@@ -88,13 +88,13 @@ public final class ProcessRegistry {
     } catch (IOException gone) {
       // A paused process must be resumed to handle SIGTERM. This fails only if it has exited.
     }
-    if (!gone(handle)) {
+    if (!awaitExit(handle)) {
       handle.destroyForcibly();
-      gone(handle);
+      awaitExit(handle);
     }
   }
 
-  private static boolean gone(ProcessHandle handle) {
+  private static boolean awaitExit(ProcessHandle handle) {
     try {
       handle.onExit().get(STOP_SECONDS, TimeUnit.SECONDS);
       return true;
@@ -108,10 +108,10 @@ public final class ProcessRegistry {
 
   private List<ProcessRecord> all() throws IOException {
     List<ProcessRecord> records = new ArrayList<>();
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return records;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
       for (Path file : files) {
         read(file).ifPresent(records::add);
       }
@@ -130,6 +130,6 @@ public final class ProcessRegistry {
   }
 
   private Path file(long node) {
-    return folder.resolve("node" + node + SUFFIX);
+    return directory.resolve("node" + node + SUFFIX);
   }
 }

@@ -78,15 +78,15 @@ final class Disk {
     }
   }
 
-  private final Deque<Effect.Persist> waiting = new ArrayDeque<>();
+  private final Deque<Effect.Persist> pending = new ArrayDeque<>();
   private Content content = Content.NOTHING;
-  private long asked;
-  private long settled;
+  private long requested;
+  private long durable;
 
   /** Records a write that the core requested. */
   void write(Effect.Persist write) {
-    waiting.add(write);
-    asked = write.sequence();
+    pending.add(write);
+    requested = write.sequence();
   }
 
   /**
@@ -94,13 +94,13 @@ final class Disk {
    *
    * @return false if that write was never requested or is already durable
    */
-  boolean settle(long sequence) {
-    if (sequence <= settled || sequence > asked) {
+  boolean markDurable(long sequence) {
+    if (sequence <= durable || sequence > requested) {
       return false;
     }
-    settled = sequence;
-    while (!waiting.isEmpty() && waiting.getFirst().sequence() <= sequence) {
-      content = content.after(waiting.removeFirst());
+    durable = sequence;
+    while (!pending.isEmpty() && pending.getFirst().sequence() <= sequence) {
+      content = content.after(pending.removeFirst());
     }
     return true;
   }
@@ -111,7 +111,7 @@ final class Disk {
    */
   List<Content> candidates() {
     List<Content> all = new ArrayList<>(List.of(content));
-    for (Effect.Persist write : waiting) {
+    for (Effect.Persist write : pending) {
       all.add(all.getLast().after(write));
     }
     return all;
@@ -119,7 +119,7 @@ final class Disk {
 
   /** Returns the entry at an index, whether durable or pending, or null if there is none. */
   @Nullable Entry entry(long index) {
-    for (var writes = waiting.descendingIterator(); writes.hasNext(); ) {
+    for (var writes = pending.descendingIterator(); writes.hasNext(); ) {
       for (Entry each : writes.next().entries()) {
         if (each.index() == index) {
           return each;
@@ -142,10 +142,10 @@ final class Disk {
     for (Content each : candidates()) {
       fitting = each.fits(found) ? each : fitting;
     }
-    waiting.clear();
-    asked = 0;
-    settled = 0;
-    if (fitting == null && killed && goesOn(before, found, committed)) {
+    pending.clear();
+    requested = 0;
+    durable = 0;
+    if (fitting == null && killed && isPlausibleSuccessor(before, found, committed)) {
       fitting = content(before, found);
     }
     if (fitting == null) {
@@ -168,7 +168,7 @@ final class Disk {
   }
 
   /** Returns whether turns missing from a killed process's transcript could explain the change. */
-  private static boolean goesOn(Content before, Recovered found, long committed) {
+  private static boolean isPlausibleSuccessor(Content before, Recovered found, long committed) {
     HardState then = before.hardState();
     HardState now = found.hardState();
     boolean voteHolds =

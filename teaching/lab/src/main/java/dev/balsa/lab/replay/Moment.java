@@ -23,17 +23,18 @@ public sealed interface Moment {
    *
    * @param killed whether its transcript lacks an end line
    */
-  record Ended(long node, long nanos, long line, boolean killed) implements Moment {}
+  record Exited(long node, long nanos, long line, boolean killed) implements Moment {}
 
   /** A node became the leader. */
-  record Leads(long node, long nanos, long line, long term) implements Moment {}
+  record Elected(long node, long nanos, long line, long term) implements Moment {}
 
   /**
    * A node learned of a new leader or lost its leader.
    *
    * @param leader the leader's number, or 0 for none
    */
-  record Names(long node, long nanos, long line, long term, long leader) implements Moment {}
+  record LeaderChanged(long node, long nanos, long line, long term, long leader)
+      implements Moment {}
 
   /** A node learned that a client command is committed. */
   record Committed(long node, long nanos, long line, Entry entry) implements Moment {}

@@ -10,11 +10,11 @@ import java.util.List;
  * @param node the node number
  * @param committedIndex the index of the last entry known to be committed
  * @param killed whether its last process was killed, in which case its final turns are unknown
- * @param held the possible states of its disk; more than one if writes were in progress
- * @param runs the random seed of each of its processes
+ * @param diskStates the possible states of its disk; more than one if writes were in progress
+ * @param seeds the random seed of each of its processes
  */
 public record NodeEnd(
-    long node, long committedIndex, boolean killed, List<Held> held, List<Long> runs) {
+    long node, long committedIndex, boolean killed, List<DiskState> diskStates, List<Long> seeds) {
   /** The term, vote and log on a disk. */
-  public record Held(HardState hardState, List<Entry> entries) {}
+  public record DiskState(HardState hardState, List<Entry> entries) {}
 }

@@ -8,8 +8,8 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.lab.replay.Incarnation.Time;
+import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import dev.balsa.log.directory.MemberId;
 import java.io.IOException;
@@ -36,14 +36,14 @@ final class NodeReplay {
    *
    * @param previous the time of the node's previous turn
    */
-  record Taken(long node, Message message, Time previous, Time time, long line) {
+  record Received(long node, Message message, Time previous, Time time, long line) {
     long nanos() {
       return time.nanos();
     }
   }
 
   /** Receives the messages that the node sends. */
-  interface Sending {
+  interface SendListener {
     void sent(Message message, Time time);
   }
 
@@ -51,25 +51,25 @@ final class NodeReplay {
   private record Unplaced(Time time, LongFunction<Moment> at) {}
 
   private final long node;
-  private final Terms terms;
+  private final RunConditions terms;
   private final TranscriptReader reader;
-  private final Sending sending;
+  private final SendListener sending;
   private final Disk disk = new Disk();
-  private final List<Taken> taken = new ArrayList<>();
+  private final List<Received> received = new ArrayList<>();
   private final List<Unplaced> moments = new ArrayList<>();
   private final List<Time> kills = new ArrayList<>();
   private final List<Incarnation> incarnations = new ArrayList<>();
   private final List<Long> seeds = new ArrayList<>();
   private final Map<Long, Entry> committed = new HashMap<>();
   private @Nullable Raft raft;
-  private @Nullable MisfitException misfit;
+  private @Nullable InconsistencyException inconsistency;
   private @Nullable Time verified;
   private long coreNanos;
   private long committedTerm;
   private long commitIndex;
   private boolean killed;
 
-  NodeReplay(long node, Terms terms, TranscriptReader reader, Sending sending) {
+  NodeReplay(long node, RunConditions terms, TranscriptReader reader, SendListener sending) {
     this.node = node;
     this.terms = terms;
     this.reader = reader;
@@ -81,7 +81,7 @@ final class NodeReplay {
     try {
       Line line = reader.next();
       if (line == null) {
-        throw reader.misfit("the transcript is empty");
+        throw reader.inconsistency("the transcript is empty");
       }
       for (; line != null; line = reader.next()) {
         if (Thread.interrupted()) {
@@ -94,9 +94,9 @@ final class NodeReplay {
         }
         verified = now();
       }
-      breaksOff();
-    } catch (MisfitException found) {
-      misfit = found;
+      markKilledIfRunning();
+    } catch (InconsistencyException found) {
+      inconsistency = found;
     }
   }
 
@@ -105,12 +105,12 @@ final class NodeReplay {
   }
 
   /** Returns the first inconsistency within this transcript, or null if there is none. */
-  @Nullable MisfitException misfit() {
-    return misfit;
+  @Nullable InconsistencyException inconsistency() {
+    return inconsistency;
   }
 
   /** Returns the time of the last valid line. */
-  long fittingNanos() {
+  long verifiedNanos() {
     return verified == null ? Long.MIN_VALUE / 2 : verified.nanos();
   }
 
@@ -118,8 +118,8 @@ final class NodeReplay {
     return incarnations;
   }
 
-  List<Taken> taken() {
-    return taken;
+  List<Received> received() {
+    return received;
   }
 
   List<Moment> moments() {
@@ -128,9 +128,9 @@ final class NodeReplay {
 
   /** Returns the state of the node at the end of its transcript. */
   NodeEnd end() {
-    List<NodeEnd.Held> held =
+    List<NodeEnd.DiskState> held =
         disk.candidates().stream()
-            .map(each -> new NodeEnd.Held(each.hardState(), each.entries()))
+            .map(each -> new NodeEnd.DiskState(each.hardState(), each.entries()))
             .toList();
     return new NodeEnd(node, commitIndex, killed, held, seeds);
   }
@@ -145,11 +145,11 @@ final class NodeReplay {
     return kills.stream().map(Time::nanos).toList();
   }
 
-  MisfitException misfit(long line, String what) {
-    return new MisfitException(reader.name(), line, what);
+  InconsistencyException inconsistency(long line, String what) {
+    return new InconsistencyException(reader.name(), line, what);
   }
 
-  private List<Effect> step(Line line) throws MisfitException {
+  private List<Effect> step(Line line) throws InconsistencyException {
     return switch (line) {
       case Line.Start start -> start(start);
       case Line.Turn turn -> turn(turn);
@@ -165,18 +165,18 @@ final class NodeReplay {
     moments.add(new Unplaced(now(), at));
   }
 
-  private void breaksOff() {
+  private void markKilledIfRunning() {
     if (raft != null) {
       raft = null;
       killed = true;
       kills.add(now());
       long line = reader.number() - 1;
-      note(nanos -> new Moment.Ended(node, nanos, line, true));
+      note(nanos -> new Moment.Exited(node, nanos, line, true));
     }
   }
 
-  private List<Effect> start(Line.Start start) throws MisfitException {
-    breaksOff();
+  private List<Effect> start(Line.Start start) throws InconsistencyException {
+    markKilledIfRunning();
     String fault = terms.fault(start, node);
     if (fault == null && seeds.size() == STARTS_MAX) {
       fault = "the node was started more than " + STARTS_MAX + " times";
@@ -185,7 +185,7 @@ final class NodeReplay {
       fault = disk.restart(start.recovered(), killed, commitIndex);
     }
     if (fault != null) {
-      throw reader.misfit(fault);
+      throw reader.inconsistency(fault);
     }
     try {
       raft =
@@ -196,14 +196,14 @@ final class NodeReplay {
               start.seed(),
               start.recovered(),
               start.nanos());
-    } catch (RuntimeException refused) {
-      throw reader.misfit("invalid start state: " + refused.getMessage());
+    } catch (RuntimeException rejected) {
+      throw reader.inconsistency("invalid start state: " + rejected.getMessage());
     }
     try {
       Instant date = Instant.parse(start.date());
       incarnations.add(new Incarnation(node, date, start.origin() + start.nanos(), incarnations));
     } catch (DateTimeParseException invalid) {
-      throw reader.misfit("invalid start date '" + start.date() + "'");
+      throw reader.inconsistency("invalid start date '" + start.date() + "'");
     }
     killed = false;
     seeds.add(start.seed());
@@ -214,50 +214,50 @@ final class NodeReplay {
     return List.of();
   }
 
-  private Raft running() throws MisfitException {
+  private Raft running() throws InconsistencyException {
     Raft running = raft;
     if (running == null) {
-      throw reader.misfit("the node is not running: its start is missing");
+      throw reader.inconsistency("the node is not running: its start is missing");
     }
     return running;
   }
 
-  private List<Effect> turn(Line.Turn turn) throws MisfitException {
+  private List<Effect> turn(Line.Turn turn) throws InconsistencyException {
     Raft running = running();
     Time previous = now();
     pass(turn.after());
     for (Event event : turn.events()) {
       if (event instanceof Event.Received(Message message)) {
-        taken.add(new Taken(node, message, previous, now(), reader.number()));
-      } else if (event instanceof Event.Persisted(long sequence) && !disk.settle(sequence)) {
-        throw reader.misfit("write " + sequence + " is on disk but was never requested");
+        received.add(new Received(node, message, previous, now(), reader.number()));
+      } else if (event instanceof Event.Persisted(long sequence) && !disk.markDurable(sequence)) {
+        throw reader.inconsistency("write " + sequence + " is on disk but was never requested");
       }
     }
     try {
       return running.step(coreNanos, turn.events());
-    } catch (RuntimeException refused) {
-      throw reader.misfit("the core rejects these events: " + refused.getMessage());
+    } catch (RuntimeException rejected) {
+      throw reader.inconsistency("the core rejects these events: " + rejected.getMessage());
     }
   }
 
-  private List<Effect> end(Line.End end) throws MisfitException {
+  private List<Effect> end(Line.End end) throws InconsistencyException {
     running();
     pass(end.after());
     if (!end.reason().equals(Line.End.STOPPED)) {
-      throw reader.misfit(
+      throw reader.inconsistency(
           "the transcript ends before the node does ("
               + end.reason()
               + "). To record a new run: balsa lab reset");
     }
     raft = null;
     long line = reader.number();
-    note(nanos -> new Moment.Ended(node, nanos, line, false));
+    note(nanos -> new Moment.Exited(node, nanos, line, false));
     return List.of();
   }
 
-  private void pass(long after) throws MisfitException {
+  private void pass(long after) throws InconsistencyException {
     if (after < 0) {
-      throw reader.misfit("time goes backwards");
+      throw reader.inconsistency("time goes backwards");
     }
     coreNanos += after;
     incarnations.getLast().advance(after);
@@ -280,10 +280,10 @@ final class NodeReplay {
         }
       }
       case Effect.RoleChanged changed when changed.role() == RoleName.LEADER ->
-          note(nanos -> new Moment.Leads(node, nanos, line, changed.term()));
+          note(nanos -> new Moment.Elected(node, nanos, line, changed.term()));
       case Effect.LeaderChanged changed ->
           note(nanos ->
-              new Moment.Names(
+              new Moment.LeaderChanged(
                   node, nanos, line, changed.term(), MemberId.number(changed.leader())));
       default -> {}
     }

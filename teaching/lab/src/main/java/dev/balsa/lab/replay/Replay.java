@@ -4,8 +4,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
 import dev.balsa.core.Trace;
 import dev.balsa.lab.replay.Incarnation.Time;
-import dev.balsa.lab.replay.NodeReplay.Taken;
-import dev.balsa.lab.transcript.MisfitException;
+import dev.balsa.lab.replay.NodeReplay.Received;
+import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import dev.balsa.log.directory.MemberId;
 import java.io.IOException;
@@ -37,28 +37,29 @@ public final class Replay {
   private static final long UNSEEN_NANOS_MAX = 5_000_000_000L;
 
   /** The number of in-flight copies of a message, and the time at which the first was sent. */
-  private static final class UnderWay {
+  private static final class InFlight {
     private final Time time;
     private int count;
 
-    UnderWay(Time time) {
+    InFlight(Time time) {
       this.time = time;
     }
   }
 
-  private final Map<Message, UnderWay> underWay = new HashMap<>();
+  private final Map<Message, InFlight> inFlight = new HashMap<>();
   private final List<NodeReplay> nodes = new ArrayList<>();
-  private @Nullable MisfitException misfit;
+  private @Nullable InconsistencyException inconsistency;
   private long verifiedNanos = Long.MAX_VALUE;
 
   private Replay() {}
 
   /**
-   * Replays a run up to its first inconsistency; see {@link #misfit}.
+   * Replays a run up to its first inconsistency; see {@link #inconsistency}.
    *
    * @param transcripts the transcripts in node order, starting with node 1
    */
-  public static Replay of(List<TranscriptReader> transcripts, Terms terms) throws IOException {
+  public static Replay of(List<TranscriptReader> transcripts, RunConditions terms)
+      throws IOException {
     Replay replay = new Replay();
     for (TranscriptReader transcript : transcripts) {
       NodeReplay node = new NodeReplay(replay.nodes.size() + 1, terms, transcript, replay::sent);
@@ -71,38 +72,38 @@ public final class Replay {
   }
 
   private void sent(Message message, Time time) {
-    underWay.computeIfAbsent(message, _ -> new UnderWay(time)).count++;
+    inFlight.computeIfAbsent(message, _ -> new InFlight(time)).count++;
   }
 
   private void match() {
     NodeReplay failed =
         nodes.stream()
-            .filter(each -> each.misfit() != null)
-            .min(Comparator.comparingLong(NodeReplay::fittingNanos))
+            .filter(each -> each.inconsistency() != null)
+            .min(Comparator.comparingLong(NodeReplay::verifiedNanos))
             .orElse(null);
-    List<Taken> taken = new ArrayList<>();
-    nodes.forEach(each -> taken.addAll(each.taken()));
-    taken.sort(Comparator.comparingLong(Taken::nanos));
-    for (Taken each : taken) {
-      if (failed != null && each.nanos() > failed.fittingNanos()) {
+    List<Received> taken = new ArrayList<>();
+    nodes.forEach(each -> taken.addAll(each.received()));
+    taken.sort(Comparator.comparingLong(Received::nanos));
+    for (Received each : taken) {
+      if (failed != null && each.nanos() > failed.verifiedNanos()) {
         break;
       }
       NodeReplay receiver = node(each.node());
       String fault = fault(each);
       if (fault != null && receiver != null) {
-        misfit = receiver.misfit(each.line(), fault + Trace.line(each.message()));
+        inconsistency = receiver.inconsistency(each.line(), fault + Trace.line(each.message()));
         verifiedNanos = each.nanos() - 1;
         return;
       }
     }
     if (failed != null) {
-      misfit = failed.misfit();
-      verifiedNanos = failed.fittingNanos();
+      inconsistency = failed.inconsistency();
+      verifiedNanos = failed.verifiedNanos();
     }
   }
 
-  private @Nullable String fault(Taken taken) {
-    UnderWay sent = underWay.get(taken.message());
+  private @Nullable String fault(Received taken) {
+    InFlight sent = inFlight.get(taken.message());
     if (sent != null && sent.count > 0) {
       sent.count--;
       return sent.time.nanos() - taken.nanos() > SKEW_NANOS_MAX
@@ -111,7 +112,7 @@ public final class Replay {
     }
     NodeReplay sender = node(taken.message().from());
     if (sender != null) {
-      if (sender.misfit() != null && taken.nanos() > sender.fittingNanos() - SKEW_NANOS) {
+      if (sender.inconsistency() != null && taken.nanos() > sender.verifiedNanos() - SKEW_NANOS) {
         return null;
       }
       for (long killed : sender.killedNanos()) {
@@ -130,8 +131,8 @@ public final class Replay {
   }
 
   /** Returns the earliest inconsistency, or null if the whole run is valid. */
-  public @Nullable MisfitException misfit() {
-    return misfit;
+  public @Nullable InconsistencyException inconsistency() {
+    return inconsistency;
   }
 
   /** Returns the events in time order, up to the first inconsistency. */

@@ -11,13 +11,13 @@ public final class Controls {
       " 1-9 node  s start  c stop  k kill  p pause  i isolate  a all  f files  q quit";
 
   private final LabCluster labCluster;
-  private final Pictures pictures;
+  private final NodePoller pictures;
   private long selected = 1;
   private boolean showFiles;
   private String message = "";
 
   /** Creates the controls for a displayed cluster. */
-  public Controls(LabCluster labCluster, Pictures pictures) {
+  public Controls(LabCluster labCluster, NodePoller pictures) {
     this.labCluster = labCluster;
     this.pictures = pictures;
   }
@@ -61,24 +61,24 @@ public final class Controls {
       case 'f' -> toggleFiles();
       case 'a' -> {
         cluster.startAll();
-        said("Started all nodes.");
+        setMessage("Started all nodes.");
       }
       case 's' -> {
         cluster.start(selected);
-        said("Started node " + selected + ".");
+        setMessage("Started node " + selected + ".");
       }
       case 'c' -> {
         cluster.process(selected).interrupt();
-        said("Stopped node " + selected + " with Ctrl-C; press s to restart it.");
+        setMessage("Stopped node " + selected + " with Ctrl-C; press s to restart it.");
       }
       case 'k' -> {
         cluster.process(selected).kill();
-        said("Killed node " + selected + " with kill -9; press s to restart it.");
+        setMessage("Killed node " + selected + " with kill -9; press s to restart it.");
       }
       case 'p' -> pause(cluster);
       case 'i' -> {
         pictures.toggleIsolated(selected);
-        said(
+        setMessage(
             "Node "
                 + selected
                 + (pictures.isIsolated(selected)
@@ -92,15 +92,15 @@ public final class Controls {
   private void pause(LocalCluster cluster) throws IOException {
     if (cluster.process(selected).isPaused()) {
       cluster.process(selected).resume();
-      said("Node " + selected + " has resumed.");
+      setMessage("Node " + selected + " has resumed.");
     } else {
       cluster.process(selected).pause();
-      said("Node " + selected + " is paused (SIGSTOP); press p to resume it.");
+      setMessage("Node " + selected + " is paused (SIGSTOP); press p to resume it.");
     }
   }
 
-  private void said(String text) {
+  private void setMessage(String text) {
     message = text;
-    pictures.forgiveChanges();
+    pictures.resetFlapping();
   }
 }

@@ -38,8 +38,8 @@ public final class Terminal implements AutoCloseable {
   private final Thread hook = new Thread(this::restore, "restore terminal");
   private boolean restored;
   private List<String> drawn = List.of();
-  private int rows = SixAreas.ROWS_MIN;
-  private int columns = SixAreas.COLUMNS_MIN;
+  private int rows = ClusterScreen.ROWS_MIN;
+  private int columns = ClusterScreen.COLUMNS_MIN;
   private long sizeKnownNanos;
 
   private Terminal(String saved, InputStream in, OutputStream out) {
@@ -130,7 +130,7 @@ public final class Terminal implements AutoCloseable {
    * Draws a full screen with the first and last lines highlighted. Writes nothing if the screen is
    * unchanged.
    */
-  public void show(SixAreas areas) throws IOException {
+  public void show(ClusterScreen areas) throws IOException {
     show(TooSmallNotice.orElse(areas, columns, rows));
   }
 

@@ -8,17 +8,17 @@ final class TooSmallNotice {
   private TooSmallNotice() {}
 
   /** Renders the areas if they fit, or else a request to enlarge the terminal. */
-  static List<String> orElse(SixAreas areas, int columns, int rows) {
-    if (columns >= SixAreas.COLUMNS_MIN && rows >= SixAreas.ROWS_MIN) {
+  static List<String> orElse(ClusterScreen areas, int columns, int rows) {
+    if (columns >= ClusterScreen.COLUMNS_MIN && rows >= ClusterScreen.ROWS_MIN) {
       return areas.draw(columns, rows);
     }
     List<String> lines =
         new ArrayList<>(
             Text.wrap(
                 "Please make this window at least "
-                    + SixAreas.COLUMNS_MIN
+                    + ClusterScreen.COLUMNS_MIN
                     + " by "
-                    + SixAreas.ROWS_MIN
+                    + ClusterScreen.ROWS_MIN
                     + "; it is "
                     + columns
                     + " by "

@@ -13,15 +13,15 @@ public final class Watch {
   /** Shows the nodes until the user quits; the caller stops them. */
   public static void run(LabCluster labCluster) throws IOException {
     try (Terminal terminal = Terminal.open();
-        Pictures pictures = new Pictures(labCluster)) {
+        NodePoller pictures = new NodePoller(labCluster)) {
       Controls controls = new Controls(labCluster, pictures);
       for (char key = 0; key != 'q'; key = terminal.key()) {
         controls.press(key);
         String advice = pictures.advice();
         String message = controls.message().isEmpty() ? HINT : controls.message();
         terminal.show(
-            new SixAreas(
-                " balsa lab watch   " + labCluster.layout().folder(),
+            new ClusterScreen(
+                " balsa lab watch   " + labCluster.layout().directory(),
                 List.of(advice == null ? message : advice),
                 pictures.latest(),
                 controls.selected(),

@@ -40,13 +40,13 @@ public final class AutoRun {
    */
   public boolean run() throws IOException, InterruptedException, BusyException {
     if (machine()) {
-      byHand();
+      mainSteps();
       killed();
       stale();
       Repair.oneStep(plan, report, STEP_SECONDS);
-      survivors("rebuild");
+      checkNoProcessesLeft("rebuild");
       Repair.hintsAndSnapshots(plan, report);
-      survivors("snapshot");
+      checkNoProcessesLeft("snapshot");
     }
     report.summary();
     return report.failures() == 0;
@@ -55,7 +55,7 @@ public final class AutoRun {
   private boolean machine() throws IOException {
     report.section("Step 1a: the machine");
     MachineFacts facts = MachineFacts.gather(plan.layout("", 3));
-    facts.lines().forEach(line -> report.say("     " + line));
+    facts.lines().forEach(line -> report.print("     " + line));
     report.check(
         new Fact(
             Requirement.LC_01,
@@ -65,19 +65,19 @@ public final class AutoRun {
     report.check(
         Fact.equal(
             Requirement.LC_02,
-            plan.folder().toAbsolutePath().normalize().getFileName().toString(),
-            plan.layout("", 3).folder().toAbsolutePath().normalize().getFileName().toString()));
+            plan.directory().toAbsolutePath().normalize().getFileName().toString(),
+            plan.layout("", 3).directory().toAbsolutePath().normalize().getFileName().toString()));
     return facts.fault() == null;
   }
 
-  private void byHand() throws IOException, InterruptedException, BusyException {
+  private void mainSteps() throws IOException, InterruptedException, BusyException {
     report.section(
-        "Step 2a: leader election and log replication (" + plan.folder() + ")",
+        "Step 2a: leader election and log replication (" + plan.directory() + ")",
         "A candidate needs votes from two of the three nodes. The leader commits an",
         "entry once a majority has stored it, and then every node applies it.");
-    Folder.clear(plan.layout("", 3));
-    try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of())) {
-      new Starts(labCluster, report).act();
+    Directory.clear(plan.layout("", 3));
+    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of())) {
+      new StartupChecks(labCluster, report).run();
       ThreeNodes three = new ThreeNodes(labCluster, report);
       three.firstValue();
       three.quiet();
@@ -85,63 +85,63 @@ public final class AutoRun {
           "Step 2b: the leader stops (Ctrl-C)",
           "Without heartbeats, a follower's election timeout expires. The two remaining",
           "nodes are a majority, so they can elect a leader and commit entries.");
-      long old = three.loseLeader(ThreeNodes.Ending.CTRL_C);
+      long old = three.loseLeader(ThreeNodes.StopMode.CTRL_C);
       report.section(
           "Step 2c: the old leader restarts",
           "Every node starts as a follower. The current leader sends it the entries",
           "that it missed, and no election is needed.");
-      three.returnOf(old);
-      three.shapes();
+      three.restartOldLeader(old);
+      three.checkFileFormats();
     }
-    survivors("");
+    checkNoProcessesLeft("");
     transcripts("", true);
   }
 
   private void killed() throws IOException, InterruptedException, BusyException {
     report.section(
-        "Step 2b with crashes: kill -9 of two leaders in turn (" + plan.folder() + "/kill9)",
+        "Step 2b with crashes: kill -9 of two leaders in turn (" + plan.directory() + "/kill9)",
         "The cluster survives the first crash. After the second, one node is left,",
         "so writes fail until a majority is running again.");
     Layout layout = plan.layout("kill9", 3);
-    Folder.clear(layout);
-    try (LabCluster labCluster = LabCluster.set(plan, layout, List.of())) {
+    Directory.clear(layout);
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of())) {
       ThreeNodes three = new ThreeNodes(labCluster, report);
       labCluster.startAll();
       three.firstValue();
-      three.loseLeader(ThreeNodes.Ending.KILL);
+      three.loseLeader(ThreeNodes.StopMode.KILL);
       three.secondLoss();
       three.bothReturn();
-      three.shapes();
+      three.checkFileFormats();
     }
-    survivors("kill9");
+    checkNoProcessesLeft("kill9");
     transcripts("kill9", false);
   }
 
   private void stale() throws IOException, InterruptedException, BusyException {
     report.section(
-        "Five nodes: stale values and a network partition (" + plan.folder() + "/five)",
+        "Five nodes: stale values and a network partition (" + plan.directory() + "/five)",
         "A node misses a write and restarts; clients must not read its old value.",
         "Then the leader is isolated, a file is deleted, and a log is corrupted.");
     Layout layout = plan.layout("five", 5);
-    Folder.clear(layout);
-    try (LabCluster labCluster = LabCluster.set(plan, layout, List.of("--no-demo"))) {
+    Directory.clear(layout);
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of("--no-demo"))) {
       FiveNodes five = new FiveNodes(labCluster, report);
       labCluster.startAll();
       five.staleValue();
       five.minority();
       five.deletedMirror();
-      five.damagedStore();
+      five.corruptStore();
     }
-    survivors("five");
+    checkNoProcessesLeft("five");
   }
 
   /** Replays the run from the transcripts of its nodes. */
   private void transcripts(String inside, boolean withSteps) throws IOException {
-    Path folder = plan.layout(inside, 3).folder();
+    Path directory = plan.layout(inside, 3).directory();
     Assignment assignment =
-        new Assignment(Student.of(folder).srn(), plan.variable(), plan.first(), plan.second());
-    Inspection inspection = Inspection.ofNodes(folder, assignment);
-    String fault = withSteps ? inspection.fault() : inspection.misfitText();
+        new Assignment(Student.of(directory).srn(), plan.variable(), plan.first(), plan.second());
+    Inspection inspection = Inspection.ofNodes(directory, assignment);
+    String fault = withSteps ? inspection.fault() : inspection.rejectionReason();
     report.check(
         new Fact(
             Requirement.LC_49,
@@ -150,9 +150,9 @@ public final class AutoRun {
             fault.isEmpty() ? inspection.moments().size() + " events" : fault));
   }
 
-  private void survivors(String inside) throws IOException {
+  private void checkNoProcessesLeft(String inside) throws IOException {
     List<Object> alive =
-        new ArrayList<>(new ProcessRegistry(plan.layout(inside, 3).folder()).alive());
+        new ArrayList<>(new ProcessRegistry(plan.layout(inside, 3).directory()).alive());
     ProcessHandle.current().descendants().filter(ProcessHandle::isAlive).forEach(alive::add);
     report.check(
         new Fact(

@@ -24,8 +24,8 @@ public final class CrashRounds {
    */
   public static boolean run(RunPlan plan, Report report, int count)
       throws IOException, InterruptedException, BusyException {
-    Folder.clear(plan.layout("", 3));
-    try (LabCluster labCluster = LabCluster.set(plan, plan.layout("", 3), List.of())) {
+    Directory.clear(plan.layout("", 3));
+    try (LabCluster labCluster = LabCluster.create(plan, plan.layout("", 3), List.of())) {
       ThreeNodes three = new ThreeNodes(labCluster, report);
       report.section("Start");
       labCluster.startAll();
@@ -33,14 +33,14 @@ public final class CrashRounds {
       long firstTerm = labCluster.leader().term();
       for (int round = 1; round <= count; round++) {
         report.section("Round " + round + " of " + count);
-        ThreeNodes.Ending ending =
-            round % 2 == 1 ? ThreeNodes.Ending.CTRL_C : ThreeNodes.Ending.KILL;
+        ThreeNodes.StopMode ending =
+            round % 2 == 1 ? ThreeNodes.StopMode.CTRL_C : ThreeNodes.StopMode.KILL;
         long old = round == 1 ? three.loseLeader(ending) : three.lose(ending).old().node();
         three.followAgain(old);
         report.check(Requirement.LC_24, labCluster.awaitLeader());
       }
       report.section("After the last round");
-      three.shapes();
+      three.checkFileFormats();
       report.check(new Leadership.LossOnce(labCluster.files()));
       long terms = labCluster.leader().term() - firstTerm;
       long most = (long) Math.ceil(TERMS_PER_ROUND_MAX * count);

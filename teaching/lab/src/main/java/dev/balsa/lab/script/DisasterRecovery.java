@@ -66,7 +66,7 @@ final class DisasterRecovery implements AutoCloseable {
     Poll.millisUntil(
         "the start of the recovered node " + survivor,
         END_MILLIS,
-        () -> labCluster.view(survivor).leads());
+        () -> labCluster.view(survivor).isLeader());
   }
 
   /**
@@ -80,7 +80,7 @@ final class DisasterRecovery implements AutoCloseable {
       }
     }
     Poll.millisUntil(
-        "an election among the other nodes", END_MILLIS, () -> labCluster.leaderNow().leads());
+        "an election among the other nodes", END_MILLIS, () -> labCluster.leaderNow().isLeader());
     String endpoints =
         String.join(
             ",",
@@ -88,15 +88,15 @@ final class DisasterRecovery implements AutoCloseable {
                 .map(node -> "127.0.0.1:" + labCluster.layout().clientPort(node))
                 .toList());
     int exitCode = run("status", List.of("status", "--endpoints", endpoints)).awaitExit(END_MILLIS);
-    String said = printed("status");
-    boolean told = exitCode == 1 && said.contains("different clusters");
+    String output = printed("status");
+    boolean reported = exitCode == 1 && output.contains("different clusters");
     return new Fact(
         Requirement.LC_32,
-        told,
+        reported,
         "balsa status for all nodes reports two clusters",
-        told
+        reported
             ? "status distinguishes two clusters: recovered node " + survivor + " and the others"
-            : said);
+            : output);
   }
 
   private ChildProcess run(String name, List<String> arguments) throws IOException {

@@ -30,14 +30,14 @@ public final class Failover {
   public static boolean run(RunPlan plan, Report report, int rounds, int size)
       throws IOException, InterruptedException, BusyException {
     Layout layout = plan.layout("", size);
-    Folder.clear(layout);
+    Directory.clear(layout);
     List<Long> times = new ArrayList<>();
-    try (LabCluster labCluster = LabCluster.set(plan, layout, List.of("--no-demo"))) {
+    try (LabCluster labCluster = LabCluster.create(plan, layout, List.of("--no-demo"))) {
       FaultRun.RecoveryListener listener =
           recovery -> {
             times.add(recovery.failover().orElseThrow().toMillis());
             NodeView leader = labCluster.leader();
-            report.say(
+            report.print(
                 String.format(
                     Locale.ROOT,
                     "round %2d: node %d killed, a write succeeded %4d ms later, leader node %d, term %d",
@@ -56,8 +56,8 @@ public final class Failover {
     long median = times.get(times.size() / 2);
     long worst = times.getLast();
     boolean good = median < MEDIAN_MILLIS_MAX && worst < WORST_MILLIS_MAX;
-    report.say("");
-    report.say(
+    report.print("");
+    report.print(
         String.format(
             Locale.ROOT,
             "%s median %d ms (target: below %d), worst %d ms (target: below %d), best %d ms, %d rounds",

@@ -7,7 +7,7 @@ import dev.balsa.etcd.client.Staleness;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.workload.Requests;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.FileShapes;
+import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
 import dev.balsa.lab.check.Outcome;
@@ -62,7 +62,7 @@ final class FiveNodes {
     NodeView leader = labCluster.leader();
     labCluster.put(leader.node(), VARIABLE, OLD);
     everyStateIs(OLD);
-    long away = labCluster.aliveBut(leader.node()).getFirst();
+    long away = labCluster.aliveExcept(leader.node()).getFirst();
     ChildProcess process = labCluster.cluster().process(away);
     process.kill();
     process.awaitExit(REQUEST_MILLIS);
@@ -70,14 +70,14 @@ final class FiveNodes {
     labCluster.cluster().start(away);
     readAtReturn(away);
     everyStateIs(NEW);
-    report.check(new FileShapes.Parse(labCluster.files()));
+    report.check(new FileFormats.Parse(labCluster.files()));
   }
 
   private void everyStateIs(String value) throws InterruptedException {
     report.check(
         Requirement.LC_33,
         Poll.until(
-            LabCluster.PATIENCE_MILLIS,
+            LabCluster.TIMEOUT_MILLIS,
             () -> {
               for (NodeFiles each : labCluster.files()) {
                 if (!each.stateFields().equals(Map.of(VARIABLE, value))) {
@@ -97,11 +97,11 @@ final class FiveNodes {
     Duration timeout = Duration.ofMillis(REQUEST_MILLIS);
     long answered = System.nanoTime();
     int fresh = 0;
-    int refused = 0;
+    int rejected = 0;
     int old = 0;
     EtcdClient.SerializableRead oldest = null;
-    while (fresh + refused + old < READS
-        && System.nanoTime() - answered < LabCluster.PATIENCE_MILLIS * 1_000_000) {
+    while (fresh + rejected + old < READS
+        && System.nanoTime() - answered < LabCluster.TIMEOUT_MILLIS * 1_000_000) {
       try {
         if (oldest == null) {
           oldest = client.serializableRange(Requests.get(VARIABLE), timeout);
@@ -115,7 +115,7 @@ final class FiveNodes {
         answered = System.nanoTime();
       } catch (ClientException e) {
         if (e.responded()) {
-          refused++;
+          rejected++;
           answered = System.nanoTime();
         }
       }
@@ -125,12 +125,12 @@ final class FiveNodes {
             + " reads at the restarted node returned the new value, "
             + old
             + " the old one; "
-            + refused
+            + rejected
             + " were rejected";
     report.check(
         new Fact(
             Requirement.LC_34,
-            old == 0 && fresh > 0 && fresh + refused == READS,
+            old == 0 && fresh > 0 && fresh + rejected == READS,
             READS + " responses, none with the old value",
             found));
     localRead(oldest);
@@ -160,7 +160,7 @@ final class FiveNodes {
   }
 
   /** An isolated leader with a pending client request. */
-  private record Cut(
+  private record IsolatedLeader(
       long node, String value, CompletableFuture<Optional<ClientException>> reply, Outcome seen) {}
 
   /**
@@ -168,13 +168,13 @@ final class FiveNodes {
    * entry is overwritten.
    */
   void minority() throws IOException, InterruptedException {
-    Cut cut = cutOff();
+    IsolatedLeader cut = isolateLeader();
     report.check(Requirement.LC_36, cut.seen());
     long old = cut.node();
-    List<Long> others = labCluster.aliveBut(old);
+    List<Long> others = labCluster.aliveExcept(old);
     Poll.millisUntil(
         "an election in the majority",
-        LabCluster.PATIENCE_MILLIS,
+        LabCluster.TIMEOUT_MILLIS,
         () -> others.contains(leaderAmong(others)));
     long leader = leaderAmong(others);
     labCluster.put(leader, VARIABLE, MAJORITY);
@@ -199,9 +199,9 @@ final class FiveNodes {
    * Retries with the next leader if necessary: on a busy machine, the isolated leader may step down
    * before the write reaches it.
    */
-  private Cut cutOff() throws IOException, InterruptedException {
+  private IsolatedLeader isolateLeader() throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      Cut cut = cutOff(MINORITY + (attempt == 1 ? "" : " " + attempt));
+      IsolatedLeader cut = isolateLeader(MINORITY + (attempt == 1 ? "" : " " + attempt));
       if (cut.seen().passed() || attempt == CUTS_MAX) {
         return cut;
       }
@@ -211,12 +211,12 @@ final class FiveNodes {
     }
   }
 
-  private Cut cutOff(String value) throws IOException, InterruptedException {
+  private IsolatedLeader isolateLeader(String value) throws IOException, InterruptedException {
     long old = labCluster.leader().node();
     labCluster.cluster().isolate(old);
     CompletableFuture<Optional<ClientException>> waiting =
         CompletableFuture.supplyAsync(
-            () -> labCluster.tryPut(old, VARIABLE, value, LabCluster.PATIENCE_MILLIS));
+            () -> labCluster.tryPut(old, VARIABLE, value, LabCluster.TIMEOUT_MILLIS));
     Outcome seen =
         Poll.until(
             CUT_MILLIS,
@@ -226,12 +226,12 @@ final class FiveNodes {
                     labCluster.files(old).log().contains(value),
                     "the uncommitted entry in the log of node " + old,
                     "node " + old + " is isolated with one uncommitted entry"));
-    return new Cut(old, value, waiting, seen);
+    return new IsolatedLeader(old, value, waiting, seen);
   }
 
   private Outcome rolledBack(long old, long leader, String value) throws InterruptedException {
     return Poll.until(
-        LabCluster.PATIENCE_MILLIS,
+        LabCluster.TIMEOUT_MILLIS,
         () -> {
           NodeFiles one = labCluster.files(old);
           NodeFiles other = labCluster.files(leader);
@@ -249,7 +249,7 @@ final class FiveNodes {
 
   private long leaderAmong(List<Long> nodes) throws IOException {
     for (long node : nodes) {
-      if (labCluster.view(node).leads()) {
+      if (labCluster.view(node).isLeader()) {
         return node;
       }
     }
@@ -268,15 +268,18 @@ final class FiveNodes {
     report.check(
         Requirement.LC_17,
         Poll.until(
-            LabCluster.PATIENCE_MILLIS,
+            LabCluster.TIMEOUT_MILLIS,
             () -> {
               List<String> lines = labCluster.files(node).consoleLines();
-              boolean told =
+              boolean reported =
                   lines.stream()
                       .anyMatch(line ->
                           line.contains(file.getFileName().toString()) && line.contains(pid));
               return new Fact(
-                  Requirement.LC_17, told, "a line with " + file + " and " + pid, lines.getLast());
+                  Requirement.LC_17,
+                  reported,
+                  "a line with " + file + " and " + pid,
+                  lines.getLast());
             }));
     labCluster.put(labCluster.leader().node(), VARIABLE, NEW);
     everyStateIs(NEW);
@@ -286,23 +289,23 @@ final class FiveNodes {
    * Flips a bit in a stopped node's log, and checks that the node fails to start and names the
    * corrupt file.
    */
-  void damagedStore() throws IOException, InterruptedException {
-    long node = labCluster.aliveBut(labCluster.leader().node()).getFirst();
+  void corruptStore() throws IOException, InterruptedException {
+    long node = labCluster.aliveExcept(labCluster.leader().node()).getFirst();
     ChildProcess process = labCluster.cluster().process(node);
     process.kill();
     process.awaitExit(REQUEST_MILLIS);
     Path segment = segment(labCluster.layout().store(node));
     int printed = labCluster.errors(node).length();
     flip(segment);
-    int code = labCluster.spawn(node).awaitExit(LabCluster.PATIENCE_MILLIS);
-    String said = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
+    int code = labCluster.spawn(node).awaitExit(LabCluster.TIMEOUT_MILLIS);
+    String output = labCluster.errors(node).substring(printed).lines().findFirst().orElse("");
     flip(segment);
     report.check(
         new Fact(
             Requirement.LC_18,
-            code == DAMAGED && said.contains(segment.getFileName().toString()),
+            code == DAMAGED && output.contains(segment.getFileName().toString()),
             "exit code " + DAMAGED + " and the name " + segment.getFileName(),
-            "exit code " + code + ", '" + said + "'"));
+            "exit code " + code + ", '" + output + "'"));
     labCluster.startAndAwait(node);
     everyStateIs(NEW);
   }

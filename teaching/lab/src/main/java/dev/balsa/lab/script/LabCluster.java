@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class LabCluster implements AutoCloseable {
   /** The timeout for operations that have no tighter limit. */
-  public static final long PATIENCE_MILLIS = 20_000;
+  public static final long TIMEOUT_MILLIS = 20_000;
 
   /** The timeout for starting a node, which allows for a busy machine. */
   private static final long START_MILLIS = 60_000;
@@ -55,7 +55,7 @@ public final class LabCluster implements AutoCloseable {
    *
    * @throws BusyException if a port or the directory is in use
    */
-  public static LabCluster set(RunPlan plan, Layout layout, List<String> moreOptions)
+  public static LabCluster create(RunPlan plan, Layout layout, List<String> moreOptions)
       throws IOException, BusyException {
     List<String> options = new ArrayList<>(plan.nodeOptions());
     options.addAll(moreOptions);
@@ -94,7 +94,7 @@ public final class LabCluster implements AutoCloseable {
    * @throws IOException if the node does not respond
    */
   public NodeView view(long node) throws IOException {
-    return NodeView.request(cluster.client(node), node, Duration.ofMillis(PATIENCE_MILLIS));
+    return NodeView.request(cluster.client(node), node, Duration.ofMillis(TIMEOUT_MILLIS));
   }
 
   /**
@@ -119,7 +119,7 @@ public final class LabCluster implements AutoCloseable {
    * @throws IOException if the write fails
    */
   public void put(long node, String key, String value) throws IOException {
-    Optional<ClientException> failure = tryPut(node, key, value, PATIENCE_MILLIS);
+    Optional<ClientException> failure = tryPut(node, key, value, TIMEOUT_MILLIS);
     if (failure.isPresent()) {
       throw new IOException("writing " + key + " at node " + node + ": " + describe(failure));
     }
@@ -165,7 +165,7 @@ public final class LabCluster implements AutoCloseable {
 
   /** Waits until all running nodes agree on a leader. */
   public Outcome awaitLeader() throws InterruptedException {
-    return Poll.until(PATIENCE_MILLIS, this::oneLeader);
+    return Poll.until(TIMEOUT_MILLIS, this::oneLeader);
   }
 
   /**
@@ -177,7 +177,7 @@ public final class LabCluster implements AutoCloseable {
     NodeView[] found = new NodeView[1];
     Poll.millisUntil(
         "the election of a leader",
-        PATIENCE_MILLIS,
+        TIMEOUT_MILLIS,
         () -> {
           found[0] = leaderNow();
           return true;
@@ -194,20 +194,20 @@ public final class LabCluster implements AutoCloseable {
     List<NodeView> views = views();
     long highest = views.stream().mapToLong(NodeView::term).max().orElse(0);
     return views.stream()
-        .filter(view -> view.leads() && view.term() == highest)
+        .filter(view -> view.isLeader() && view.term() == highest)
         .findFirst()
         .orElseThrow(() -> new IOException("there is no leader: " + views));
   }
 
   /** Returns the running nodes except the given one. */
-  public List<Long> aliveBut(long node) {
+  public List<Long> aliveExcept(long node) {
     return cluster.aliveIds().stream().filter(each -> each != node).toList();
   }
 
   /** Starts a node and waits until it responds. */
   public ChildProcess startAndAwait(long node) throws IOException, InterruptedException {
     ChildProcess process = cluster.start(node);
-    awaitAnswer(node);
+    awaitResponse(node);
     return process;
   }
 
@@ -220,12 +220,12 @@ public final class LabCluster implements AutoCloseable {
   public void startAll() throws IOException, InterruptedException {
     cluster.startAll();
     for (long node : layout().nodes()) {
-      awaitAnswer(node);
+      awaitResponse(node);
     }
   }
 
   /** Waits until a node responds. */
-  public void awaitAnswer(long node) throws IOException, InterruptedException {
+  public void awaitResponse(long node) throws IOException, InterruptedException {
     Poll.millisUntil(
         "the start of node " + node,
         START_MILLIS,
@@ -263,16 +263,16 @@ public final class LabCluster implements AutoCloseable {
   /**
    * Returns the names and sizes of the nodes' files in a directory, for detecting modifications.
    */
-  public static List<String> listing(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
+  public static List<String> listing(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
       return List.of();
     }
     List<String> lines = new ArrayList<>();
-    try (Stream<Path> all = Files.walk(folder)) {
-      Path recording = folder.resolve(Recording.FILE);
+    try (Stream<Path> all = Files.walk(directory)) {
+      Path recording = directory.resolve(Recording.FILE);
       for (Path path : all.filter(each -> !each.equals(recording)).sorted().toList()) {
         String size = Files.isRegularFile(path) ? " " + Files.size(path) : "";
-        lines.add(folder.relativize(path) + size);
+        lines.add(directory.relativize(path) + size);
       }
     }
     return lines;

@@ -36,21 +36,21 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
             + ", "
             + Runtime.getRuntime().availableProcessors()
             + " processors");
-    Path folder = layout.folder().toAbsolutePath().normalize();
-    lines.add("Lab directory   " + folder);
+    Path directory = layout.directory().toAbsolutePath().normalize();
+    lines.add("Lab directory   " + directory);
     try {
-      Files.createDirectories(folder);
-      Path probe = Files.createTempFile(folder, "probe", ".unfinished");
+      Files.createDirectories(directory);
+      Path probe = Files.createTempFile(directory, "probe", ".unfinished");
       Files.delete(probe);
       lines.add("Write access    yes");
     } catch (IOException denied) {
       lines.add("Write access    no: " + denied);
-      fault = "the lab directory " + folder + " is not writable";
+      fault = "the lab directory " + directory + " is not writable";
     }
     List<Integer> busy = new ArrayList<>();
     for (long node : layout.nodes()) {
       for (int port : List.of(layout.peerPort(node), layout.clientPort(node))) {
-        if (!PortOwner.free(port)) {
+        if (!PortOwner.isFree(port)) {
           busy.add(port);
         }
       }
@@ -66,7 +66,7 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     lines.add("Ports           " + ports + (busy.isEmpty() ? " are free" : "; in use: " + busy));
     if (!busy.isEmpty()) {
       fault =
-          PortOwner.sentence(busy.getFirst())
+          PortOwner.inUseMessage(busy.getFirst())
               + " Stop that process, or choose other ports with --base-port";
     }
     lines.add(
@@ -81,8 +81,8 @@ public record MachineFacts(List<String> lines, @Nullable String fault) {
     if (path == null) {
       return false;
     }
-    for (String folder : path.split(File.pathSeparator, -1)) {
-      if (!folder.isEmpty() && Files.isExecutable(Path.of(folder, program))) {
+    for (String directory : path.split(File.pathSeparator, -1)) {
+      if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, program))) {
         return true;
       }
     }

@@ -1,6 +1,6 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.lab.check.FileShapes;
+import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.mirror.Layout;
 import java.io.IOException;
@@ -16,10 +16,10 @@ import java.util.concurrent.locks.LockSupport;
  * written files.
  */
 public final class MirrorReader implements AutoCloseable {
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** The ratio of sleep time to work time, which leaves most of the CPU to the nodes. */
-  private static final int REST_FACTOR = 4;
+  private static final int SLEEP_FACTOR = 4;
 
   private static final int FAULTS_MAX = 10;
 
@@ -39,16 +39,16 @@ public final class MirrorReader implements AutoCloseable {
     while (!stopping.get()) {
       for (long node : layout.nodes()) {
         long begun = System.nanoTime();
-        look(node);
-        LockSupport.parkNanos(REST_NANOS + REST_FACTOR * (System.nanoTime() - begun));
+        read(node);
+        LockSupport.parkNanos(SLEEP_NANOS + SLEEP_FACTOR * (System.nanoTime() - begun));
       }
     }
   }
 
-  private void look(long node) {
+  private void read(long node) {
     String fault;
     try {
-      fault = FileShapes.Parse.fault(NodeFiles.read(layout, node));
+      fault = FileFormats.Parse.fault(NodeFiles.read(layout, node));
     } catch (IOException unreadable) {
       fault = unreadable.toString();
     }

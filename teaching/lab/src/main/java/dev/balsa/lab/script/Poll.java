@@ -13,7 +13,7 @@ public final class Poll {
   private Poll() {}
 
   /** Supplies a value, or throws an {@link IOException} if it is not available yet. */
-  public interface Look<T> {
+  public interface Probe<T> {
     /** Returns the current value. */
     T now() throws IOException, InterruptedException;
   }
@@ -23,14 +23,14 @@ public final class Poll {
    *
    * @return the last outcome
    */
-  public static Outcome until(long timeoutMillis, Look<? extends Criterion> look)
+  public static Outcome until(long timeoutMillis, Probe<? extends Criterion> probe)
       throws InterruptedException {
     long begun = System.nanoTime();
     long end = begun + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while (true) {
       Outcome outcome;
       try {
-        outcome = look.now().judge();
+        outcome = probe.now().evaluate();
       } catch (IOException | IllegalArgumentException notYet) {
         outcome = Outcome.fail("a response", notYet);
       }
@@ -50,7 +50,7 @@ public final class Poll {
    * @return the elapsed time in milliseconds
    * @throws IOException if the timeout elapses
    */
-  public static long millisUntil(String what, long timeoutMillis, Look<Boolean> condition)
+  public static long millisUntil(String what, long timeoutMillis, Probe<Boolean> condition)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
     long end = begun + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);

@@ -10,8 +10,8 @@ import java.util.List;
  * Not thread-safe.
  */
 public final class Repair {
-  private static final String FOLDER_ONE_STEP = "rebuild";
-  private static final String FOLDER_HINTS = "snapshot";
+  private static final String DIRECTORY_ONE_STEP = "rebuild";
+  private static final String DIRECTORY_HINTS = "snapshot";
 
   /** The node that starts with an empty disk. */
   private static final long EMPTY = 2;
@@ -36,12 +36,12 @@ public final class Repair {
   static void oneStep(RunPlan plan, Report report, double stepSeconds)
       throws IOException, InterruptedException, BusyException {
     report.section(
-        "Log repair, one entry at a time (" + plan.folder() + "/" + FOLDER_ONE_STEP + ")",
+        "Log repair, one entry at a time (" + plan.directory() + "/" + DIRECTORY_ONE_STEP + ")",
         "Node 3 rejects AppendEntries until the preceding entry matches its own.",
         "After each rejection, the leader decrements nextIndex and retries.");
     List<String> options = List.of("--no-demo", "--one-step", Double.toString(stepSeconds));
-    try (LabCluster labCluster = built(plan, FOLDER_ONE_STEP, options)) {
-      new Rebuilding(labCluster, report).act(true);
+    try (LabCluster labCluster = built(plan, DIRECTORY_ONE_STEP, options)) {
+      new LogRepairScenario(labCluster, report).run(true);
     }
   }
 
@@ -49,22 +49,22 @@ public final class Repair {
   static void hintsAndSnapshots(RunPlan plan, Report report)
       throws IOException, InterruptedException, BusyException {
     report.section(
-        "Faster log repair, then snapshots (" + plan.folder() + "/" + FOLDER_HINTS + ")",
+        "Faster log repair, then snapshots (" + plan.directory() + "/" + DIRECTORY_HINTS + ")",
         "A rejection now carries a hint, so the leader skips the conflicting terms.",
         "Later it compacts its log, and followers that lag need a snapshot.");
-    try (LabCluster labCluster = built(plan, FOLDER_HINTS, SnapshotPath.OPTIONS)) {
-      new Rebuilding(labCluster, report).act(false);
-      SnapshotPath path = new SnapshotPath(labCluster, report);
+    try (LabCluster labCluster = built(plan, DIRECTORY_HINTS, SnapshotScenario.OPTIONS)) {
+      new LogRepairScenario(labCluster, report).run(false);
+      SnapshotScenario path = new SnapshotScenario(labCluster, report);
       path.emptyDisk(EMPTY);
-      path.away(labCluster.aliveBut(labCluster.leader().node()).getLast());
+      path.laggingNode(labCluster.aliveExcept(labCluster.leader().node()).getLast());
     }
   }
 
-  private static LabCluster built(RunPlan plan, String folder, List<String> options)
+  private static LabCluster built(RunPlan plan, String directory, List<String> options)
       throws IOException, BusyException {
-    Layout layout = plan.layout(folder, 3);
-    Folder.clear(layout);
-    Rebuilding.build(layout);
-    return LabCluster.set(plan, layout, options);
+    Layout layout = plan.layout(directory, 3);
+    Directory.clear(layout);
+    LogRepairScenario.build(layout);
+    return LabCluster.create(plan, layout, options);
   }
 }

@@ -50,15 +50,15 @@ public final class Report implements AutoCloseable {
 
   /** Prints a heading and the lines that explain the checks below it. */
   public synchronized void section(String title, String... explanation) {
-    say("");
-    say(title);
+    print("");
+    print(title);
     for (String line : explanation) {
-      say("     " + line);
+      print("     " + line);
     }
   }
 
   /** Prints a line of text. */
-  public synchronized void say(String text) {
+  public synchronized void print(String text) {
     out.println(text);
     out.flush();
     transcript.println(text);
@@ -71,7 +71,7 @@ public final class Report implements AutoCloseable {
 
   /** Evaluates a check and prints its outcome. */
   public void check(Criterion criterion) {
-    check(criterion.requirement(), criterion.judge());
+    check(criterion.requirement(), criterion.evaluate());
   }
 
   /** Prints the outcome of a check. */
@@ -85,7 +85,7 @@ public final class Report implements AutoCloseable {
     if (text.length() > LINE_CHARACTERS_MAX) {
       text = text.substring(0, LINE_CHARACTERS_MAX) + " …";
     }
-    say((outcome.passed() ? "ok   " : "FAIL ") + requirement.title() + ": " + text);
+    print((outcome.passed() ? "ok   " : "FAIL ") + requirement.title() + ": " + text);
   }
 
   /** Returns the requirement of each failed check, oldest first. */
@@ -105,8 +105,9 @@ public final class Report implements AutoCloseable {
 
   /** Prints the number of passed and failed checks. */
   public synchronized void summary() {
-    say("");
-    say(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds()));
+    print("");
+    print(
+        String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds()));
   }
 
   @Override

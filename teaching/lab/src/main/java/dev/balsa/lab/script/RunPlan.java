@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * The parameters of a lab run.
  *
- * @param folder the working directory
+ * @param directory the working directory
  * @param basePort the first peer port; see {@link Layout}
  * @param pauseMillis how long a new leader waits before it writes, 0 to 600,000
  * @param variable the key that the leaders write
@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param thorough whether to use the full observation periods, which takes several minutes
  */
 public record RunPlan(
-    Path folder,
+    Path directory,
     int basePort,
     long pauseMillis,
     String variable,
@@ -47,7 +47,7 @@ public record RunPlan(
    * inside} is empty.
    */
   public Layout layout(String inside, int size) {
-    return new Layout(inside.isEmpty() ? folder : folder.resolve(inside), size, basePort);
+    return new Layout(inside.isEmpty() ? directory : directory.resolve(inside), size, basePort);
   }
 
   /** Returns the command-line options for a node of this run. */

@@ -3,7 +3,7 @@ package dev.balsa.lab.script;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.lab.check.Fact;
-import dev.balsa.lab.check.FileShapes;
+import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.Leadership;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
@@ -26,7 +26,7 @@ public final class ThreeNodes {
   private static final int KILLED = 137;
 
   /** The way in which a leader is stopped. */
-  public enum Ending {
+  public enum StopMode {
     /** Ctrl-C. */
     CTRL_C,
     /** {@code kill -9}. */
@@ -47,7 +47,7 @@ public final class ThreeNodes {
   public void firstValue() throws IOException, InterruptedException {
     report.check(Requirement.LC_24, labCluster.awaitLeader());
     long pause = plan.pauseMillis();
-    long limit = pause + LabCluster.PATIENCE_MILLIS;
+    long limit = pause + LabCluster.TIMEOUT_MILLIS;
     Outcome written =
         Poll.until(
             limit, () -> new Writes.SameFirst(labCluster.files(), plan.variable(), plan.first()));
@@ -59,16 +59,16 @@ public final class ThreeNodes {
     report.check(Requirement.LC_26, written);
     long leader = labCluster.leader().node();
     report.check(Requirement.LC_21, doneOnce(leader, Map.of()));
-    shapes();
+    checkFileFormats();
   }
 
   /** Checks the format and consistency of the nodes' files. */
-  public void shapes() throws IOException {
+  public void checkFileFormats() throws IOException {
     List<NodeFiles> files = labCluster.files();
-    report.check(new FileShapes.PythonStyle(files));
-    report.check(new FileShapes.Storage(files, Map.of()));
-    report.check(new FileShapes.StateIsFold(files));
-    report.check(new FileShapes.Parse(files));
+    report.check(new FileFormats.PythonStyle(files));
+    report.check(new FileFormats.Storage(files, Map.of()));
+    report.check(new FileFormats.StateIsFold(files));
+    report.check(new FileFormats.Parse(files));
   }
 
   /** Checks that an idle cluster keeps its term and leader. */
@@ -92,32 +92,32 @@ public final class ThreeNodes {
    * Stops the leader, waits until the other nodes have the second value, and returns the old
    * leader's number.
    */
-  public long loseLeader(Ending ending) throws IOException, InterruptedException {
-    Loss loss = lose(ending);
-    List<Long> survivors = labCluster.aliveBut(loss.old().node());
+  public long loseLeader(StopMode stopMode) throws IOException, InterruptedException {
+    Loss loss = lose(stopMode);
+    List<Long> survivors = labCluster.aliveExcept(loss.old().node());
     secondValue(loss.old().node(), loss.leader().node(), survivors, loss.before());
     return loss.old().node();
   }
 
   /** Stops the leader and waits for a new one. */
-  public Loss lose(Ending ending) throws IOException, InterruptedException {
+  public Loss lose(StopMode stopMode) throws IOException, InterruptedException {
     NodeView old = labCluster.leader();
-    List<Long> survivors = labCluster.aliveBut(old.node());
+    List<Long> survivors = labCluster.aliveExcept(old.node());
     Map<Long, NodeFiles> before = byNode(labCluster.files());
     ChildProcess process = labCluster.cluster().process(old.node());
     String printed = labCluster.printed(old.node());
     long begun = System.nanoTime();
-    if (ending == Ending.CTRL_C) {
+    if (stopMode == StopMode.CTRL_C) {
       process.interrupt();
     } else {
       process.kill();
     }
     Poll.millisUntil(
         "the election of a new leader",
-        LabCluster.PATIENCE_MILLIS,
+        LabCluster.TIMEOUT_MILLIS,
         () -> labCluster.files(survivors).stream().allMatch(each -> newLeader(each, before)));
     long millis = (System.nanoTime() - begun) / 1_000_000;
-    ended(old.node(), process, ending, printed);
+    ended(old.node(), process, stopMode, printed);
     NodeView leader = labCluster.leader();
     List<List<String>> lines =
         labCluster.files(survivors).stream()
@@ -133,10 +133,10 @@ public final class ThreeNodes {
     return !since.isEmpty() && !now.leader().equals("None") && !now.leader().isEmpty();
   }
 
-  private void ended(long node, ChildProcess process, Ending ending, String printedBefore)
+  private void ended(long node, ChildProcess process, StopMode stopMode, String printedBefore)
       throws IOException, InterruptedException {
     int code = process.awaitExit(EXIT_MILLIS);
-    if (ending == Ending.KILL) {
+    if (stopMode == StopMode.KILL) {
       report.note("node " + node + " exited with code " + code + " (" + KILLED + " is kill -9)");
       return;
     }
@@ -157,7 +157,7 @@ public final class ThreeNodes {
       throws IOException, InterruptedException {
     Outcome second =
         Poll.until(
-            plan.pauseMillis() + LabCluster.PATIENCE_MILLIS,
+            plan.pauseMillis() + LabCluster.TIMEOUT_MILLIS,
             () ->
                 new Writes.SecondAdded(
                     labCluster.files(survivors), plan.variable(), plan.first(), plan.second()));
@@ -169,7 +169,7 @@ public final class ThreeNodes {
 
   private Outcome doneOnce(long leader, Map<Long, NodeFiles> before) throws InterruptedException {
     return Poll.until(
-        LabCluster.PATIENCE_MILLIS,
+        LabCluster.TIMEOUT_MILLIS,
         () -> {
           Map<Long, List<String>> lines = new HashMap<>();
           for (NodeFiles each : labCluster.files(labCluster.cluster().aliveIds())) {
@@ -182,7 +182,7 @@ public final class ThreeNodes {
   /**
    * Restarts the old leader, and checks that it catches up as a follower and does not write again.
    */
-  public void returnOf(long old) throws IOException, InterruptedException {
+  public void restartOldLeader(long old) throws IOException, InterruptedException {
     NodeFiles before = labCluster.files(old);
     NodeView leader = followAgain(old);
     staysQuiet(old, leader, before);
@@ -198,11 +198,11 @@ public final class ThreeNodes {
     long begun = System.nanoTime();
     Outcome caughtUp =
         Poll.until(
-            LabCluster.PATIENCE_MILLIS,
+            LabCluster.TIMEOUT_MILLIS,
             () ->
                 new Writes.CaughtUp(
                     labCluster.files(old),
-                    labCluster.files(labCluster.aliveBut(old)),
+                    labCluster.files(labCluster.aliveExcept(old)),
                     labCluster.view(old),
                     labCluster.leaderNow(),
                     leader,
@@ -217,7 +217,7 @@ public final class ThreeNodes {
     report.check(
         Requirement.LC_19,
         Poll.until(
-            LabCluster.PATIENCE_MILLIS,
+            LabCluster.TIMEOUT_MILLIS,
             () ->
                 Fact.equal(
                     Requirement.LC_19,
@@ -248,18 +248,18 @@ public final class ThreeNodes {
     long last = labCluster.cluster().aliveIds().getFirst();
     Poll.millisUntil(
         "the loss of the leader",
-        LabCluster.PATIENCE_MILLIS,
+        LabCluster.TIMEOUT_MILLIS,
         () -> labCluster.files(last).leader().equals("None"));
     NodeFiles before = labCluster.files(last);
     Optional<ClientException> failure = labCluster.tryPut(last, plan.variable(), "lost", 8_000);
-    boolean refused =
+    boolean rejected =
         failure.orElse(null) instanceof ClientException.NotDone rejection
             && rejection.responded()
             && !rejection.reason().isBlank();
     report.check(
         new Fact(
             Requirement.LC_29,
-            refused,
+            rejected,
             "a rejection with a reason",
             "the client received " + LabCluster.describe(failure)));
     long window = plan.thorough() ? 30_000 : 1_500;
@@ -289,7 +289,7 @@ public final class ThreeNodes {
     report.check(
         Requirement.LC_28,
         Poll.until(
-            LabCluster.PATIENCE_MILLIS,
+            LabCluster.TIMEOUT_MILLIS,
             () ->
                 new Writes.SecondAdded(
                     labCluster.files(), plan.variable(), plan.first(), plan.second())));

@@ -119,9 +119,9 @@ public final class Torture {
   public static boolean run(RunPlan plan, Report report, Settings settings)
       throws IOException, InterruptedException, BusyException {
     Layout layout = plan.layout("", settings.nodes());
-    Folder.clear(layout);
-    Files.deleteIfExists(layout.folder().resolve(HISTORY_FILE));
-    report.say(
+    Directory.clear(layout);
+    Files.deleteIfExists(layout.directory().resolve(HISTORY_FILE));
+    report.print(
         "Torture: %s kills, seed %s, %s nodes, %s writers, up to %s writes/s, snapshots%s"
             .formatted(
                 settings.kills(),
@@ -130,7 +130,7 @@ public final class Torture {
                 settings.writers(),
                 settings.writesPerSecond(),
                 settings.faults().contains(Fault.MEMBERSHIP) ? ", membership changes" : ""));
-    try (LabCluster labCluster = LabCluster.set(plan, layout, OPTIONS)) {
+    try (LabCluster labCluster = LabCluster.create(plan, layout, OPTIONS)) {
       labCluster.startAll();
       labCluster.awaitLeader();
       try (MirrorReader reader = new MirrorReader(layout)) {
@@ -154,9 +154,9 @@ public final class Torture {
         .onRecovery(this::recovered)
         .run(settings.kills());
     if (settings.faults().contains(Fault.MEMBERSHIP)) {
-      report.say("     " + run.membershipChanges() + " membership changes completed");
+      report.print("     " + run.membershipChanges() + " membership changes completed");
     }
-    report.say(
+    report.print(
         "     %s starts with a wrong list of members, %s outdated data directories restored"
             .formatted(count(Fault.WRONG_MEMBERS), count(Fault.STALE_DIRECTORY)));
   }
@@ -168,7 +168,7 @@ public final class Torture {
   private void recovered(Recovery recovery) {
     recoveries.add(recovery);
     if (recovery.number() % PROGRESS_INTERVAL == 0 || recovery.number() == settings.kills()) {
-      report.say(
+      report.print(
           String.format(
               Locale.ROOT,
               "%6.1f s  kills %d/%d  acknowledged %d  unknown %d  rejected %d  files parsed %d",
@@ -195,7 +195,7 @@ public final class Torture {
             malformed.isEmpty()
                 ? reader.files() + " files read and parsed"
                 : malformed.toString()));
-    report.check(Requirement.LC_30, Poll.until(LabCluster.PATIENCE_MILLIS, this::equalFiles));
+    report.check(Requirement.LC_30, Poll.until(LabCluster.TIMEOUT_MILLIS, this::equalFiles));
     reportFailovers();
     checkWrites("long and slow requests", Workload.HEAVY_PREFIX, leader);
     checkRegisters();
@@ -239,7 +239,7 @@ public final class Torture {
   }
 
   private void checkRegisters() throws IOException {
-    Path file = labCluster.layout().folder().resolve(HISTORY_FILE);
+    Path file = labCluster.layout().directory().resolve(HISTORY_FILE);
     Files.write(file, history.registerLines());
     CheckResult result = Checkers.linearizable(history);
     String found =
@@ -248,7 +248,7 @@ public final class Torture {
                 .formatted(
                     history.operations.size(),
                     history.operations.stream().map(Operation::key).distinct().count(),
-                    history.operations.stream().filter(each -> !each.answered()).count())
+                    history.operations.stream().filter(each -> !each.completed()).count())
             : result.violations().getFirst() + ": " + file;
     report.check(new Fact(Requirement.LC_34, result.passed(), "a linearizable history", found));
   }
@@ -273,7 +273,7 @@ public final class Torture {
     List<Duration> times =
         recoveries.stream().flatMap(each -> each.failover().stream()).sorted().toList();
     if (!times.isEmpty()) {
-      report.say(
+      report.print(
           "     writes resumed after a leader crashed: median %s ms, worst %s ms, %s times"
               .formatted(
                   times.get(times.size() / 2).toMillis(),

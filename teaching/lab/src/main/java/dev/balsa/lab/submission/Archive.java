@@ -23,11 +23,11 @@ public final class Archive {
    * @param reports additional files, by name
    * @return the archive
    */
-  public static Path write(Path folder, String name, Map<String, byte[]> reports)
+  public static Path write(Path directory, String name, Map<String, byte[]> reports)
       throws IOException {
-    Path archive = folder.resolve(name + ".zip");
-    Path unfinished = folder.resolve(archive.getFileName() + ".unfinished");
-    FolderMaterial material = new FolderMaterial(folder);
+    Path archive = directory.resolve(name + ".zip");
+    Path unfinished = directory.resolve(archive.getFileName() + ".unfinished");
+    DirectorySubmissionFiles material = new DirectorySubmissionFiles(directory);
     try (ZipOutputStream zip =
         new ZipOutputStream(Files.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
       for (String file : material.files()) {

@@ -76,8 +76,8 @@ public final class Course {
    *
    * @throws IOException as {@link #read} does
    */
-  public static Course of(Path folder) throws IOException {
-    return Files.exists(file(folder)) ? read(file(folder)) : DEFAULT;
+  public static Course of(Path directory) throws IOException {
+    return Files.exists(file(directory)) ? read(file(directory)) : DEFAULT;
   }
 
   /**
@@ -145,13 +145,13 @@ public final class Course {
   }
 
   /** Saves this profile in an existing working directory, where all lab commands then use it. */
-  public void write(Path folder) throws IOException {
+  public void write(Path directory) throws IOException {
     Files.write(
-        file(folder), Arrays.stream(Key.values()).map(key -> key + " = " + get(key)).toList());
+        file(directory), Arrays.stream(Key.values()).map(key -> key + " = " + get(key)).toList());
   }
 
-  private static Path file(Path folder) {
-    return folder.resolve(Layout.HIDDEN).resolve("course.properties");
+  private static Path file(Path directory) {
+    return directory.resolve(Layout.HIDDEN).resolve("course.properties");
   }
 
   private String get(Key key) {

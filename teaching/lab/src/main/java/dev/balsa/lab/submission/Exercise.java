@@ -5,9 +5,9 @@ import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
 import dev.balsa.lab.replay.Moment;
 import dev.balsa.lab.replay.Moment.Committed;
-import dev.balsa.lab.replay.Moment.Ended;
-import dev.balsa.lab.replay.Moment.Leads;
-import dev.balsa.lab.replay.Moment.Names;
+import dev.balsa.lab.replay.Moment.Elected;
+import dev.balsa.lab.replay.Moment.Exited;
+import dev.balsa.lab.replay.Moment.LeaderChanged;
 import dev.balsa.lab.replay.Moment.Started;
 import dev.balsa.lab.replay.Moment.TermCommitted;
 import dev.balsa.lab.transcript.Assignment;
@@ -81,17 +81,17 @@ final class Exercise {
 
   private Scenes bestAttempt() {
     long term = firstValue.values().stream().mapToLong(each -> each.entry().term()).min().orElse(0);
-    Leads leads = next(Leads.class, null, each -> term == 0 || each.term() == term);
+    Elected leads = next(Elected.class, null, each -> term == 0 || each.term() == term);
     Moment first = null;
     for (long node = 1; node <= nodes && firstValue.size() == nodes; node++) {
       first = first == null ? firstValue.get(node) : later(first, firstValue.get(node));
     }
     Scenes best = new Scenes(leads, first, null, null, null, null, null);
-    Leads leader = null;
+    Elected leader = null;
     for (Moment each : moments) {
-      if (each instanceof Leads elected) {
+      if (each instanceof Elected elected) {
         leader = elected;
-      } else if (each instanceof Ended ended && leader != null && leader.node() == each.node()) {
+      } else if (each instanceof Exited ended && leader != null && leader.node() == each.node()) {
         if (first != null && isAfter(ended, first) && best.caughtUp() == null) {
           Scenes attempt = attempt(leads, first, ended);
           best = progress(attempt) > progress(best) ? attempt : best;
@@ -102,10 +102,11 @@ final class Exercise {
     return best;
   }
 
-  private Scenes attempt(@Nullable Leads leads, Moment first, Ended ends) {
+  private Scenes attempt(@Nullable Elected leads, Moment first, Exited ends) {
     long old = ends.node();
     Started returns = next(Started.class, ends, each -> each.node() == old);
-    Leads successor = next(Leads.class, ends, each -> returns == null || isAfter(returns, each));
+    Elected successor =
+        next(Elected.class, ends, each -> returns == null || isAfter(returns, each));
     if (successor == null) {
       return new Scenes(leads, first, ends, null, null, null, null);
     }
@@ -124,7 +125,7 @@ final class Exercise {
    * Returns when a node has committed both the second value and an entry of the successor's term or
    * a later one. In a repeated attempt the value is already there, and the entry is the no-op.
    */
-  private @Nullable Moment upToDate(long node, Leads successor) {
+  private @Nullable Moment upToDate(long node, Elected successor) {
     return later(
         secondValue.get(node),
         next(
@@ -133,10 +134,10 @@ final class Exercise {
             each -> each.node() == node && each.term() >= successor.term()));
   }
 
-  private @Nullable Names following(Started returns) {
+  private @Nullable LeaderChanged following(Started returns) {
     long old = returns.node();
     return next(
-        Names.class,
+        LeaderChanged.class,
         returns,
         each -> each.node() == old && each.leader() != 0 && each.leader() != old);
   }
@@ -182,7 +183,7 @@ final class Exercise {
   }
 
   private Outcome election() {
-    Leads leads = scenes.leads();
+    Elected leads = scenes.leads();
     return leads == null
         ? failure("No leader was elected. Start all nodes.")
         : Outcome.pass("Node " + leads.node() + " became leader in term " + leads.term() + ".");
@@ -205,8 +206,8 @@ final class Exercise {
   }
 
   private Outcome failover() {
-    Ended ends = scenes.ends();
-    Leads successor = scenes.successor();
+    Exited ends = scenes.ends();
+    Elected successor = scenes.successor();
     return ends == null || successor == null
         ? failure(
             "No stopped leader was replaced after step 2a. Stop the current leader and wait until"
@@ -223,7 +224,7 @@ final class Exercise {
 
   private Outcome secondWrite() {
     String write = assignment.variable() + " = " + assignment.second();
-    Ended ends = scenes.ends();
+    Exited ends = scenes.ends();
     if (ends == null || scenes.second() == null) {
       return failure(
           "The other nodes did not have "
@@ -242,7 +243,7 @@ final class Exercise {
   private Outcome rejoin() {
     Started returns = scenes.returns();
     Moment caughtUp = scenes.caughtUp();
-    Names names = returns == null ? null : following(returns);
+    LeaderChanged names = returns == null ? null : following(returns);
     if (returns == null || caughtUp == null || names == null) {
       return failure(
           "The old leader did not rejoin after step 2b. Restart it while the other nodes are"

@@ -3,11 +3,11 @@ package dev.balsa.lab.submission;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.replay.Moment;
 import dev.balsa.lab.replay.Replay;
-import dev.balsa.lab.replay.Terms;
+import dev.balsa.lab.replay.RunConditions;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.lab.transcript.CoreBuild;
+import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.MisfitException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public record Inspection(
   /** The result of replaying the nodes. */
   public sealed interface Run {
     /** The files contradict the transcripts, or cannot be read. */
-    record Rejected(MisfitException reason) implements Run {}
+    record Rejected(InconsistencyException reason) implements Run {}
 
     /**
      * The run is genuine, though it may lack steps.
@@ -55,15 +55,15 @@ public record Inspection(
   }
 
   /** Checks the nodes of a working directory against the given values, without a student. */
-  public static Inspection ofNodes(Path folder, Assignment assignment) throws IOException {
+  public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
     List<String> notes = new ArrayList<>();
-    Run run = run(new FolderMaterial(folder), assignment, false, false, notes);
+    Run run = run(new DirectorySubmissionFiles(directory), assignment, false, false, notes);
     return new Inspection(Student.NONE, run, null, null, List.of(), notes);
   }
 
   /** Checks a working directory against its own course profile. */
-  public static Inspection ofFolder(Path folder, boolean anyBuild) throws IOException {
-    return ofFolder(folder, Course.of(folder), anyBuild);
+  public static Inspection ofDirectory(Path directory, boolean anyBuild) throws IOException {
+    return ofDirectory(directory, Course.of(directory), anyBuild);
   }
 
   /**
@@ -71,9 +71,9 @@ public record Inspection(
    *
    * @param anyBuild whether to accept another build of the core that behaves identically
    */
-  public static Inspection ofFolder(Path folder, Course course, boolean anyBuild)
+  public static Inspection ofDirectory(Path directory, Course course, boolean anyBuild)
       throws IOException {
-    return of(new FolderMaterial(folder), course, anyBuild);
+    return of(new DirectorySubmissionFiles(directory), course, anyBuild);
   }
 
   /**
@@ -86,25 +86,25 @@ public record Inspection(
       ZipFile archive, String directory, Course course, boolean anyBuild) {
     try {
       return of(
-          new ArchiveMaterial(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX),
+          new ZipSubmissionFiles(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX),
           course,
           anyBuild);
-    } catch (MisfitException misfit) {
-      return rejected(misfit);
+    } catch (InconsistencyException inconsistency) {
+      return rejected(inconsistency);
     }
   }
 
   /** Returns the result for an unreadable submission. */
-  public static Inspection rejected(MisfitException reason) {
+  public static Inspection rejected(InconsistencyException reason) {
     return new Inspection(Student.NONE, new Run.Rejected(reason), null, null, List.of(), List.of());
   }
 
-  static Inspection of(Material material, Course course, boolean anyBuild) {
+  static Inspection of(SubmissionFiles material, Course course, boolean anyBuild) {
     Student student;
     try {
       student = student(material);
-    } catch (MisfitException misfit) {
-      return rejected(misfit);
+    } catch (InconsistencyException inconsistency) {
+      return rejected(inconsistency);
     }
     List<String> notes = new ArrayList<>();
     Quiz quiz = quiz(material, notes);
@@ -115,7 +115,7 @@ public record Inspection(
         student, run, quiz, links, machine == null ? List.of() : machine.lines().toList(), notes);
   }
 
-  private static Student student(Material material) throws MisfitException {
+  private static Student student(SubmissionFiles material) throws InconsistencyException {
     try {
       Student student =
           Student.parse(material.text(Student.FILE, ArchiveFiles.SMALL_FILE_BYTES_MAX));
@@ -124,14 +124,14 @@ public record Inspection(
       }
       return student;
     } catch (IllegalArgumentException | IOException invalid) {
-      throw new MisfitException(Student.FILE, 0, String.valueOf(invalid.getMessage()));
-    } catch (MisfitException missing) {
-      throw new MisfitException(
+      throw new InconsistencyException(Student.FILE, 0, String.valueOf(invalid.getMessage()));
+    } catch (InconsistencyException missing) {
+      throw new InconsistencyException(
           Student.FILE, 0, missing.getMessage() + "; 'balsa lab init --id NUMBER' creates it");
     }
   }
 
-  private static @Nullable Quiz quiz(Material material, List<String> notes) {
+  private static @Nullable Quiz quiz(SubmissionFiles material, List<String> notes) {
     String json = optional(material, ArchiveFiles.QUIZ, notes);
     try {
       return json == null ? null : Quiz.score(json);
@@ -143,12 +143,13 @@ public record Inspection(
   }
 
   /** Reads a file whose absence or corruption must not fail the run. */
-  private static @Nullable String optional(Material material, String file, List<String> notes) {
+  private static @Nullable String optional(
+      SubmissionFiles material, String file, List<String> notes) {
     try {
       return material.files().contains(file)
           ? material.text(file, ArchiveFiles.SMALL_FILE_BYTES_MAX)
           : null;
-    } catch (IOException | MisfitException unreadable) {
+    } catch (IOException | InconsistencyException unreadable) {
       notes.add(file + " was ignored: " + unreadable.getMessage());
       return null;
     }
@@ -160,7 +161,7 @@ public record Inspection(
    * @param lenient whether to ignore an inconsistency that follows the last step
    */
   private static Run run(
-      Material material,
+      SubmissionFiles material,
       Assignment assignment,
       boolean anyBuild,
       boolean lenient,
@@ -170,28 +171,29 @@ public record Inspection(
       Replay replay = replay(material, layout, assignment, anyBuild);
       List<Moment> moments = replay.moments();
       Exercise exercise = new Exercise(moments, layout.size(), assignment);
-      MisfitException misfit = replay.misfit();
-      if (misfit == null) {
-        new Views(material, layout).check(replay);
-        new Consoles(material, layout).check(moments, exercise.finishedNanos());
+      InconsistencyException inconsistency = replay.inconsistency();
+      if (inconsistency == null) {
+        new MirrorCheck(material, layout).check(replay);
+        new ConsoleLogCheck(material, layout).check(moments, exercise.finishedNanos());
       } else if (lenient && exercise.scenes().caughtUp() != null) {
         // The nodes' files show a later state than the replay reached, so they cannot be compared.
-        notes.add("all steps were complete, so the run was graded up to " + misfit.text());
+        notes.add("all steps were complete, so the run was graded up to " + inconsistency.text());
       } else {
-        throw misfit;
+        throw inconsistency;
       }
-      List<Long> seeds = replay.ends().stream().flatMap(end -> end.runs().stream()).toList();
+      List<Long> seeds = replay.ends().stream().flatMap(end -> end.seeds().stream()).toList();
       return new Run.Verified(layout, seeds, moments, exercise.scenes(), exercise.steps());
-    } catch (MisfitException misfit) {
-      return new Run.Rejected(misfit);
+    } catch (InconsistencyException inconsistency) {
+      return new Run.Rejected(inconsistency);
     } catch (IOException failed) {
       return new Run.Rejected(
-          new MisfitException("", 0, "cannot read the submission: " + failed.getMessage()));
+          new InconsistencyException("", 0, "cannot read the submission: " + failed.getMessage()));
     }
   }
 
   /** Derives the nodes' ports from the names of their files. */
-  private static Layout layout(Material material) throws IOException, MisfitException {
+  private static Layout layout(SubmissionFiles material)
+      throws IOException, InconsistencyException {
     int basePort = Integer.MAX_VALUE;
     int size = size(material);
     for (String file : material.files()) {
@@ -201,21 +203,21 @@ public record Inspection(
       }
     }
     if (basePort == Integer.MAX_VALUE) {
-      throw new MisfitException("", 0, "the nodes' .storage files are missing");
+      throw new InconsistencyException("", 0, "the nodes' .storage files are missing");
     }
     try {
       return new Layout(Path.of(""), size, basePort);
     } catch (IllegalArgumentException impossible) {
-      throw new MisfitException(
+      throw new InconsistencyException(
           "127.0.0.1_" + basePort + ".storage", 0, String.valueOf(impossible.getMessage()));
     }
   }
 
   /** Returns the cluster's size at node 1's first start; a node that ran later is not counted. */
-  private static int size(Material material) throws IOException, MisfitException {
+  private static int size(SubmissionFiles material) throws IOException, InconsistencyException {
     String file = ArchiveFiles.FIRST_TRANSCRIPT;
     if (!material.files().contains(file)) {
-      throw new MisfitException(file, 0, "this file is missing; the lab has not been run");
+      throw new InconsistencyException(file, 0, "this file is missing; the lab has not been run");
     }
     try (TranscriptReader reader = new TranscriptReader(file, material.open(file))) {
       // The replay reports a missing start, and a cluster that is too small.
@@ -226,19 +228,20 @@ public record Inspection(
   }
 
   private static Replay replay(
-      Material material, Layout layout, Assignment assignment, boolean anyBuild)
-      throws IOException, MisfitException {
+      SubmissionFiles material, Layout layout, Assignment assignment, boolean anyBuild)
+      throws IOException, InconsistencyException {
     List<TranscriptReader> transcripts = new ArrayList<>();
     try {
       for (long node : layout.nodes()) {
         String file = String.valueOf(layout.transcript(node).getFileName());
         if (!material.files().contains(file)) {
-          throw new MisfitException(file, 0, "this file is missing");
+          throw new InconsistencyException(file, 0, "this file is missing");
         }
         transcripts.add(new TranscriptReader(file, material.open(file)));
       }
       return Replay.of(
-          transcripts, new Terms(assignment, layout.size(), anyBuild ? null : CoreBuild.digest()));
+          transcripts,
+          new RunConditions(assignment, layout.size(), anyBuild ? null : CoreBuild.digest()));
     } finally {
       for (TranscriptReader transcript : transcripts) {
         transcript.close();
@@ -272,8 +275,8 @@ public record Inspection(
   }
 
   /** Returns why the run was rejected, or "". */
-  public String misfitText() {
-    return run instanceof Run.Rejected(MisfitException reason) ? reason.text() : "";
+  public String rejectionReason() {
+    return run instanceof Run.Rejected(InconsistencyException reason) ? reason.text() : "";
   }
 
   /** Returns why the run was rejected, or else its first failed check, or else "". */
@@ -282,6 +285,6 @@ public record Inspection(
         .filter(step -> !step.outcome().passed())
         .findFirst()
         .map(step -> step.part() + ": " + step.outcome().text())
-        .orElse(misfitText());
+        .orElse(rejectionReason());
   }
 }

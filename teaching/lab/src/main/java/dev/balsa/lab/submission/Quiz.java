@@ -50,8 +50,10 @@ public record Quiz(int right, int of) {
     Set<String> answered = new HashSet<>();
     for (JsonNode item : items.valueStream().limit(QUESTIONS).toList()) {
       String id = item.path("id").stringValue("");
-      JsonNode answer = item.path("answer");
-      if (answered.add(id) && answer.isString() && answer.asString().equals(KEY.getProperty(id))) {
+      JsonNode response = item.path("answer");
+      if (answered.add(id)
+          && response.isString()
+          && response.asString().equals(KEY.getProperty(id))) {
         right++;
       }
     }

@@ -1,8 +1,8 @@
 package dev.balsa.lab.submission;
 
 import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Moment.Ended;
-import dev.balsa.lab.replay.Moment.Leads;
+import dev.balsa.lab.replay.Moment.Elected;
+import dev.balsa.lab.replay.Moment.Exited;
 import dev.balsa.lab.replay.Moment.Started;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param caughtUp the commit of the second value on the old leader
  */
 public record Scenes(
-    @Nullable Leads leads,
+    @Nullable Elected leads,
     @Nullable Moment first,
-    @Nullable Ended ends,
-    @Nullable Leads successor,
+    @Nullable Exited ends,
+    @Nullable Elected successor,
     @Nullable Moment second,
     @Nullable Started returns,
     @Nullable Moment caughtUp) {}

@@ -49,8 +49,8 @@ public record Student(String srn, String name, String section) {
    *
    * @throws IOException if the file is unreadable or invalid
    */
-  public static Student of(Path folder) throws IOException {
-    Path file = folder.resolve(FILE);
+  public static Student of(Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {
       return NONE;
     }
@@ -89,7 +89,7 @@ public record Student(String srn, String name, String section) {
   }
 
   /** Saves this student in a working directory. */
-  public void write(Path folder) throws IOException {
-    Files.writeString(folder.resolve(FILE), json());
+  public void write(Path directory) throws IOException {
+    Files.writeString(directory.resolve(FILE), json());
   }
 }

@@ -27,7 +27,7 @@ public record Assignment(String srn, String variable, String first, String secon
   public static final Assignment NONE = new Assignment("", VARIABLE, FIRST, SECOND);
 
   private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
-  private static final int DRAWN = 5;
+  private static final int SUFFIX_LENGTH = 5;
 
   /** Returns a student's values in the default course. */
   public static Assignment of(String srn) {
@@ -42,7 +42,7 @@ public record Assignment(String srn, String variable, String first, String secon
     return number.isEmpty()
         ? this
         : new Assignment(
-            number, variable, first + "-" + drawn(number, 0), second + "-" + drawn(number, 1));
+            number, variable, first + "-" + suffix(number, 0), second + "-" + suffix(number, 1));
   }
 
   /** Returns a copy in which each non-null argument replaces the current value. */
@@ -55,13 +55,13 @@ public record Assignment(String srn, String variable, String first, String secon
         newSecond == null ? second : newSecond);
   }
 
-  private static String drawn(String srn, int which) {
+  private static String suffix(String srn, int which) {
     try {
       byte[] hash =
           MessageDigest.getInstance("SHA-256")
               .digest(("balsa lab " + which + " " + srn).getBytes(StandardCharsets.UTF_8));
-      StringBuilder text = new StringBuilder(DRAWN);
-      for (int i = 0; i < DRAWN; i++) {
+      StringBuilder text = new StringBuilder(SUFFIX_LENGTH);
+      for (int i = 0; i < SUFFIX_LENGTH; i++) {
         text.append(LETTERS.charAt(hash[i] & LETTERS.length() - 1));
       }
       return text.toString();

@@ -54,8 +54,8 @@ public final class CoreBuild {
     }
   }
 
-  private static String digest(Path folder) throws IOException {
-    try (Stream<Path> all = Files.list(folder)) {
+  private static String digest(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
       CRC32 crc = new CRC32();
       List<Path> classes =
           all.filter(each -> each.toString().endsWith(".class"))

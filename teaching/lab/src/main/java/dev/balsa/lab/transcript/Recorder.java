@@ -26,11 +26,11 @@ public final class Recorder implements AutoCloseable {
   /** The maximum size of queued entries, in bytes. */
   static final long WAITING_BYTES_MAX = 32L << 20;
 
-  private record Piece(long nanos, Line line, List<Effect> effects, long bytes) {}
+  private record QueuedLine(long nanos, Line line, List<Effect> effects, long bytes) {}
 
   private final TranscriptFile file;
-  private final Consumer<String> complaints;
-  private final LinkedBlockingQueue<Piece> waiting = new LinkedBlockingQueue<>();
+  private final Consumer<String> warnings;
+  private final LinkedBlockingQueue<QueuedLine> waiting = new LinkedBlockingQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Thread thread;
   private final long origin;
@@ -40,17 +40,17 @@ public final class Recorder implements AutoCloseable {
   /**
    * Starts a new incarnation in the node's transcript.
    *
-   * @param complaints receives a warning, on any thread, if the transcript ends early
+   * @param warnings receives a warning, on any thread, if the transcript ends early
    * @throws IOException if the file cannot be written
    */
-  public Recorder(Path path, long bytesMax, Line.Start start, Consumer<String> complaints)
+  public Recorder(Path path, long bytesMax, Line.Start start, Consumer<String> warnings)
       throws IOException {
-    this.complaints = complaints;
+    this.warnings = warnings;
     this.file = TranscriptFile.open(path, bytesMax);
     this.latestNanos = start.nanos();
     this.origin = start.origin();
     this.ended = file.isFull();
-    waiting.add(new Piece(start.nanos(), start, List.of(), 0));
+    waiting.add(new QueuedLine(start.nanos(), start, List.of(), 0));
     this.thread = Thread.ofPlatform().name("transcript").daemon().start(this::run);
   }
 
@@ -59,14 +59,14 @@ public final class Recorder implements AutoCloseable {
    *
    * @param nowNanos the time of the turn; must not decrease
    */
-  public synchronized void turned(long nowNanos, List<Event> events, List<Effect> effects) {
+  public synchronized void recordTurn(long nowNanos, List<Event> events, List<Effect> effects) {
     if (ended) {
       return;
     }
     long bytes = bytes(events);
     if (waiting.size() >= WAITING_TURNS_MAX || waitingBytes.get() + bytes > WAITING_BYTES_MAX) {
       end(nowNanos, Line.End.TOO_FAST);
-      complaints.accept(
+      warnings.accept(
           "Stopped writing the transcript: events arrive faster than they can be written.");
       return;
     }
@@ -76,7 +76,7 @@ public final class Recorder implements AutoCloseable {
   private void add(long nanos, Line line, List<Effect> effects, long bytes) {
     latestNanos = nanos;
     waitingBytes.addAndGet(bytes);
-    waiting.add(new Piece(nanos, line, effects, bytes));
+    waiting.add(new QueuedLine(nanos, line, effects, bytes));
   }
 
   private void end(long nowNanos, String reason) {
@@ -102,14 +102,14 @@ public final class Recorder implements AutoCloseable {
   }
 
   private void run() {
-    List<Piece> pieces = new ArrayList<>();
+    List<QueuedLine> pieces = new ArrayList<>();
     try (file) {
       boolean going = !file.isFull();
       while (going) {
         pieces.add(waiting.take());
         waiting.drainTo(pieces);
         for (int i = 0; i < pieces.size() && going; i++) {
-          Piece piece = pieces.get(i);
+          QueuedLine piece = pieces.get(i);
           waitingBytes.addAndGet(-piece.bytes());
           going = file.add(piece.line(), piece.effects());
         }
@@ -120,7 +120,7 @@ public final class Recorder implements AutoCloseable {
         full();
       }
     } catch (IOException failed) {
-      complaints.accept("Stopped writing the transcript (the node keeps running): " + failed);
+      warnings.accept("Stopped writing the transcript (the node keeps running): " + failed);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -131,7 +131,7 @@ public final class Recorder implements AutoCloseable {
       ended = true;
     }
     waiting.clear();
-    complaints.accept(file.isFullMessage());
+    warnings.accept(file.fullMessage());
   }
 
   /** Writes the queued lines and closes the transcript. Idempotent. */

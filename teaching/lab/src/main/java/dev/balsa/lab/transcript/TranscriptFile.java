@@ -22,11 +22,12 @@ final class TranscriptFile implements AutoCloseable {
   private final Path path;
   private final long bytesMax;
   private final FileChannel channel;
-  private final Seal seal;
+  private final DigestChain seal;
   private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
   private long bytes;
 
-  private TranscriptFile(Path path, long bytesMax, FileChannel channel, long bytes, Seal seal) {
+  private TranscriptFile(
+      Path path, long bytesMax, FileChannel channel, long bytes, DigestChain seal) {
     this.path = path;
     this.bytesMax = bytesMax;
     this.channel = channel;
@@ -51,7 +52,11 @@ final class TranscriptFile implements AutoCloseable {
       String last = read(channel, begin, end).strip();
       boolean sealed = last.endsWith("\"}") && last.length() > DIGEST_LINE_MIN;
       return new TranscriptFile(
-          path, bytesMax, channel, end, new Seal(sealed ? Seal.of(last) : Seal.NONE));
+          path,
+          bytesMax,
+          channel,
+          end,
+          new DigestChain(sealed ? DigestChain.of(last) : DigestChain.NONE));
     } catch (IOException failed) {
       channel.close();
       throw failed;
@@ -86,7 +91,7 @@ final class TranscriptFile implements AutoCloseable {
     return bytes >= bytesMax;
   }
 
-  String isFullMessage() {
+  String fullMessage() {
     return "The transcript "
         + path
         + " has reached its limit of "

@@ -19,7 +19,7 @@ public final class TranscriptReader implements AutoCloseable {
 
   private final String name;
   private final InputStream in;
-  private final Seal seal = new Seal(Seal.NONE);
+  private final DigestChain seal = new DigestChain(DigestChain.NONE);
   private String text = "";
   private long number;
 
@@ -46,9 +46,9 @@ public final class TranscriptReader implements AutoCloseable {
    * Returns the next line, or null at the end of the file. Ignores an incomplete last line, which a
    * killed process can leave.
    *
-   * @throws MisfitException if the line is malformed
+   * @throws InconsistencyException if the line is malformed
    */
-  public @Nullable Line next() throws IOException, MisfitException {
+  public @Nullable Line next() throws IOException, InconsistencyException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
     int each = in.read();
     if (each < 0) {
@@ -57,7 +57,7 @@ public final class TranscriptReader implements AutoCloseable {
     number++;
     while (each >= 0 && each != '\n') {
       if (bytes.size() == LINE_BYTES_MAX) {
-        throw misfit("the line is longer than " + (LINE_BYTES_MAX >> 20) + " MiB");
+        throw inconsistency("the line is longer than " + (LINE_BYTES_MAX >> 20) + " MiB");
       }
       bytes.write(each);
       each = in.read();
@@ -68,9 +68,9 @@ public final class TranscriptReader implements AutoCloseable {
     }
     text = bytes.toString(StandardCharsets.UTF_8);
     try {
-      return RecordJson.read(Seal.said(text) + "}", Line.class);
+      return RecordJson.read(DigestChain.content(text) + "}", Line.class);
     } catch (RuntimeException wrong) {
-      throw misfit("malformed transcript line: " + wrong.getMessage());
+      throw inconsistency("malformed transcript line: " + wrong.getMessage());
     }
   }
 
@@ -78,21 +78,21 @@ public final class TranscriptReader implements AutoCloseable {
    * Verifies the digest of the last line read.
    *
    * @param effects the effects that the core produced for the line's events
-   * @throws MisfitException if the recorded effects differ, or this line or an earlier one was
-   *     modified
+   * @throws InconsistencyException if the recorded effects differ, or this line or an earlier one
+   *     was modified
    */
-  public void check(List<Effect> effects) throws MisfitException {
-    String found = Seal.of(text);
-    String expected = seal.next(Seal.said(text), effects);
+  public void check(List<Effect> effects) throws InconsistencyException {
+    String found = DigestChain.of(text);
+    String expected = seal.next(DigestChain.content(text), effects);
     if (!found.equals(expected)) {
-      throw misfit(
+      throw inconsistency(
           "the replay differs from the recording: the digest is " + expected + ", not " + found);
     }
   }
 
   /** Returns an exception that refers to the last line read. */
-  public MisfitException misfit(String what) {
-    return new MisfitException(name, number, what);
+  public InconsistencyException inconsistency(String what) {
+    return new InconsistencyException(name, number, what);
   }
 
   @Override

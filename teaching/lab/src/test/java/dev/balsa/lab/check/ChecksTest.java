@@ -32,13 +32,13 @@ class ChecksTest {
   }
 
   private static void passes(Criterion criterion) {
-    Outcome outcome = criterion.judge();
+    Outcome outcome = criterion.evaluate();
     assertThat(outcome.passed()).as(outcome.text()).isTrue();
     assertThat(outcome.text()).isNotBlank();
   }
 
   private static void fails(Criterion criterion, String... words) {
-    Outcome outcome = criterion.judge();
+    Outcome outcome = criterion.evaluate();
     assertThat(outcome.passed()).as(outcome.text()).isFalse();
     assertThat(outcome.text()).contains("expected ", ", found ");
     for (String word : words) {
@@ -94,35 +94,35 @@ class ChecksTest {
 
   @Test
   void lc12_pythonStyle() {
-    passes(new FileShapes.PythonStyle(List.of(good(1))));
-    fails(new FileShapes.PythonStyle(List.of(files(1, FIRST.replace(": ", ":"), 1, "{}\n", ""))));
-    fails(new FileShapes.PythonStyle(List.of(files(1, "{\"x\": 1}\n", 1, "{}\n", ""))));
+    passes(new FileFormats.PythonStyle(List.of(good(1))));
+    fails(new FileFormats.PythonStyle(List.of(files(1, FIRST.replace(": ", ":"), 1, "{}\n", ""))));
+    fails(new FileFormats.PythonStyle(List.of(files(1, "{\"x\": 1}\n", 1, "{}\n", ""))));
   }
 
   @Test
   void lc13_storage() {
-    passes(new FileShapes.Storage(List.of(good(1)), Map.of(1L, 1L)));
-    fails(new FileShapes.Storage(List.of(good(1)), Map.of(1L, 2L)), "at least 2");
+    passes(new FileFormats.Storage(List.of(good(1)), Map.of(1L, 1L)));
+    fails(new FileFormats.Storage(List.of(good(1)), Map.of(1L, 2L)), "at least 2");
     fails(
-        new FileShapes.Storage(List.of(new NodeFiles(1, "", "{\"term\":1}\n", "", "")), Map.of()));
+        new FileFormats.Storage(List.of(new NodeFiles(1, "", "{\"term\":1}\n", "", "")), Map.of()));
   }
 
   @Test
   void lc14_stateIsFold() {
-    passes(new FileShapes.StateIsFold(List.of(good(1), second(2))));
+    passes(new FileFormats.StateIsFold(List.of(good(1), second(2))));
     fails(
-        new FileShapes.StateIsFold(
+        new FileFormats.StateIsFold(
             List.of(files(1, FIRST + SECOND, 2, "{\"VARIABLE\": \"a\"}\n", ""))));
     String deleted = FIRST + "{\"term\": 1, \"command\": {\"VARIABLE\": null}}\n";
-    passes(new FileShapes.StateIsFold(List.of(files(1, deleted, 1, "{}\n", ""))));
+    passes(new FileFormats.StateIsFold(List.of(files(1, deleted, 1, "{}\n", ""))));
   }
 
   @Test
   void lc15_parse() {
-    passes(new FileShapes.Parse(List.of(good(1))));
-    fails(new FileShapes.Parse(List.of(files(1, "{\"term\": 1", 1, "{}\n", ""))), "line feed");
-    fails(new FileShapes.Parse(List.of(files(1, "{\"term\": 1\n", 1, "{}\n", ""))), "node 1");
-    fails(new FileShapes.Parse(List.of(files(1, "", 1, "{\"a\": \n", ""))));
+    passes(new FileFormats.Parse(List.of(good(1))));
+    fails(new FileFormats.Parse(List.of(files(1, "{\"term\": 1", 1, "{}\n", ""))), "line feed");
+    fails(new FileFormats.Parse(List.of(files(1, "{\"term\": 1\n", 1, "{}\n", ""))), "node 1");
+    fails(new FileFormats.Parse(List.of(files(1, "", 1, "{\"a\": \n", ""))));
   }
 
   @Test

@@ -3,8 +3,8 @@ package dev.balsa.lab.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.submission.HandIn;
 import dev.balsa.lab.submission.Inspection;
+import dev.balsa.lab.submission.LabFixtures;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,15 +14,18 @@ import org.junit.jupiter.api.io.TempDir;
 class EvidencePageTest {
   private static final String NAME = "CC_E4_<b>&\"PES1UG20CS001\"";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private String page = "";
 
   @BeforeEach
   void makeIt() throws Exception {
-    Path done = HandIn.folder(folder, HandIn.ASHA, 0);
+    Path done = LabFixtures.directory(directory, LabFixtures.ASHA, 0);
     page =
         EvidencePage.html(
-            Inspection.ofFolder(done, false), NAME, new Layout(done, 3, 8000), List.of("Java 25"));
+            Inspection.ofDirectory(done, false),
+            NAME,
+            new Layout(done, 3, 8000),
+            List.of("Java 25"));
   }
 
   @Test

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.lab.submission.ArchiveFiles;
 import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
-import dev.balsa.lab.submission.HandIn;
+import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.testing.SystemTest;
 import java.io.PrintWriter;
@@ -38,7 +38,7 @@ class GradingTest {
   private static Map<String, byte[]> asha = Map.of();
   private static Map<String, byte[]> ravi = Map.of();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Map<String, byte[]> download = new TreeMap<>();
   private final StringWriter progress = new StringWriter();
   private ChallengeReplay replay = (link, _) -> new ChallengeReplay.Result(link, true, "");
@@ -47,23 +47,24 @@ class GradingTest {
 
   @BeforeAll
   static void doTheLab(@TempDir Path scratch) throws Exception {
-    asha = Submissions.run(scratch, HandIn.ASHA, 0);
+    asha = Submissions.run(scratch, LabFixtures.ASHA, 0);
     ravi = Submissions.run(scratch, new Student("S2", "Ravi", "C"), 1);
   }
 
   private List<Row> grade(Path root) throws Exception {
     return new Grading(Course.DEFAULT, false, needsQuiz, replay, timeout)
-        .grade(root, folder.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
+        .grade(
+            root, directory.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
   }
 
   private List<Row> gradeDirectory() throws Exception {
-    Submissions.unpack(download, folder.resolve("in"));
-    return grade(folder.resolve("in"));
+    Submissions.unpack(download, directory.resolve("in"));
+    return grade(directory.resolve("in"));
   }
 
   /** Grades the download unpacked, as a ZIP file, and as a ZIP file in a directory. */
   private List<Row> rows() throws Exception {
-    Path zipped = Files.createDirectories(folder.resolve("zipped"));
+    Path zipped = Files.createDirectories(directory.resolve("zipped"));
     List<Row> rows = grade(Files.write(zipped.resolve("all.zip"), zip(download)));
     assertThat(summary(grade(zipped))).isEqualTo(summary(rows));
     assertThat(summary(gradeDirectory())).isEqualTo(summary(rows));
@@ -96,7 +97,7 @@ class GradingTest {
   void allFormatsIncludeStepsQuizAndChallenges() throws Exception {
     download.put(
         ASHA + ".zip",
-        zip(with(with(asha, "quiz.json", HandIn.quiz(9)), "challenges.txt", "a\nb")));
+        zip(with(with(asha, "quiz.json", LabFixtures.quiz(9)), "challenges.txt", "a\nb")));
     download.put(RAVI + ".zip", zip(ravi));
     GradeTable table = new GradeTable(Course.DEFAULT, rows());
 
@@ -124,8 +125,8 @@ class GradingTest {
     "x/y/%s.zip, a/%s-1.zip"
   })
   void newestUploadCountsInEveryLayout(String older, String newer) throws Exception {
-    download.put(older.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(9))));
-    download.put(newer.formatted(ASHA), zip(with(asha, "quiz.json", HandIn.quiz(4))));
+    download.put(older.formatted(ASHA), zip(with(asha, "quiz.json", LabFixtures.quiz(9))));
+    download.put(newer.formatted(ASHA), zip(with(asha, "quiz.json", LabFixtures.quiz(4))));
     download.put("__MACOSX/" + older.formatted(ASHA), JUNK);
     download.put("._" + RAVI + ".zip", JUNK);
     download.put("index.html", JUNK);
@@ -137,9 +138,10 @@ class GradingTest {
 
   @Test
   void lastPackedArchiveCountsWithoutAttemptNumber() throws Exception {
-    download.put("a.zip", zip(with(asha, "quiz.json", HandIn.quiz(1))));
-    download.put("b.zip", zip(with(asha, "quiz.json", HandIn.quiz(2)), NOON_MILLIS + 9_000, UTF_8));
-    download.put("c.zip", zip(with(asha, "quiz.json", HandIn.quiz(3))));
+    download.put("a.zip", zip(with(asha, "quiz.json", LabFixtures.quiz(1))));
+    download.put(
+        "b.zip", zip(with(asha, "quiz.json", LabFixtures.quiz(2)), NOON_MILLIS + 9_000, UTF_8));
+    download.put("c.zip", zip(with(asha, "quiz.json", LabFixtures.quiz(3))));
 
     List<Row> rows = rows();
     assertThat(summary(rows)).containsExactly("PES1UG20CS001 ok 2/10");
@@ -152,7 +154,7 @@ class GradingTest {
     download.put("b/" + ASHA + ".zip", JUNK);
     assertThat(summary(rows())).containsExactly("PES1UG20CS001 ok null");
 
-    Path in = folder.resolve("in");
+    Path in = directory.resolve("in");
     Files.setLastModifiedTime(in.resolve("a/" + ASHA + ".zip"), FileTime.fromMillis(0));
     List<Row> rows = grade(in);
     assertThat(summary(rows)).containsExactly("PES1UG20CS001 FAIL null");
@@ -211,7 +213,7 @@ class GradingTest {
   @Test
   void sameRunUnderTwoNumbersFailsBoth() throws Exception {
     download.put("a.zip", zip(asha));
-    download.put("b.zip", zip(Submissions.run(folder, new Student("S3", "Copy", "C"), 0)));
+    download.put("b.zip", zip(Submissions.run(directory, new Student("S3", "Copy", "C"), 0)));
     assertThat(rows().stream().map(row -> row.result().fault()))
         .containsExactly(
             "the same run was submitted by S3", "the same run was submitted by PES1UG20CS001");
@@ -262,7 +264,7 @@ class GradingTest {
     }
     byte[] flood = zip(many);
     assertThat(faultOf(flood)).contains("more than 2000 files");
-    assertThat(grade(Files.write(folder.resolve("flood.zip"), flood))).hasSize(1);
+    assertThat(grade(Files.write(directory.resolve("flood.zip"), flood))).hasSize(1);
     byte[] nested = zip(ravi);
     for (int depth = 0; depth <= UploadCheck.NESTING_MAX; depth++) {
       nested = zip(Map.of("inner.zip", nested));
@@ -311,8 +313,9 @@ class GradingTest {
 
   @Test
   void doesNotFollowSymbolicLinks() throws Exception {
-    Path in = Files.createDirectory(folder.resolve("in"));
-    Files.createSymbolicLink(in.resolve("a.zip"), Files.write(folder.resolve("a.zip"), zip(asha)));
+    Path in = Files.createDirectory(directory.resolve("in"));
+    Files.createSymbolicLink(
+        in.resolve("a.zip"), Files.write(directory.resolve("a.zip"), zip(asha)));
     assertThat(grade(in).getFirst().result().fault()).contains("not opened");
   }
 

@@ -3,7 +3,7 @@ package dev.balsa.lab.grading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.faults.FileTrees;
-import dev.balsa.lab.submission.HandIn;
+import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.Student;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,14 +26,15 @@ final class Submissions {
 
   /** Returns the files of a complete simulated run; different seeds give different runs. */
   static Map<String, byte[]> run(Path scratch, Student student, int seed) throws Exception {
-    Path folder = HandIn.folder(Files.createTempDirectory(scratch, "run"), student, seed * 10_000);
+    Path directory =
+        LabFixtures.directory(Files.createTempDirectory(scratch, "run"), student, seed * 10_000);
     Map<String, byte[]> files = new TreeMap<>();
-    try (Stream<Path> all = Files.list(folder)) {
+    try (Stream<Path> all = Files.list(directory)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
         files.put(file.getFileName().toString(), Files.readAllBytes(file));
       }
     }
-    FileTrees.delete(folder);
+    FileTrees.delete(directory);
     return files;
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.LabCommand;
 import dev.balsa.lab.submission.Course;
-import dev.balsa.lab.submission.HandIn;
+import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.testing.SystemTest;
 import java.io.PrintWriter;
@@ -26,18 +26,19 @@ class WholeClassTest {
   private static final int CORRUPT = 77;
   private static final List<String> NAMES = List.of("Asha Rao", "José Müller", "王 芳", "Zoë O'Neil");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static Student student(int number) {
     return new Student("PES" + (1_000 + number), NAMES.get(number % NAMES.size()), "B");
   }
 
-  static Path download(Path folder) throws Exception {
+  static Path download(Path directory) throws Exception {
     Map<String, byte[]> download = new TreeMap<>();
     for (int i = 0; i < STUDENTS; i++) {
       Student student = student(i);
-      Map<String, byte[]> files = Submissions.run(folder, student, i);
-      byte[] archive = Submissions.zip(Submissions.with(files, "quiz.json", HandIn.quiz(i % 11)));
+      Map<String, byte[]> files = Submissions.run(directory, student, i);
+      byte[] archive =
+          Submissions.zip(Submissions.with(files, "quiz.json", LabFixtures.quiz(i % 11)));
       download.put(
           student.name()
               + "_"
@@ -47,12 +48,12 @@ class WholeClassTest {
               + ".zip",
           i == CORRUPT ? Arrays.copyOf(archive, archive.length / 2) : archive);
     }
-    return Files.write(folder.resolve("Raft lab.zip"), Submissions.zip(download));
+    return Files.write(directory.resolve("Raft lab.zip"), Submissions.zip(download));
   }
 
   @Test
   void oneCorruptArchiveFailsOnlyItsOwnStudent() throws Exception {
-    Path reports = folder.resolve("reports");
+    Path reports = directory.resolve("reports");
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
 
@@ -61,7 +62,7 @@ class WholeClassTest {
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(
-                "grade", "--csv", "--reports", reports.toString(), download(folder).toString());
+                "grade", "--csv", "--reports", reports.toString(), download(directory).toString());
 
     assertThat(exitCode).isZero();
     List<String> lines = out.toString().lines().toList();

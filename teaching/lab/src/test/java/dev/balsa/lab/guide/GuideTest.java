@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.check.NodeView;
-import dev.balsa.lab.screen.NodePicture;
-import dev.balsa.lab.screen.SixAreas;
+import dev.balsa.lab.screen.ClusterScreen;
+import dev.balsa.lab.screen.NodeDisplay;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class GuideTest {
   private static final String STATE = "{\"VARIABLE\": \"HashCode\"}";
-  private static final NodePicture NODE =
-      new NodePicture(
+  private static final NodeDisplay NODE =
+      new NodeDisplay(
           1,
           "127.0.0.1:8000",
           "running, pid 4711",
@@ -50,7 +50,7 @@ class GuideTest {
   }
 
   private static List<String> draw(List<String> text, boolean showFiles) {
-    return new SixAreas("", text, List.of(NODE, NODE, NODE), 0, showFiles, "")
-        .draw(SixAreas.COLUMNS_MIN, SixAreas.ROWS_MIN);
+    return new ClusterScreen("", text, List.of(NODE, NODE, NODE), 0, showFiles, "")
+        .draw(ClusterScreen.COLUMNS_MIN, ClusterScreen.ROWS_MIN);
   }
 }

@@ -22,15 +22,15 @@ class NarratorTest {
   private static final SnapshotMeta META =
       new SnapshotMeta(20, 6, new Configuration(List.of(1L, 2L, 3L)));
 
-  private final List<String> said = new ArrayList<>();
-  private final Narrator narrator = new Narrator(10, node -> "node " + node, said::add);
+  private final List<String> lines = new ArrayList<>();
+  private final Narrator narrator = new Narrator(10, node -> "node " + node, lines::add);
 
   private void turn(List<Event> events, List<Effect> effects) {
     narrator.on(
         new NodeEvent.TurnEnded(0, MemberState.stopped(1, HardState.INITIAL, 0), events, effects));
   }
 
-  private static Event refusal(long prevLogIndex) {
+  private static Event rejection(long prevLogIndex) {
     return new Event.Received(
         new Message.AppendEntriesResponse(3, 1, 7, 4, false, prevLogIndex, 0, 3, 4));
   }
@@ -51,11 +51,11 @@ class NarratorTest {
 
   @Test
   void lc37_logsEveryNextIndexStep() {
-    turn(List.of(refusal(10)), List.of(probe(9)));
+    turn(List.of(rejection(10)), List.of(probe(9)));
     turn(List.of(), List.of(probe(9)));
-    turn(List.of(refusal(9)), List.of(probe(3)));
+    turn(List.of(rejection(9)), List.of(probe(3)));
     turn(List.of(success(3)), List.of());
-    assertThat(said)
+    assertThat(lines)
         .containsExactly(
             "node 3 rejected AppendEntries with prevLogIndex 10: nextIndex 11 -> 10.",
             "node 3 rejected AppendEntries with prevLogIndex 9: nextIndex 10 -> 4.",
@@ -64,9 +64,9 @@ class NarratorTest {
 
   @Test
   void ignoresStaleRejectionAndOrdinarySuccess() {
-    turn(List.of(refusal(9)), List.of(probe(9)));
+    turn(List.of(rejection(9)), List.of(probe(9)));
     turn(List.of(success(10)), List.of(probe(10)));
-    assertThat(said).isEmpty();
+    assertThat(lines).isEmpty();
   }
 
   @Test
@@ -74,7 +74,7 @@ class NarratorTest {
     turn(List.of(), List.of(written(11)));
     turn(List.of(), List.of(written(4)));
     turn(List.of(), List.of(written(5)));
-    assertThat(said)
+    assertThat(lines)
         .containsExactly("Entries 4 to 11 conflict with the leader's log and are replaced.");
   }
 
@@ -86,19 +86,19 @@ class NarratorTest {
             new Effect.Persist(1, null, new LogId(20, 6), List.of(), List.of()),
             new Effect.SendSnapshot(3, META)));
     turn(List.of(new Event.SnapshotSent(3, 20, true)), List.of());
-    assertThat(said)
+    assertThat(lines)
         .containsExactly(
             "Took a snapshot through index 20.",
             "Compacted the log: a snapshot replaces the entries through index 20.",
             "Sending a snapshot to node 3, which needs discarded entries; the snapshot ends at "
                 + "index 20.",
             "node 3 received the snapshot through index 20.");
-    said.clear();
+    lines.clear();
     turn(
         List.of(),
         List.of(
             new Effect.Persist(2, null, new LogId(20, 6), List.of(), List.of()),
             new Effect.RestoreSnapshot(META)));
-    assertThat(said).containsExactly("Installed the leader's snapshot through index 20.");
+    assertThat(lines).containsExactly("Installed the leader's snapshot through index 20.");
   }
 }

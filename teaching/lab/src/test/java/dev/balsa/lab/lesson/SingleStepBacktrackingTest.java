@@ -41,7 +41,7 @@ class SingleStepBacktrackingTest {
     }
   }
 
-  private static final class Ears implements Transport.Receiver {
+  private static final class RecordingReceiver implements Transport.Receiver {
     private final List<PeerMessage> heard = new ArrayList<>();
     private final List<Long> lost = new ArrayList<>();
 
@@ -57,30 +57,30 @@ class SingleStepBacktrackingTest {
   }
 
   private final Wire wire = new Wire();
-  private final Ears ears = new Ears();
+  private final RecordingReceiver receiver = new RecordingReceiver();
   private long nowNanos;
   private final SingleStepBacktracking between =
       new SingleStepBacktracking(wire, 100, () -> nowNanos);
 
   @BeforeEach
   void start() {
-    between.start(ears);
+    between.start(receiver);
   }
 
-  private static PeerMessage refusal(long from, long prevLogIndex, long hintIndex) {
+  private static PeerMessage rejection(long from, long prevLogIndex, long hintIndex) {
     return new PeerMessage.Consensus(
         new Message.AppendEntriesResponse(from, 1, 7, 4, false, prevLogIndex, 0, 3, hintIndex));
   }
 
-  private Message.AppendEntriesResponse hear(PeerMessage message, long from) {
+  private Message.AppendEntriesResponse receive(PeerMessage message, long from) {
     wire.receiver.received(from, message);
-    PeerMessage last = Objects.requireNonNull(ears.heard.getLast());
+    PeerMessage last = Objects.requireNonNull(receiver.heard.getLast());
     return (Message.AppendEntriesResponse) ((PeerMessage.Consensus) last).message();
   }
 
   @Test
   void removesHintFromRejection() {
-    Message.AppendEntriesResponse heard = hear(refusal(3, 10, 4), 3);
+    Message.AppendEntriesResponse heard = receive(rejection(3, 10, 4), 3);
     assertThat(heard.prevLogIndex()).isEqualTo(10);
     assertThat(heard.hintIndex()).isEqualTo(9);
     assertThat(heard.hintTerm()).isEqualTo(Long.MAX_VALUE);
@@ -90,12 +90,12 @@ class SingleStepBacktrackingTest {
 
   @Test
   void rejectionDuringPauseDoesNotMoveNextIndex() {
-    hear(refusal(3, 10, 4), 3);
+    receive(rejection(3, 10, 4), 3);
     nowNanos = STEP_NANOS - 1;
-    assertThat(hear(refusal(3, 9, 4), 3).prevLogIndex()).isZero();
-    assertThat(hear(refusal(2, 9, 4), 2).prevLogIndex()).isEqualTo(9);
+    assertThat(receive(rejection(3, 9, 4), 3).prevLogIndex()).isZero();
+    assertThat(receive(rejection(2, 9, 4), 2).prevLogIndex()).isEqualTo(9);
     nowNanos = STEP_NANOS;
-    assertThat(hear(refusal(3, 9, 4), 3).prevLogIndex()).isEqualTo(9);
+    assertThat(receive(rejection(3, 9, 4), 3).prevLogIndex()).isEqualTo(9);
   }
 
   @Test
@@ -106,8 +106,8 @@ class SingleStepBacktrackingTest {
     wire.receiver.received(3, success);
     wire.receiver.received(3, read);
     wire.receiver.disconnected(2);
-    assertThat(ears.heard).containsExactly(success, read);
-    assertThat(ears.lost).containsExactly(2L);
+    assertThat(receiver.heard).containsExactly(success, read);
+    assertThat(receiver.lost).containsExactly(2L);
     between.send(3, read);
     assertThat(wire.sent).containsExactly(read);
     assertThat(between.isConnected(2)).isTrue();

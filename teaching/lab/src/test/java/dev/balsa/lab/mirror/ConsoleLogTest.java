@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsoleLogTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Layout layout() {
-    return new Layout(folder, 3, 8000);
+    return new Layout(directory, 3, 8000);
   }
 
   private static void turned(ConsoleLog console, Effect effect) {
@@ -27,7 +27,7 @@ class ConsoleLogTest {
 
   @Test
   void lc19To21_writesRequiredLines() throws Exception {
-    try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
+    try (ConsoleLog console = new ConsoleLog(ConsoleWording.DEFAULT, layout(), 1)) {
       turned(console, new Effect.LeaderChanged(1, 1));
       console.done("VARIABLE");
       turned(console, new Effect.LeaderChanged(1, HardState.NONE));
@@ -35,7 +35,7 @@ class ConsoleLogTest {
       turned(console, new Effect.LeaderChanged(2, 2));
       turned(console, new Effect.LeaderChanged(2, 2));
     }
-    assertThat(folder.resolve("node1_CUSTOMLOG.log"))
+    assertThat(directory.resolve("node1_CUSTOMLOG.log"))
         .hasContent(
             """
             Leader is now: 127.0.0.1:8000
@@ -48,19 +48,19 @@ class ConsoleLogTest {
 
   @Test
   void lc20_logsNoLossWithoutEarlierLeader() throws Exception {
-    try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
+    try (ConsoleLog console = new ConsoleLog(ConsoleWording.DEFAULT, layout(), 1)) {
       console.leaderIs(HardState.NONE);
     }
-    assertThat(folder.resolve("node1_CUSTOMLOG.log")).isEmptyFile();
+    assertThat(directory.resolve("node1_CUSTOMLOG.log")).isEmptyFile();
   }
 
   @Test
   void directLeaderChangeIsLoggedAsLossThenNewLeader() throws Exception {
-    try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1)) {
+    try (ConsoleLog console = new ConsoleLog(ConsoleWording.DEFAULT, layout(), 1)) {
       console.leaderIs(1);
       console.leaderIs(3);
     }
-    assertThat(Files.readAllLines(folder.resolve("node1_CUSTOMLOG.log")))
+    assertThat(Files.readAllLines(directory.resolve("node1_CUSTOMLOG.log")))
         .containsExactly(
             "Leader is now: 127.0.0.1:8000",
             "Leader is now: None",
@@ -69,9 +69,9 @@ class ConsoleLogTest {
 
   @Test
   void lc16_restartAppends() throws Exception {
-    Path file = folder.resolve("node2_CUSTOMLOG.log");
+    Path file = directory.resolve("node2_CUSTOMLOG.log");
     Files.writeString(file, "before\n");
-    try (ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 2)) {
+    try (ConsoleLog console = new ConsoleLog(ConsoleWording.DEFAULT, layout(), 2)) {
       assertThat(file).hasContent("before");
       console.leaderIs(2);
     }
@@ -86,22 +86,22 @@ class ConsoleLogTest {
       console.leaderIs(1);
       console.done("data_id");
     }
-    assertThat(Files.readAllLines(folder.resolve("task2_node1.txt")))
+    assertThat(Files.readAllLines(directory.resolve("task2_node1.txt")))
         .containsExactly(
             "LEADER => 127.0.0.1:8001",
             "LEADER => None",
             "LEADER => 127.0.0.1:8000",
             "done writing data_id");
-    assertThat(Files.readAllLines(folder.resolve("task3_node1.txt")))
+    assertThat(Files.readAllLines(directory.resolve("task3_node1.txt")))
         .containsExactly("LEADER -> 2", "LEADER IS NOW NODE 1", "done writing data");
   }
 
   @Test
   void ignoresLinesAfterClose() throws Exception {
-    ConsoleLog console = new ConsoleLog(ConsoleWording.STANDARD, layout(), 1);
+    ConsoleLog console = new ConsoleLog(ConsoleWording.DEFAULT, layout(), 1);
     console.close();
     console.leaderIs(1);
     console.close();
-    assertThat(folder.resolve("node1_CUSTOMLOG.log")).isEmptyFile();
+    assertThat(directory.resolve("node1_CUSTOMLOG.log")).isEmptyFile();
   }
 }

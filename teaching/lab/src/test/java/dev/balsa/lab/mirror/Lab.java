@@ -27,27 +27,27 @@ import org.jspecify.annotations.Nullable;
 final class Lab implements AutoCloseable {
 
   final Layout layout;
-  final List<String> complaints = new CopyOnWriteArrayList<>();
+  final List<String> warnings = new CopyOnWriteArrayList<>();
   private final Store store = new Store();
   private final Mirrors mirrors;
   private long sequence;
 
-  Lab(Path folder, MirrorSettings settings, HardState hardState, List<Entry> recovered)
+  Lab(Path directory, MirrorSettings settings, HardState hardState, List<Entry> recovered)
       throws IOException {
-    layout = new Layout(folder, 3, 8000);
+    layout = new Layout(directory, 3, 8000);
     Files.createDirectories(layout.hidden("."));
     mirrors =
         Mirrors.start(
-            layout.mirrors(1), settings, hardState, recovered, layout::address, complaints::add);
+            layout.mirrors(1), settings, hardState, recovered, layout::address, warnings::add);
   }
 
-  static Lab fresh(Path folder) throws IOException {
-    return new Lab(folder, MirrorSettings.STANDARD, HardState.INITIAL, List.of());
+  static Lab fresh(Path directory) throws IOException {
+    return new Lab(directory, MirrorSettings.DEFAULT, HardState.INITIAL, List.of());
   }
 
-  String awaitComplaint() {
-    Await.until("the mirrors report a problem", () -> !complaints.isEmpty());
-    return complaints.getFirst();
+  String awaitWarning() {
+    Await.until("the mirrors report a problem", () -> !warnings.isEmpty());
+    return warnings.getFirst();
   }
 
   static Entry put(long index, long term, String key, String value) {
@@ -55,8 +55,7 @@ final class Lab implements AutoCloseable {
   }
 
   static Entry command(long index, long term, Request request) {
-    return new Entry(
-        index, term, EntryKind.COMMAND, Commands.encode(request, StoreLimits.STANDARD));
+    return new Entry(index, term, EntryKind.COMMAND, Commands.encode(request, StoreLimits.DEFAULT));
   }
 
   static Entry noOp(long index, long term) {
@@ -107,7 +106,7 @@ final class Lab implements AutoCloseable {
 
   Lab flush() throws InterruptedException {
     if (!mirrors.flush(Await.TIMEOUT.toMillis())) {
-      throw new AssertionError("the mirrors did not catch up: " + complaints);
+      throw new AssertionError("the mirrors did not catch up: " + warnings);
     }
     return this;
   }

@@ -39,7 +39,7 @@ class LeasedKeysTest {
 
   private String shownAfter(Request... requests) {
     for (Request request : requests) {
-      Bytes command = Commands.encode(request, StoreLimits.STANDARD);
+      Bytes command = Commands.encode(request, StoreLimits.DEFAULT);
       StateChanges.apply(
           command,
           store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command)),

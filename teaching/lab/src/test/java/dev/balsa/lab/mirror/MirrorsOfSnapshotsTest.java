@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MirrorsOfSnapshotsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void lc39_compactionDropsLogLinesAndKeepsState() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.noOp(1, 1));
       lab.both(Lab.put(2, 1, "a", "1"));
       lab.both(Lab.put(3, 1, "b", "2"));
@@ -33,7 +33,7 @@ class MirrorsOfSnapshotsTest {
 
   @Test
   void lc39_conflictingSnapshotEmptiesLogAndReplacesState() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.put(1, 1, "old", "1"));
       lab.persist(Lab.put(2, 1, "lost", "1"), Lab.put(3, 1, "lost", "2"));
       lab.begin(3, 2);
@@ -49,7 +49,7 @@ class MirrorsOfSnapshotsTest {
 
   @Test
   void snapshotBeyondLogEmptiesIt() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.begin(7, 1);
       lab.flush();
@@ -59,7 +59,7 @@ class MirrorsOfSnapshotsTest {
 
   @Test
   void logMayStartAtHiddenEntry() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.both(Lab.noOp(2, 2));
       lab.both(Lab.put(3, 2, "a", "2"));
@@ -88,8 +88,8 @@ class MirrorsOfSnapshotsTest {
       Lab.put(6, 1, "z", "again"),
       Lab.put(7, 1, "gone", "back")
     };
-    try (Lab applied = Lab.fresh(Files.createDirectory(folder.resolve("applied")));
-        Lab restored = Lab.fresh(Files.createDirectory(folder.resolve("restored")))) {
+    try (Lab applied = Lab.fresh(Files.createDirectory(directory.resolve("applied")));
+        Lab restored = Lab.fresh(Files.createDirectory(directory.resolve("restored")))) {
       for (Entry command : commands) {
         applied.both(command);
       }
@@ -105,12 +105,13 @@ class MirrorsOfSnapshotsTest {
   void lc14_olderSnapshotIsNotShownAfterRestart() throws Exception {
     Entry first = Lab.put(1, 1, "a", "v1");
     Entry second = Lab.put(2, 1, "a", "v2");
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(first);
       lab.both(second);
       lab.flush();
     }
-    try (Lab lab = new Lab(folder, MirrorSettings.STANDARD, new HardState(1, 1), List.of(second))) {
+    try (Lab lab =
+        new Lab(directory, MirrorSettings.DEFAULT, new HardState(1, 1), List.of(second))) {
       lab.restore(first);
       lab.flush();
       assertThat(lab.state()).isEqualTo("{\"a\": \"v2\"}\n");
@@ -123,7 +124,7 @@ class MirrorsOfSnapshotsTest {
 
   @Test
   void skipsEntriesCoveredBySnapshot() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.restore(Lab.put(1, 1, "a", "1"), Lab.put(2, 1, "a", "2"));
       lab.apply(Lab.put(1, 1, "a", "1"));
       lab.flush();

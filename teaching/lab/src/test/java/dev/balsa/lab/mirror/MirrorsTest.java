@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MirrorsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void lc11To14_newNodeHasEmptyFiles() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       assertThat(lab.log()).isEmpty();
       assertThat(lab.storage()).isEqualTo("{\"term\": 0, \"voted_for\": null}\n");
       assertThat(lab.state()).isEqualTo("{}\n");
@@ -34,7 +34,7 @@ class MirrorsTest {
 
   @Test
   void lc12To14_filesHaveRequiredFormat() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.vote(2, 2);
       lab.both(Lab.noOp(1, 2));
       lab.both(Lab.put(2, 2, "data_id", "2"));
@@ -57,8 +57,8 @@ class MirrorsTest {
   @Test
   void lc26_sessionCommandsAreHidden() throws Exception {
     Entry put = Lab.put(2, 1, "a", "1");
-    try (Lab lab = Lab.fresh(folder)) {
-      Bytes open = new SessionCommand.Open(SessionLimits.STANDARD).encode();
+    try (Lab lab = Lab.fresh(directory)) {
+      Bytes open = new SessionCommand.Open(SessionLimits.DEFAULT).encode();
       lab.persist(new Entry(1, 1, EntryKind.COMMAND, open));
       Bytes numbered = new SessionCommand.Numbered(1, 1, 1, 0, put.payload()).encode();
       lab.persist(new Entry(2, 1, EntryKind.COMMAND, numbered));
@@ -70,7 +70,7 @@ class MirrorsTest {
 
   @Test
   void uncommittedEntriesAppearOnlyInLogUntilReplaced() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.persist(Lab.put(2, 1, "a", "lost"), Lab.put(3, 1, "a", "lost too"));
       lab.flush();
@@ -87,7 +87,7 @@ class MirrorsTest {
 
   @Test
   void deletedKeyIsRemovedFromState() throws Exception {
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       lab.both(Lab.put(1, 1, "a/1", "x"));
       lab.both(Lab.put(2, 1, "a/2", "x"));
       lab.both(Lab.put(3, 1, "b", "x"));
@@ -103,11 +103,11 @@ class MirrorsTest {
     for (int index = 1; index <= 5; index++) {
       entries.add(Lab.put(index, 1, "a", "v" + index));
     }
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       entries.forEach(lab::both);
       lab.flush();
     }
-    try (Lab lab = new Lab(folder, MirrorSettings.STANDARD, new HardState(1, 1), entries)) {
+    try (Lab lab = new Lab(directory, MirrorSettings.DEFAULT, new HardState(1, 1), entries)) {
       assertThat(lab.log().lines().count()).isEqualTo(5);
       assertThat(lab.state()).isEqualTo("{\"a\": \"v5\"}\n");
       for (Entry entry : entries) {
@@ -123,11 +123,11 @@ class MirrorsTest {
 
   @Test
   void deletesTempFilesAndRecreatesCorruptStateFile() throws Exception {
-    Layout layout = new Layout(folder, 3, 8000);
-    Path leftover = folder.resolve("127.0.0.1_8000.log" + AtomicFile.UNFINISHED_SUFFIX);
+    Layout layout = new Layout(directory, 3, 8000);
+    Path leftover = directory.resolve("127.0.0.1_8000.log" + AtomicFile.TEMP_SUFFIX);
     Files.writeString(leftover, "{\"ter");
     Files.writeString(layout.mirrors(1).state(), "{\"a\": ");
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       assertThat(leftover).doesNotExist();
       assertThat(lab.state()).isEqualTo("{}\n");
     }
@@ -138,7 +138,7 @@ class MirrorsTest {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger reads = new AtomicInteger();
     List<String> faults = new ArrayList<>();
-    try (Lab lab = Lab.fresh(folder)) {
+    try (Lab lab = Lab.fresh(directory)) {
       Thread reader =
           Thread.ofPlatform()
               .start(() -> {
@@ -180,7 +180,7 @@ class MirrorsTest {
   @Test
   void logMirrorKeepsOnlyLatestLines() throws Exception {
     MirrorSettings small = new MirrorSettings(3, 4096, 4096, 500);
-    try (Lab lab = new Lab(folder, small, HardState.INITIAL, List.of())) {
+    try (Lab lab = new Lab(directory, small, HardState.INITIAL, List.of())) {
       for (int index = 1; index <= 5; index++) {
         lab.both(Lab.put(index, 1, "k" + index, Integer.toString(index)));
       }
@@ -196,7 +196,7 @@ class MirrorsTest {
   @Test
   void sizeLimitOmitsOldestKeys() throws Exception {
     MirrorSettings small = new MirrorSettings(1_000, 4096, 4096, 500);
-    try (Lab lab = new Lab(folder, small, HardState.INITIAL, List.of())) {
+    try (Lab lab = new Lab(directory, small, HardState.INITIAL, List.of())) {
       for (int index = 1; index <= 100; index++) {
         lab.both(Lab.put(index, 1, "k" + index, "x".repeat(100)));
       }
@@ -210,29 +210,29 @@ class MirrorsTest {
   @Test
   void lc17_deletedMirrorIsReportedAndRecreatedOnNextChange() throws Exception {
     MirrorSettings quick = new MirrorSettings(1_000, 4096, 4096, 10);
-    try (Lab lab = new Lab(folder, quick, HardState.INITIAL, List.of())) {
+    try (Lab lab = new Lab(directory, quick, HardState.INITIAL, List.of())) {
       lab.both(Lab.put(1, 1, "a", "1"));
       lab.flush();
       Path state = lab.layout.mirrors(1).state();
       Files.delete(state);
-      assertThat(lab.awaitComplaint())
+      assertThat(lab.awaitWarning())
           .contains(state.toString(), "deleted", Long.toString(ProcessHandle.current().pid()));
       lab.flush();
       assertThat(state).doesNotExist();
       lab.both(Lab.put(2, 1, "a", "2"));
       lab.flush();
       assertThat(lab.state()).isEqualTo("{\"a\": 2}\n");
-      assertThat(lab.complaints).hasSize(1);
+      assertThat(lab.warnings).hasSize(1);
     }
   }
 
   @Test
   void lc17_editedMirrorIsReported() throws Exception {
     MirrorSettings quick = new MirrorSettings(1_000, 4096, 4096, 10);
-    try (Lab lab = new Lab(folder, quick, HardState.INITIAL, List.of())) {
+    try (Lab lab = new Lab(directory, quick, HardState.INITIAL, List.of())) {
       lab.flush();
       Files.writeString(lab.layout.mirrors(1).storage(), "{\"term\": 99, \"voted_for\": null}\n");
-      assertThat(lab.awaitComplaint()).contains(".storage", "changed");
+      assertThat(lab.awaitWarning()).contains(".storage", "changed");
     }
   }
 }

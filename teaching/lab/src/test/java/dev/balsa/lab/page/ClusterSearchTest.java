@@ -87,9 +87,9 @@ class ClusterSearchTest {
             new ObservedMember(3, "3", "a:3", false, null),
             new ObservedMember(1L << 44, "100000000000", "a:4", true, null));
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
-    assertThat(found.silent()).containsOnlyKeys(nobody, other);
-    assertThat(found.silent().get(nobody)).contains("refused");
-    assertThat(found.silent().get(other)).contains("not a Balsa member");
+    assertThat(found.unreachable()).containsOnlyKeys(nobody, other);
+    assertThat(found.unreachable().get(nobody)).contains("refused");
+    assertThat(found.unreachable().get(other)).contains("not a Balsa member");
   }
 
   @Test
@@ -107,7 +107,7 @@ class ClusterSearchTest {
       events.await(leader(), "00000000000000c1");
       List<Long> told = new ArrayList<>();
       for (long place = 0; told.size() < 2; ) {
-        ClusterEvents.Portion portion = events.from(place);
+        ClusterEvents.Batch portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
             .map(Recording.JSON::readTree)
@@ -126,7 +126,7 @@ class ClusterSearchTest {
         ClusterEvents.follow(found.members(), null, ClusterSearchTest::client)) {
       Map<Long, JsonNode> states = new HashMap<>();
       for (long place = 0; states.size() < 4; ) {
-        ClusterEvents.Portion portion = events.from(place);
+        ClusterEvents.Batch portion = events.from(place);
         place = portion.next();
         portion.lines().stream()
             .map(Recording.JSON::readTree)

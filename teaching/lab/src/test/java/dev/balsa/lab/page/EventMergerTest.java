@@ -20,7 +20,7 @@ class EventMergerTest {
   @BeforeEach
   void begin() {
     for (long member = 1; member <= 3; member++) {
-      merger.begins(member);
+      merger.streamStarted(member);
     }
   }
 
@@ -93,7 +93,7 @@ class EventMergerTest {
   @Test
   void omitsArrivalForUnobservedReceiver() {
     EventMerger alone = new EventMerger(new NodeNumbers());
-    alone.begins(1);
+    alone.streamStarted(1);
     String heard =
         message("received", "")
             .replace("round=7", "round=6")
@@ -154,7 +154,7 @@ class EventMergerTest {
   @Test
   void skipsDuplicatesAfterReconnect() {
     take(1, -5, "\"kind\":\"commit\",\"index\":1");
-    merger.begins(1);
+    merger.streamStarted(1);
     take(1, -5, "\"kind\":\"commit\",\"index\":1");
     take(1, -2, "\"kind\":\"commit\",\"index\":2");
     assertThat(merger.release(LATER)).hasSize(2);
@@ -181,7 +181,7 @@ class EventMergerTest {
   @Test
   void ordersExternalEventsWithMemberEvents() {
     take(1, 10, "\"kind\":\"commit\",\"index\":1");
-    merger.tell("stopped", 1, Recording.JSON.createObjectNode().put("why", "killed"), NOW + 1);
+    merger.add("stopped", 1, Recording.JSON.createObjectNode().put("why", "killed"), NOW + 1);
     assertThat(kinds(merger.release(LATER + 1))).containsExactly("commit", "stopped");
   }
 

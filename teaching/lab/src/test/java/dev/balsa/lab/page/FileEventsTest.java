@@ -25,8 +25,8 @@ class FileEventsTest {
   private String content = "";
 
   @BeforeEach
-  void watch(@TempDir Path folder) {
-    Layout layout = new Layout(folder, 1, 8000);
+  void watch(@TempDir Path directory) {
+    Layout layout = new Layout(directory, 1, 8000);
     file = layout.customLog(1);
     files = new FileEvents(layout, (node, change) -> change.forEach(this::apply));
   }

@@ -19,22 +19,22 @@ class PageServerTest {
   void acceptsOnlyLoopbackHostNames() throws IOException {
     try (PageServer server = new PageServer(PAGE, 0, null)) {
       int port = server.address().getPort();
-      assertThat(ask(port, "GET / HTTP/1.1\r\nHost: 127.0.0.1:" + port))
+      assertThat(request(port, "GET / HTTP/1.1\r\nHost: 127.0.0.1:" + port))
           .startsWith("HTTP/1.1 200")
           .containsIgnoringCase("x-content-type-options: nosniff")
           .contains("frame-ancestors 'none'")
           .endsWith("<!doctype html>é");
-      assertThat(ask(port, "GET / HTTP/1.1\r\nHost: localhost:" + port)).contains(" 200 ");
-      assertThat(ask(port, "GET / HTTP/1.1\r\nHost: evil.example:" + port))
+      assertThat(request(port, "GET / HTTP/1.1\r\nHost: localhost:" + port)).contains(" 200 ");
+      assertThat(request(port, "GET / HTTP/1.1\r\nHost: evil.example:" + port))
           .startsWith("HTTP/1.1 421")
           .doesNotContain("doctype");
-      assertThat(ask(port, "POST / HTTP/1.1\r\nHost: localhost")).startsWith("HTTP/1.1 405");
-      assertThat(ask(port, "GET /etc HTTP/1.1\r\nHost: localhost")).startsWith("HTTP/1.1 404");
+      assertThat(request(port, "POST / HTTP/1.1\r\nHost: localhost")).startsWith("HTTP/1.1 405");
+      assertThat(request(port, "GET /etc HTTP/1.1\r\nHost: localhost")).startsWith("HTTP/1.1 404");
       assertThatThrownBy(() -> new PageServer(PAGE, port, null)).isInstanceOf(BindException.class);
     }
   }
 
-  private static String ask(int port, String head) throws IOException {
+  private static String request(int port, String head) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.getOutputStream().write((head + "\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
       InputStream in = socket.getInputStream();
@@ -50,19 +50,22 @@ class PageServerTest {
       String key = server.address().getFragment().substring("key=".length());
       assertThat(key).hasSizeGreaterThanOrEqualTo(32);
       String get = "GET /events HTTP/1.1\r\nHost: localhost\r\nX-Balsa-Key: ";
-      assertThat(ask(port, get + key)).startsWith("HTTP/1.1 200").endsWith("recording\"}\n");
-      assertThat(ask(port, get + "other")).startsWith("HTTP/1.1 403").doesNotContain("recording");
-      assertThat(ask(port, "GET /events HTTP/1.1\r\nHost: localhost")).startsWith("HTTP/1.1 403");
-      assertThat(ask(port, "GET /events HTTP/1.1\r\nHost: evil.example\r\nX-Balsa-Key: " + key))
-          .startsWith("HTTP/1.1 421");
-      assertThat(ask(port, get + key + "\r\nOrigin: http://evil.example"))
+      assertThat(request(port, get + key)).startsWith("HTTP/1.1 200").endsWith("recording\"}\n");
+      assertThat(request(port, get + "other"))
           .startsWith("HTTP/1.1 403")
           .doesNotContain("recording");
-      assertThat(ask(port, get + key + "\r\nOrigin: http://localhost")).contains(" 200 ");
-      assertThat(ask(port, "POST /act HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0"))
+      assertThat(request(port, "GET /events HTTP/1.1\r\nHost: localhost"))
+          .startsWith("HTTP/1.1 403");
+      assertThat(request(port, "GET /events HTTP/1.1\r\nHost: evil.example\r\nX-Balsa-Key: " + key))
+          .startsWith("HTTP/1.1 421");
+      assertThat(request(port, get + key + "\r\nOrigin: http://evil.example"))
+          .startsWith("HTTP/1.1 403")
+          .doesNotContain("recording");
+      assertThat(request(port, get + key + "\r\nOrigin: http://localhost")).contains(" 200 ");
+      assertThat(request(port, "POST /act HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0"))
           .startsWith("HTTP/1.1 403");
       assertThat(
-              ask(
+              request(
                   port,
                   "POST /act HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nX-Balsa-Key: "
                       + key))

@@ -22,11 +22,11 @@ class RecordingTest {
           List.of(new ObservedMember(1, "1", "127.0.0.1:8000", false, null)),
           new NodeNumbers());
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void readsWrittenRecording() throws Exception {
-    Path file = folder.resolve("run.ndjson");
+    Path file = directory.resolve("run.ndjson");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD)) {
       writer.write(List.of("{\"kind\":\"healed\",\"nanos\":1}"));
     }
@@ -42,7 +42,8 @@ class RecordingTest {
   @ParameterizedTest
   @CsvSource({"101, false", "111, true", "5, true"})
   void continuesAfterLastCompleteLine(long seconds, boolean isMarked) throws Exception {
-    Path file = Files.writeString(folder.resolve("run"), HEAD + "\n" + event(100) + "\n{\"kind\":");
+    Path file =
+        Files.writeString(directory.resolve("run"), HEAD + "\n" + event(100) + "\n{\"kind\":");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD)) {
       assertThat(writer.previousEndNanos()).hasValue(100_000_000_000L);
       writer.write(List.of(event(seconds)));
@@ -53,7 +54,7 @@ class RecordingTest {
 
   @Test
   void replacesRecordingOfOtherNodes() throws Exception {
-    Path file = folder.resolve("run");
+    Path file = directory.resolve("run");
     Files.writeString(file, HEAD.replace("8000", "7000") + "\n" + event(1) + "\n");
     new RecordingWriter(file, HEAD).close();
     assertThat(file).hasContent(HEAD);
@@ -61,7 +62,7 @@ class RecordingTest {
 
   @Test
   void releaseAfterCloseDoesNotMarkRecordingIncomplete() throws Exception {
-    Path file = folder.resolve("run.ndjson");
+    Path file = directory.resolve("run.ndjson");
     ClusterEvents events =
         ClusterEvents.follow(List.of(), file, _ -> fail("there are no members to contact"));
     events.stopped(1, "killed");
@@ -75,7 +76,7 @@ class RecordingTest {
 
   @Test
   void fullRecordingDiscardsFurtherLines() throws Exception {
-    Path file = folder.resolve("run.ndjson");
+    Path file = directory.resolve("run.ndjson");
     try (RecordingWriter writer = new RecordingWriter(file, HEAD, HEAD.length() + 10, 9)) {
       writer.write(List.of("12345678", "1", "2"));
     }
@@ -97,21 +98,21 @@ class RecordingTest {
           {"kind":"role"}                   | its first line is not a recording header
           {"kind":"recording","schema":2}   | it has schema 2
           """)
-  void rejectsOtherFiles(String text, String why) throws IOException {
-    refused(text.getBytes(UTF_8), why);
+  void rejectsOtherFiles(String text, String reason) throws IOException {
+    rejected(text.getBytes(UTF_8), reason);
   }
 
   @Test
   void rejectsFilesBeyondLimits() throws IOException {
-    refused((HEAD + "\n" + " ".repeat(4097)).getBytes(UTF_8), "line 2 is longer than 4096 bytes");
-    refused((HEAD + "\n1".repeat(1_000_000)).getBytes(UTF_8), "more than 1000000 lines");
-    refused(new byte[(64 << 20) + 1], "larger than 64 MiB");
+    rejected((HEAD + "\n" + " ".repeat(4097)).getBytes(UTF_8), "line 2 is longer than 4096 bytes");
+    rejected((HEAD + "\n1".repeat(1_000_000)).getBytes(UTF_8), "more than 1000000 lines");
+    rejected(new byte[(64 << 20) + 1], "larger than 64 MiB");
   }
 
-  private void refused(byte[] bytes, String why) throws IOException {
-    Path file = Files.write(folder.resolve("other"), bytes);
+  private void rejected(byte[] bytes, String reason) throws IOException {
+    Path file = Files.write(directory.resolve("other"), bytes);
     assertThatThrownBy(() -> Recording.read(file))
-        .isInstanceOf(Recording.RefusedException.class)
-        .hasMessageContaining(why);
+        .isInstanceOf(Recording.RejectedException.class)
+        .hasMessageContaining(reason);
   }
 }

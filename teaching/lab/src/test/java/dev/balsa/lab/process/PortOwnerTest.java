@@ -16,12 +16,12 @@ class PortOwnerTest {
     int port = Ports.reserve();
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
 
-      assertThat(PortOwner.free(port)).isFalse();
-      assertThat(PortOwner.sentence(port)).contains("Port " + port + " is in use");
+      assertThat(PortOwner.isFree(port)).isFalse();
+      assertThat(PortOwner.inUseMessage(port)).contains("Port " + port + " is in use");
       if (Files.exists(Path.of("/proc/net/tcp"))) {
         assertThat(PortOwner.of(port)).hasValue(ProcessHandle.current().pid());
       }
     }
-    assertThat(PortOwner.free(port)).isTrue();
+    assertThat(PortOwner.isFree(port)).isTrue();
   }
 }

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProcessRegistryTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(long node) throws IOException {
-    Path hidden = Files.createDirectories(folder.resolve(Layout.HIDDEN));
+    Path hidden = Files.createDirectories(directory.resolve(Layout.HIDDEN));
     return hidden.resolve("node" + node + ".process");
   }
 
@@ -35,7 +35,7 @@ class ProcessRegistryTest {
     try {
       ProcessRecord record = started(process, 2);
       Files.writeString(file(2), record.line());
-      ProcessRegistry registry = new ProcessRegistry(folder);
+      ProcessRegistry registry = new ProcessRegistry(directory);
       assertThat(registry.alive()).containsExactly(record);
       assertThat(registry.stopAll()).containsExactly(record);
       assertThat(process.isAlive()).isFalse();
@@ -55,7 +55,7 @@ class ProcessRegistryTest {
       ProcessRecord older =
           new ProcessRecord(real.pid(), real.startedMillis() - 60_000, real.node());
       Files.writeString(file(1), older.line());
-      ProcessRegistry registry = new ProcessRegistry(folder);
+      ProcessRegistry registry = new ProcessRegistry(directory);
       assertThat(registry.alive()).isEmpty();
       assertThat(registry.stopAll()).isEmpty();
       assertThat(process.isAlive()).isTrue();
@@ -71,7 +71,7 @@ class ProcessRegistryTest {
     try {
       Signals.pause(process.pid());
       Files.writeString(file(1), started(process, 1).line());
-      assertThat(new ProcessRegistry(folder).stopAll()).hasSize(1);
+      assertThat(new ProcessRegistry(directory).stopAll()).hasSize(1);
       assertThat(process.isAlive()).isFalse();
     } finally {
       process.destroyForcibly();
@@ -80,10 +80,10 @@ class ProcessRegistryTest {
 
   @Test
   void nodeRegistersAndUnregisters() throws Exception {
-    ProcessRegistry registry = new ProcessRegistry(folder);
-    registry.enter(3);
+    ProcessRegistry registry = new ProcessRegistry(directory);
+    registry.register(3);
     assertThat(registry.alive()).containsExactly(ProcessRecord.current(3));
-    registry.leave(3);
+    registry.unregister(3);
     assertThat(registry.alive()).isEmpty();
     assertThat(file(3)).doesNotExist();
   }
@@ -91,21 +91,21 @@ class ProcessRegistryTest {
   @Test
   void doesNotUnregisterAnotherProcess() throws Exception {
     Files.writeString(file(3), new ProcessRecord(1, 0, 3).line());
-    new ProcessRegistry(folder).leave(3);
+    new ProcessRegistry(directory).unregister(3);
     assertThat(file(3)).exists();
   }
 
   @Test
   void ignoresCorruptRecordsAndMissingDirectory() throws Exception {
-    assertThat(new ProcessRegistry(folder.resolve("none")).alive()).isEmpty();
+    assertThat(new ProcessRegistry(directory.resolve("none")).alive()).isEmpty();
     Files.writeString(file(1), "{\"pid\": ");
-    assertThat(new ProcessRegistry(folder).alive()).isEmpty();
+    assertThat(new ProcessRegistry(directory).alive()).isEmpty();
   }
 
   /** A dangling link is listed but cannot be read, like the file of a node that has just exited. */
   @Test
   void skipsFileDeletedDuringScan() throws IOException {
-    Files.createSymbolicLink(file(1), folder.resolve("deleted"));
-    assertThat(new ProcessRegistry(folder).stopAll()).isEmpty();
+    Files.createSymbolicLink(file(1), directory.resolve("deleted"));
+    assertThat(new ProcessRegistry(directory).stopAll()).isEmpty();
   }
 }

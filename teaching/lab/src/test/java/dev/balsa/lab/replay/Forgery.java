@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.core.Effect;
 import dev.balsa.core.Raft;
+import dev.balsa.lab.transcript.DigestChain;
+import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.MisfitException;
-import dev.balsa.lab.transcript.Seal;
 import dev.balsa.lab.transcript.TranscriptReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -51,9 +51,9 @@ final class Forgery {
   }
 
   /** Recomputes all digests of a node, as a forger who knows the format could. */
-  Forgery sealAgain(int node) {
+  Forgery recomputeDigests(int node) {
     List<String> sealed = new ArrayList<>();
-    Seal seal = new Seal(Seal.NONE);
+    DigestChain seal = new DigestChain(DigestChain.NONE);
     byte[] text = (String.join("\n", lines(node)) + "\n").getBytes(StandardCharsets.UTF_8);
     @Nullable Raft raft = null;
     long nanos = 0;
@@ -81,7 +81,7 @@ final class Forgery {
         }
         sealed.add(seal.line(line, effects));
       }
-    } catch (IOException | MisfitException impossible) {
+    } catch (IOException | InconsistencyException impossible) {
       throw new AssertionError(impossible);
     }
     transcripts.set(node - 1, sealed);
@@ -89,11 +89,11 @@ final class Forgery {
   }
 
   /** Asserts that the replay fails at the given line with the given reason. */
-  void isRefusedAt(int node, int line, String why) {
-    MisfitException misfit =
+  void isRejectedAt(int node, int line, String reason) {
+    InconsistencyException misfit =
         catchThrowableOfType(
-            MisfitException.class, () -> ReplayTest.replay(transcripts, ReplayTest.ASHA));
+            InconsistencyException.class, () -> ReplayTest.replay(transcripts, ReplayTest.ASHA));
     assertThat(misfit).as("a forged run").isNotNull();
-    assertThat(misfit.text()).startsWith("node" + node + ", line " + line + ": ").contains(why);
+    assertThat(misfit.text()).startsWith("node" + node + ", line " + line + ": ").contains(reason);
   }
 }

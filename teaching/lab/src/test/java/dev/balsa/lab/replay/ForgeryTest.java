@@ -31,87 +31,91 @@ class ForgeryTest {
   @Test
   void detectsChangedTime() {
     int line = run.line(2, 1, "\"after\":");
-    run.change(2, line, "\"after\":", "\"after\":1").isRefusedAt(2, line, CHANGED);
+    run.change(2, line, "\"after\":", "\"after\":1").isRejectedAt(2, line, CHANGED);
   }
 
   @Test
   void detectsChangedDigest() {
-    run.change(2, 7, "\"is\":\"", "\"is\":\"0").isRefusedAt(2, 7, "malformed transcript line");
+    run.change(2, 7, "\"is\":\"", "\"is\":\"0").isRejectedAt(2, 7, "malformed transcript line");
     run.lines(2).set(6, run.lines(2).get(6).replace("\"is\":\"0", "\"is\":\""));
     String digest = run.lines(2).get(6).replaceAll(".*\"is\":\"(.)(.*)\"}", "$1$2");
     run.change(2, 7, digest, new StringBuilder(digest).reverse().toString())
-        .isRefusedAt(2, 7, CHANGED);
+        .isRejectedAt(2, 7, CHANGED);
   }
 
   @Test
   void detectsChangedSeed() {
-    run.change(3, 1, "\"seed\":3001", "\"seed\":3002").isRefusedAt(3, 1, CHANGED);
+    run.change(3, 1, "\"seed\":3001", "\"seed\":3002").isRejectedAt(3, 1, CHANGED);
   }
 
   @Test
   void detectsDeletedLine() {
     int line = run.line(3, 1, "\"Persisted\":1");
     run.lines(3).remove(line - 1);
-    run.isRefusedAt(3, line, CHANGED);
+    run.isRejectedAt(3, line, CHANGED);
   }
 
   @Test
   void detectsDuplicatedLine() {
     int line = run.line(1, 1, "\"Persisted\":2");
     run.lines(1).add(line, run.lines(1).get(line - 1));
-    run.isRefusedAt(1, line + 1, "was never requested");
+    run.isRejectedAt(1, line + 1, "was never requested");
   }
 
   @Test
   void detectsSwappedLines() {
     int line = run.line(1, 20, "\"from\":2");
     Collections.swap(run.lines(1), line - 1, line);
-    run.isRefusedAt(1, line, CHANGED);
+    run.isRejectedAt(1, line, CHANGED);
   }
 
   @Test
   void detectsMalformedLine() {
     run.lines(3).set(9, "{\"Turn\":{\"events\":[{\"Elected\":3}]},\"is\":\"00000000\"}");
-    run.isRefusedAt(3, 10, "Could not resolve type id 'Elected'");
+    run.isRejectedAt(3, 10, "Could not resolve type id 'Elected'");
   }
 
   @Test
   void detectsChangedVote() {
-    run.change(1, vote(), ",\"granted\":true", "").isRefusedAt(1, vote(), CHANGED);
+    run.change(1, vote(), ",\"granted\":true", "").isRejectedAt(1, vote(), CHANGED);
   }
 
   @Test
   void detectsChangedVoteWithRecomputedDigests() {
-    run.change(1, vote(), ",\"granted\":true", "").sealAgain(1).isRefusedAt(1, vote(), UNSENT);
+    run.change(1, vote(), ",\"granted\":true", "")
+        .recomputeDigests(1)
+        .isRejectedAt(1, vote(), UNSENT);
   }
 
   @Test
   void detectsDuplicatedVote() {
     int line = vote();
     run.lines(1).add(line, run.lines(1).get(line - 1));
-    run.sealAgain(1).isRefusedAt(1, line + 1, UNSENT);
+    run.recomputeDigests(1).isRejectedAt(1, line + 1, UNSENT);
   }
 
   @Test
   void detectsLoweredTerm() {
     int line = run.line(2, 1, "RequestVote\"", "\"from\":3", "\"term\":2");
-    run.change(2, line, "\"term\":2", "\"term\":1").sealAgain(2).isRefusedAt(2, line, UNSENT);
+    run.change(2, line, "\"term\":2", "\"term\":1")
+        .recomputeDigests(2)
+        .isRejectedAt(2, line, UNSENT);
   }
 
   @Test
   void detectsChangedEntry() {
     int line = entry();
     run.change(2, line, "somerandomhack", "somerandomhood")
-        .sealAgain(2)
-        .isRefusedAt(2, line, UNSENT);
+        .recomputeDigests(2)
+        .isRejectedAt(2, line, UNSENT);
   }
 
   @Test
   void detectsAddedEntry() {
     int line = run.line(2, 1, "AppendEntries\"", "\"index\":1", "NO_OP");
     run.change(2, line, "\"NO_OP\"}", "\"NO_OP\"},{\"index\":2,\"term\":1,\"kind\":\"NO_OP\"}")
-        .sealAgain(2)
-        .isRefusedAt(2, line, UNSENT);
+        .recomputeDigests(2)
+        .isRejectedAt(2, line, UNSENT);
   }
 
   @Test
@@ -119,7 +123,7 @@ class ForgeryTest {
     int line = entry();
     String text = run.lines(2).get(line - 1);
     run.lines(2).set(line - 1, text.replaceAll("\"entries\":\\[.*?}],", ""));
-    run.sealAgain(2).isRefusedAt(2, line, UNSENT);
+    run.recomputeDigests(2).isRejectedAt(2, line, UNSENT);
   }
 
   @Test
@@ -127,80 +131,80 @@ class ForgeryTest {
     int proposal = run.line(1, 1, "\"Propose\"");
     int line = run.line(2, 1, "AppendEntries\"", "somerandomhack");
     run.change(1, proposal, "somerandomhack", "somerandomhood")
-        .sealAgain(1)
-        .isRefusedAt(2, line, UNSENT);
+        .recomputeDigests(1)
+        .isRejectedAt(2, line, UNSENT);
   }
 
   @Test
   void detectsUnrequestedWrite() {
     int line = run.line(1, 1, "\"Persisted\":3");
     run.change(1, line, "\"Persisted\":3", "\"Persisted\":9")
-        .isRefusedAt(1, line, "was never requested");
+        .isRejectedAt(1, line, "was never requested");
   }
 
   @Test
   void detectsTimeGoingBackward() {
     int line = run.line(1, 5, "\"after\":7000");
     run.change(1, line, "\"after\":7000", "\"after\":-7000")
-        .isRefusedAt(1, line, "time goes backwards");
+        .isRejectedAt(1, line, "time goes backwards");
   }
 
   @Test
   void detectsRestartWithoutVote() {
     int line = secondStart();
     run.change(1, line, "\"hardState\":{\"term\":1,\"votedFor\":1}", "\"hardState\":{\"term\":1}")
-        .sealAgain(1)
-        .isRefusedAt(1, line, "but it had written");
+        .recomputeDigests(1)
+        .isRejectedAt(1, line, "but it had written");
   }
 
   @Test
   void detectsRestartWithChangedVote() {
     int line = secondStart();
     run.change(1, line, "\"votedFor\":1", "\"votedFor\":2")
-        .sealAgain(1)
-        .isRefusedAt(1, line, "but it had written");
+        .recomputeDigests(1)
+        .isRejectedAt(1, line, "but it had written");
   }
 
   @Test
   void detectsRestartWithChangedEntry() {
     int line = secondStart();
     run.change(1, line, "somerandomhack-mfbuy\\u", "somerandomhack-mfbux\\u")
-        .sealAgain(1)
-        .isRefusedAt(1, line, "but it had written");
+        .recomputeDigests(1)
+        .isRejectedAt(1, line, "but it had written");
   }
 
   @Test
   void detectsMissingIncarnation() {
     int line = secondStart();
     run.lines(1).subList(0, line - 1).clear();
-    run.sealAgain(1).isRefusedAt(1, 1, "but it had written");
+    run.recomputeDigests(1).isRejectedAt(1, 1, "but it had written");
   }
 
   @Test
   void detectsMissingStart() {
     run.lines(1).remove(0);
-    run.isRefusedAt(1, 1, "its start is missing");
+    run.isRejectedAt(1, 1, "its start is missing");
   }
 
   @Test
   void detectsIncompleteStart() {
     run.lines(3).set(0, "{\"Start\":{\"schema\":1},\"is\":\"00000000\"}");
-    run.isRefusedAt(3, 1, "a required field is missing");
+    run.isRejectedAt(3, 1, "a required field is missing");
   }
 
   @Test
   void rejectsOtherBuild() {
     String build = run.lines(2).getFirst().replaceAll(".*\"build\":\"(\\w+)\".*", "$1");
     run.change(2, 1, build, "01234567")
-        .sealAgain(2)
-        .isRefusedAt(2, 1, "recorded with build 01234567");
+        .recomputeDigests(2)
+        .isRejectedAt(2, 1, "recorded with build 01234567");
   }
 
   @Test
   void rejectsOtherStudentNumber() {
     run.change(3, 1, "PES1UG20CS001", "PES1UG20CS002")
-        .sealAgain(3)
-        .isRefusedAt(3, 1, "this is a run of 'PES1UG20CS002', not of 'PES1UG20CS001'");
+        .recomputeDigests(3)
+        .isRejectedAt(3, 1, "this is a run of 'PES1UG20CS002', not of 'PES1UG20CS001'");
   }
 
   @Test
@@ -212,42 +216,42 @@ class ForgeryTest {
         String line = copied.lines(node).get(i);
         copied.lines(node).set(i, line.replace(other.srn(), ReplayTest.ASHA.srn()));
       }
-      copied.sealAgain(node);
+      copied.recomputeDigests(node);
     }
-    copied.isRefusedAt(1, 1, "configured to write VARIABLE = " + other.first());
+    copied.isRejectedAt(1, 1, "configured to write VARIABLE = " + other.first());
   }
 
   @Test
   void rejectsOtherTimeouts() {
     run.change(1, 1, "\"electionTimeoutMillis\":400", "\"electionTimeoutMillis\":300")
-        .sealAgain(1)
-        .isRefusedAt(1, 1, "non-default timeouts");
+        .recomputeDigests(1)
+        .isRejectedAt(1, 1, "non-default timeouts");
   }
 
   @Test
   void rejectsOtherMembers() {
     run.change(1, 1, "\"voters\":[1,2,3]", "\"voters\":[1]")
-        .sealAgain(1)
-        .isRefusedAt(1, 1, "the cluster has the members [1]");
+        .recomputeDigests(1)
+        .isRejectedAt(1, 1, "the cluster has the members [1]");
   }
 
   @Test
   void rejectsTranscriptOfOtherNode() {
     run.lines(2).clear();
     run.lines(2).addAll(run.lines(3));
-    run.isRefusedAt(2, 1, "this is the transcript of node 3, not of node 2");
+    run.isRejectedAt(2, 1, "this is the transcript of node 3, not of node 2");
   }
 
   @Test
   void detectsShiftedClock() {
-    run.change(2, 1, "\"origin\":999", "\"origin\":900").sealAgain(2);
-    run.isRefusedAt(2, 2, "received before it was sent");
+    run.change(2, 1, "\"origin\":999", "\"origin\":900").recomputeDigests(2);
+    run.isRejectedAt(2, 2, "received before it was sent");
   }
 
   @Test
   void rejectsTranscriptThatEndsEarly() {
     int line = run.lines(3).size();
     run.lines(3).set(line - 1, run.lines(3).get(line - 1).replace("stopped", "too fast"));
-    run.sealAgain(3).isRefusedAt(3, line, "the transcript ends before the node does");
+    run.recomputeDigests(3).isRejectedAt(3, line, "the transcript ends before the node does");
   }
 }

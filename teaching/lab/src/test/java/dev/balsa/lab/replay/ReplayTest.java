@@ -3,7 +3,7 @@ package dev.balsa.lab.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.lab.transcript.MisfitException;
+import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.TranscriptReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,16 +18,16 @@ class ReplayTest {
 
   /** Replays transcripts that are given as lines. */
   static Replay replay(List<List<String>> transcripts, Assignment assignment)
-      throws IOException, MisfitException {
+      throws IOException, InconsistencyException {
     List<TranscriptReader> readers = new ArrayList<>();
     for (List<String> lines : transcripts) {
       byte[] text = (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
       readers.add(
           new TranscriptReader("node" + (readers.size() + 1), new ByteArrayInputStream(text)));
     }
-    Replay replay = Replay.of(readers, Terms.of(assignment, transcripts.size()));
-    if (replay.misfit() != null) {
-      throw replay.misfit();
+    Replay replay = Replay.of(readers, RunConditions.of(assignment, transcripts.size()));
+    if (replay.inconsistency() != null) {
+      throw replay.inconsistency();
     }
     return replay;
   }
@@ -41,7 +41,7 @@ class ReplayTest {
         .hasSize(6)
         .extracting(Moment::node)
         .containsOnly(1L, 2L, 3L);
-    assertThat(replay.moments()).filteredOn(Moment.Leads.class::isInstance).hasSize(2);
+    assertThat(replay.moments()).filteredOn(Moment.Elected.class::isInstance).hasSize(2);
   }
 
   @Test
@@ -49,7 +49,7 @@ class ReplayTest {
     Replay replay = replay(SimulatedRun.exercise(ASHA, true).transcripts(), ASHA);
 
     assertThat(replay.moments())
-        .filteredOn(moment -> moment instanceof Moment.Ended ended && ended.killed())
+        .filteredOn(moment -> moment instanceof Moment.Exited ended && ended.killed())
         .hasSize(1);
   }
 }

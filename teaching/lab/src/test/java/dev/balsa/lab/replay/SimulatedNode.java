@@ -11,8 +11,8 @@ import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.core.TermRun;
 import dev.balsa.lab.transcript.CoreBuild;
+import dev.balsa.lab.transcript.DigestChain;
 import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.Seal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +27,10 @@ final class SimulatedNode {
   private final int seed;
   private final List<Entry> log = new ArrayList<>();
   private HardState hardState = HardState.INITIAL;
-  private Seal seal = new Seal(Seal.NONE);
+  private DigestChain seal = new DigestChain(DigestChain.NONE);
   private @Nullable Raft raft;
-  private List<Event> mail = new ArrayList<>();
-  private int lives;
+  private List<Event> pendingEvents = new ArrayList<>();
+  private int incarnation;
   private long origin;
   private long writtenNanos;
 
@@ -60,7 +60,7 @@ final class SimulatedNode {
       }
     }
     origin = run.nanos() - 5_000;
-    lives++;
+    incarnation++;
     Line.Start start =
         new Line.Start(
             Line.Start.SCHEMA,
@@ -68,8 +68,8 @@ final class SimulatedNode {
             run.assignment,
             id,
             new Configuration(List.of(1L, 2L, 3L)),
-            Settings.STANDARD,
-            seed + id * 1_000 + lives,
+            Settings.DEFAULT,
+            seed + id * 1_000 + incarnation,
             new Recovered(hardState, terms, log.size(), List.copyOf(log)),
             5_000,
             origin,
@@ -90,29 +90,29 @@ final class SimulatedNode {
   /** Stops the process. Unsynced writes are lost. */
   void stop(boolean killed) {
     raft = null;
-    lives++;
-    mail = new ArrayList<>();
+    incarnation++;
+    pendingEvents = new ArrayList<>();
     if (!killed) {
       long after = run.nanos() - origin - writtenNanos;
       transcript.add(seal.line(new Line.End(after, Line.End.STOPPED), List.of()));
     }
   }
 
-  void hear(Event event) {
+  void deliver(Event event) {
     if (raft != null) {
-      mail.add(event);
+      pendingEvents.add(event);
       turn();
     }
   }
 
   private void tick() {
     Raft running = raft;
-    int life = lives;
+    int life = incarnation;
     if (running != null) {
       run.at(
           origin + running.deadlineNanos(),
           () -> {
-            if (life == lives) {
+            if (life == incarnation) {
               if (run.nanos() - origin >= running.deadlineNanos()) {
                 turn();
               }
@@ -127,8 +127,8 @@ final class SimulatedNode {
     if (running == null) {
       return;
     }
-    List<Event> events = mail;
-    mail = new ArrayList<>();
+    List<Event> events = pendingEvents;
+    pendingEvents = new ArrayList<>();
     long now = run.nanos() - origin;
     List<Effect> effects = running.step(now, events);
     transcript.add(seal.line(new Line.Turn(now - writtenNanos, events), effects));
@@ -137,11 +137,11 @@ final class SimulatedNode {
       if (effect instanceof Effect.Send send) {
         run.send(send.message());
       } else if (effect instanceof Effect.Persist write) {
-        int life = lives;
+        int life = incarnation;
         run.at(
             run.nanos() + DISK_NANOS,
             () -> {
-              if (life == lives) {
+              if (life == incarnation) {
                 persist(write);
               }
             });
@@ -156,6 +156,6 @@ final class SimulatedNode {
       log.addAll(write.entries());
     }
     write.thenSend().forEach(run::send);
-    hear(new Event.Persisted(write.sequence()));
+    deliver(new Event.Persisted(write.sequence()));
   }
 }

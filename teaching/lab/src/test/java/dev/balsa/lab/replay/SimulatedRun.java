@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class SimulatedRun {
   private static final long MILLI = 1_000_000;
-  private static final long PATIENCE_NANOS = 60_000 * MILLI;
+  private static final long TIMEOUT_NANOS = 60_000 * MILLI;
 
   private record Task(long nanos, long number, Runnable work) {}
 
@@ -85,7 +85,7 @@ public final class SimulatedRun {
   public long stopLeader(boolean killed) {
     SimulatedNode old = leader();
     old.stop(killed);
-    rest(100);
+    advance(100);
     leader();
     return old.id;
   }
@@ -96,7 +96,7 @@ public final class SimulatedRun {
     SimulatedNode leader = leader();
     node.start();
     until(() -> node.commitIndex() > 0 && node.commitIndex() == leader.commitIndex());
-    return rest(1_000);
+    return advance(1_000);
   }
 
   /** Partitions the leader until another node is elected. No node stops. */
@@ -105,7 +105,7 @@ public final class SimulatedRun {
     isolated = old.id;
     until(() -> nodes.stream().anyMatch(node -> node.id != old.id && node.leads()));
     isolated = 0;
-    return rest(1_000);
+    return advance(1_000);
   }
 
   /** Stops all nodes and, an hour later, restarts the monotonic clock at the given uptime. */
@@ -126,7 +126,7 @@ public final class SimulatedRun {
   /** Writes a value through the leader and waits until it is committed. */
   public SimulatedRun write(String value) {
     write(leader(), value);
-    return rest(500);
+    return advance(500);
   }
 
   Instant date() {
@@ -147,9 +147,9 @@ public final class SimulatedRun {
     Bytes command =
         Commands.encode(
             PutRequest.of(Bytes.utf8(assignment.variable()), Bytes.utf8(value)),
-            StoreLimits.STANDARD);
+            StoreLimits.DEFAULT);
     long before = leader.commitIndex();
-    leader.hear(new Event.Propose(++number, List.of(command)));
+    leader.deliver(new Event.Propose(++number, List.of(command)));
     until(() -> nodes.stream().filter(each -> each.commitIndex() > before).count() >= 2);
   }
 
@@ -167,11 +167,11 @@ public final class SimulatedRun {
     }
     at(
         nanos + 300_000 + 7_000 * message.to(),
-        () -> nodes.get((int) message.to() - 1).hear(new Event.Received(message)));
+        () -> nodes.get((int) message.to() - 1).deliver(new Event.Received(message)));
   }
 
   /** Advances simulated time. */
-  public SimulatedRun rest(long millis) {
+  public SimulatedRun advance(long millis) {
     long end = nanos + millis * MILLI;
     until(() -> tasks.isEmpty() || tasks.peek().nanos() > end);
     nanos = end;
@@ -179,7 +179,7 @@ public final class SimulatedRun {
   }
 
   private void until(BooleanSupplier reached) {
-    long end = nanos + PATIENCE_NANOS;
+    long end = nanos + TIMEOUT_NANOS;
     while (!reached.getAsBoolean()) {
       Task task = tasks.remove();
       nanos = task.nanos();

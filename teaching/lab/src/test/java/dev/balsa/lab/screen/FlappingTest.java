@@ -9,7 +9,7 @@ class FlappingTest {
 
   @Test
   void lc52_detectsThreeTermChangesWithinWindow() {
-    Flapping flapping = new Flapping();
+    FlappingDetector flapping = new FlappingDetector();
     for (int term = 1; term <= 4; term++) {
       flapping.see(term * SECOND, term);
     }
@@ -19,7 +19,7 @@ class FlappingTest {
 
   @Test
   void ignoresSlowAndDeliberateChanges() {
-    Flapping flapping = new Flapping();
+    FlappingDetector flapping = new FlappingDetector();
     for (long term = 1; term <= 9; term++) {
       flapping.see(term * 15 * SECOND, term);
       assertThat(flapping.advice(term * 15 * SECOND)).isNull();

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SixAreasTest {
-  private static NodePicture leader() {
-    return new NodePicture(
+  private static NodeDisplay leader() {
+    return new NodeDisplay(
         1,
         "127.0.0.1:8000",
         "running, pid 4711",
@@ -27,8 +27,8 @@ class SixAreasTest {
             """));
   }
 
-  private static NodePicture follower() {
-    return new NodePicture(
+  private static NodeDisplay follower() {
+    return new NodeDisplay(
         2,
         "127.0.0.1:8001",
         "running, pid 4712",
@@ -41,16 +41,16 @@ class SixAreasTest {
             "Leader is now: 127.0.0.1:8000\n"));
   }
 
-  private static NodePicture absent() {
-    return new NodePicture(
+  private static NodeDisplay absent() {
+    return new NodeDisplay(
         3, "127.0.0.1:8002", "not started", null, new NodeFiles(3, "", "", "", ""));
   }
 
-  private static List<NodePicture> three() {
+  private static List<NodeDisplay> three() {
     return List.of(leader(), follower(), absent());
   }
 
-  private static String draw(SixAreas areas, int columns, int rows) {
+  private static String draw(ClusterScreen areas, int columns, int rows) {
     List<String> lines = areas.draw(columns, rows);
     assertThat(lines).hasSize(rows).allSatisfy(line -> assertThat(line).hasSize(columns));
     List<String> stripped = new ArrayList<>();
@@ -60,19 +60,21 @@ class SixAreasTest {
 
   @Test
   void lc44_sixAreasOn80By24() {
-    SixAreas areas = new SixAreas(" lab watch", List.of("A hint."), three(), 2, false, " q quit");
+    ClusterScreen areas =
+        new ClusterScreen(" lab watch", List.of("A hint."), three(), 2, false, " q quit");
     assertThat(draw(areas, 80, 24)).isEqualTo(Snapshot.AREAS);
   }
 
   @Test
   void showsFilesBesideNodes() {
-    SixAreas areas = new SixAreas(" lab watch", List.of(), three(), 0, true, " q quit");
+    ClusterScreen areas = new ClusterScreen(" lab watch", List.of(), three(), 0, true, " q quit");
     assertThat(draw(areas, 80, 24)).isEqualTo(Snapshot.FILES);
   }
 
   @Test
   void longExplanationLeavesSpaceForEachFile() {
-    SixAreas areas = new SixAreas("h", List.of("word ".repeat(200)), three(), 0, true, " q quit");
+    ClusterScreen areas =
+        new ClusterScreen("h", List.of("word ".repeat(200)), three(), 0, true, " q quit");
     assertThat(draw(areas, 80, 24))
         .contains(".state_machine", ".storage", "\"command\": {", "somerandomhack\"}}");
   }
@@ -80,7 +82,7 @@ class SixAreasTest {
   @Test
   void olderLogEntryIsShownCompletelyOrNotAtAll() {
     NodeFiles files = new NodeFiles(1, "old entry\nnew entry\n", "", "", "");
-    NodePicture node = new NodePicture(1, "", "", null, files);
+    NodeDisplay node = new NodeDisplay(1, "", "", null, files);
     int otherFiles = node.fileLines(5, 99).size() - 4;
     assertThat(node.fileLines(5, otherFiles + 3)).hasSize(otherFiles + 2).endsWith("new", "entry");
     assertThat(node.fileLines(5, otherFiles + 4)).endsWith("old", "entry", "new", "entry");
@@ -88,35 +90,38 @@ class SixAreasTest {
 
   @Test
   void everySizeIsFilledExactly() {
-    List<NodePicture> nine = new ArrayList<>();
+    List<NodeDisplay> nine = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
       nine.add(leader());
     }
     for (int rows = 24; rows < 60; rows++) {
       draw(
-          new SixAreas("h", List.of("x ".repeat(200)), nine, 1, rows % 2 == 0, "f"),
+          new ClusterScreen("h", List.of("x ".repeat(200)), nine, 1, rows % 2 == 0, "f"),
           80 + rows,
           rows);
-      draw(new SixAreas("h", List.of("x ".repeat(900)), three(), 1, rows % 2 == 0, "f"), 81, rows);
+      draw(
+          new ClusterScreen("h", List.of("x ".repeat(900)), three(), 1, rows % 2 == 0, "f"),
+          81,
+          rows);
     }
   }
 
   @Test
   void sanitizesEscapeSequences() {
-    NodePicture evil =
-        new NodePicture(
+    NodeDisplay evil =
+        new NodeDisplay(
             1,
             "127.0.0.1:8000",
             "running",
             null,
             new NodeFiles(1, "", "", "{\"a\": \"\u001b[2J\"}\n", "\u001b[2J\u0007\n"));
-    String drawn = draw(new SixAreas("h", List.of(), List.of(evil), 1, false, "f"), 80, 24);
+    String drawn = draw(new ClusterScreen("h", List.of(), List.of(evil), 1, false, "f"), 80, 24);
     assertThat(drawn).doesNotContain("\u001b", "\u0007").contains(".[2J.");
   }
 
   @Test
   void smallTerminalShowsNotice() {
-    SixAreas areas = new SixAreas("h", List.of(), three(), 1, false, "f");
+    ClusterScreen areas = new ClusterScreen("h", List.of(), three(), 1, false, "f");
     List<String> lines = TooSmallNotice.orElse(areas, 60, 20);
     assertThat(lines).hasSize(20).allSatisfy(line -> assertThat(line).hasSize(60));
     assertThat(String.join(" ", lines)).contains("at least 80 by 24", "60 by 20");

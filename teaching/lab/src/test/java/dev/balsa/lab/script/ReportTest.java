@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReportTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void printsChecksAndSummaryToOutputAndTranscript() throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    Path transcript = folder.resolve("lab").resolve("transcript.txt");
+    Path transcript = directory.resolve("lab").resolve("transcript.txt");
     try (Report report =
         new Report(new PrintStream(bytes, true, StandardCharsets.UTF_8), transcript)) {
       report.check(Fact.equal(Requirement.LC_24, "node 2, term 1", "node 2, term 1"));

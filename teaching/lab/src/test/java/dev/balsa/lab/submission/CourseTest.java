@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CourseTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Course read(String text) throws IOException {
-    return Course.read(Files.writeString(folder.resolve("course.properties"), text));
+    return Course.read(Files.writeString(directory.resolve("course.properties"), text));
   }
 
   @Test
@@ -24,8 +24,8 @@ class CourseTest {
 
     assertThat(course.directory("S1")).isEqualTo("raft.S1");
     assertThat(Course.DEFAULT.directory("S1")).isEqualTo("CC_E4_S1");
-    assertThat(course.archive(HandIn.ASHA)).isEqualTo("B_PES1UG20CS001_Asha-Rao_E4");
-    assertThat(course.assignment(HandIn.ASHA).first()).isEqualTo("somerandomhack-mfbuy");
+    assertThat(course.archive(LabFixtures.ASHA)).isEqualTo("B_PES1UG20CS001_Asha-Rao_E4");
+    assertThat(course.assignment(LabFixtures.ASHA).first()).isEqualTo("somerandomhack-mfbuy");
   }
 
   @ParameterizedTest
@@ -54,7 +54,7 @@ class CourseTest {
   @Test
   void rejectsMissingOrOversizedProfile() {
     assertThatIOException()
-        .isThrownBy(() -> Course.read(folder.resolve("none")))
+        .isThrownBy(() -> Course.read(directory.resolve("none")))
         .withMessageEndingWith("does not exist.");
     assertThatIOException()
         .isThrownBy(() -> read("#".repeat(Course.FILE_BYTES_MAX + 1)))

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.replay.SimulatedRun;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.lab.transcript.DigestChain;
 import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.Seal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that any step can be repeated, and that later events never undo a completed step. */
 class ExerciseTest {
-  private static final Assignment VALUES = Assignment.of(HandIn.ASHA.srn());
+  private static final Assignment VALUES = Assignment.of(LabFixtures.ASHA.srn());
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final SimulatedRun run = SimulatedRun.of(VALUES, 0);
 
   private Inspection inspect() throws Exception {
-    HandIn.folder(folder, HandIn.ASHA, run.stopAll());
-    return Inspection.ofFolder(folder, false);
+    LabFixtures.directory(directory, LabFixtures.ASHA, run.stopAll());
+    return Inspection.ofDirectory(directory, false);
   }
 
   private List<String> passedSteps() throws Exception {
@@ -43,7 +43,7 @@ class ExerciseTest {
   /** The variable already has the second value, so the new leader writes nothing. */
   private void repeat2bAnd2c() {
     long old = run.stopLeader(false);
-    run.rest(6_000).rejoin(old);
+    run.advance(6_000).rejoin(old);
   }
 
   private void restartTooEarly() {
@@ -52,7 +52,7 @@ class ExerciseTest {
 
   @Test
   void runWithoutWritePassesNoStep() throws Exception {
-    run.startAll().rest(3_000);
+    run.startAll().advance(3_000);
     assertThat(passedSteps()).isEmpty();
   }
 
@@ -82,7 +82,7 @@ class ExerciseTest {
     step2a();
     restartTooEarly();
     long old = run.stopLeader(false);
-    run.rest(1_000).stopAll().start(old).rest(3_000);
+    run.advance(1_000).stopAll().start(old).advance(3_000);
     assertThat(passedSteps()).containsExactly("2a", "2b");
   }
 
@@ -115,7 +115,7 @@ class ExerciseTest {
   void electionMayHappenWhileOldLeaderRejoins() throws Exception {
     step2a();
     run.stopLeader(false);
-    run.write(VALUES.second()).stopAll().startAll().rest(5_000);
+    run.write(VALUES.second()).stopAll().startAll().advance(5_000);
     assertThat(inspect().fault()).isEmpty();
   }
 
@@ -140,7 +140,7 @@ class ExerciseTest {
   void finishedRunSurvivesReboot(long uptimeMillis) throws Exception {
     step2a();
     steps2bAnd2c();
-    run.reboot(uptimeMillis).start(1).rest(2_000);
+    run.reboot(uptimeMillis).start(1).advance(2_000);
     assertThat(inspect().fault()).isEmpty();
   }
 
@@ -149,8 +149,8 @@ class ExerciseTest {
   void labCanContinueAfterReboot(long uptimeMillis) throws Exception {
     step2a();
     long old = run.stopLeader(false);
-    run.write(VALUES.second()).rest(60_000).reboot(uptimeMillis);
-    run.start(old).rest(5_000).startAll().rest(5_000);
+    run.write(VALUES.second()).advance(60_000).reboot(uptimeMillis);
+    run.start(old).advance(5_000).startAll().advance(5_000);
     assertThat(inspect().fault()).isEmpty();
   }
 
@@ -167,14 +167,15 @@ class ExerciseTest {
     step2a();
     steps2bAnd2c();
     inspect();
-    Path transcript = folder.resolve("node2_TRANSCRIPT.ndjson");
+    Path transcript = directory.resolve("node2_TRANSCRIPT.ndjson");
     List<String> lines = Files.readAllLines(transcript);
     String digest = lines.get(lines.size() - 2).replaceAll(".*\"is\":\"(\\w+)\"}", "$1");
-    lines.set(lines.size() - 1, new Seal(digest).line(new Line.End(0, Line.End.FULL), List.of()));
+    lines.set(
+        lines.size() - 1, new DigestChain(digest).line(new Line.End(0, Line.End.FULL), List.of()));
     Files.write(transcript, lines);
-    Files.writeString(folder.resolve("127.0.0.1_8001.storage"), "{\"term\": 9}\n");
+    Files.writeString(directory.resolve("127.0.0.1_8001.storage"), "{\"term\": 9}\n");
 
-    Inspection inspection = Inspection.ofFolder(folder, false);
+    Inspection inspection = Inspection.ofDirectory(directory, false);
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.notes()).singleElement().asString().contains("graded up to node2_");
   }
@@ -185,8 +186,9 @@ class ExerciseTest {
     steps2bAnd2c();
     inspect();
     SimulatedRun later = SimulatedRun.of(VALUES.with("other", null, null), 7).start(1).stopAll();
-    Files.write(folder.resolve("node1_TRANSCRIPT.ndjson"), later.transcripts().getFirst(), APPEND);
-    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
+    Files.write(
+        directory.resolve("node1_TRANSCRIPT.ndjson"), later.transcripts().getFirst(), APPEND);
+    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
   }
 
   @Test
@@ -194,15 +196,15 @@ class ExerciseTest {
     step2a();
     steps2bAnd2c();
     inspect();
-    Path console = folder.resolve("node2_CUSTOMLOG.log");
+    Path console = directory.resolve("node2_CUSTOMLOG.log");
     String finished = Files.readString(console);
-    Files.delete(folder.resolve("node1_CUSTOMLOG.log"));
-    Files.delete(folder.resolve("node3_CUSTOMLOG.log"));
-    run.rest(1_000).startAll().rest(15_000);
+    Files.delete(directory.resolve("node1_CUSTOMLOG.log"));
+    Files.delete(directory.resolve("node3_CUSTOMLOG.log"));
+    run.advance(1_000).startAll().advance(15_000);
     inspect();
     // With --edition 2021, a node writes its console lines to other files.
     Files.writeString(console, finished);
-    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
+    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
   }
 
   @Test
@@ -210,11 +212,11 @@ class ExerciseTest {
     step2a();
     steps2bAnd2c();
     inspect();
-    Path transcript = folder.resolve("node2_TRANSCRIPT.ndjson");
+    Path transcript = directory.resolve("node2_TRANSCRIPT.ndjson");
     List<String> lines = Files.readAllLines(transcript);
     lines.set(20, "edited");
     Files.write(transcript, lines);
-    assertThat(Inspection.ofFolder(folder, false).fault())
+    assertThat(Inspection.ofDirectory(directory, false).fault())
         .startsWith("node2_TRANSCRIPT.ndjson, line 21: ");
   }
 
@@ -224,7 +226,7 @@ class ExerciseTest {
     steps2bAnd2c();
     inspect();
     Files.copy(
-        folder.resolve("node3_TRANSCRIPT.ndjson"), folder.resolve("node4_TRANSCRIPT.ndjson"));
-    assertThat(Inspection.ofFolder(folder, false).fault()).isEmpty();
+        directory.resolve("node3_TRANSCRIPT.ndjson"), directory.resolve("node4_TRANSCRIPT.ndjson"));
+    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
   }
 }

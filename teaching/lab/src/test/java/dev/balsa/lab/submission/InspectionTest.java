@@ -4,7 +4,7 @@ import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.transcript.MisfitException;
+import dev.balsa.lab.transcript.InconsistencyException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,29 +20,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class InspectionTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
-  void doTheExercise() throws IOException, MisfitException {
-    HandIn.folder(folder, HandIn.ASHA, 0);
+  void doTheExercise() throws IOException, InconsistencyException {
+    LabFixtures.directory(directory, LabFixtures.ASHA, 0);
   }
 
   private void replace(String file, String text, String other) throws IOException {
-    Path path = folder.resolve(file);
+    Path path = directory.resolve(file);
     String before = Files.readString(path);
     assertThat(before).contains(text);
     Files.writeString(path, before.replace(text, other));
   }
 
   private String fault() throws IOException {
-    Inspection inspection = Inspection.ofFolder(folder, false);
+    Inspection inspection = Inspection.ofDirectory(directory, false);
     assertThat(inspection.passed()).isFalse();
     return inspection.fault();
   }
 
   @Test
   void validDirectoryPassesEveryStep() throws Exception {
-    Inspection inspection = Inspection.ofFolder(folder, false);
+    Inspection inspection = Inspection.ofDirectory(directory, false);
 
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.steps())
@@ -83,23 +83,23 @@ class InspectionTest {
 
   @Test
   void detectsMissingFile() throws Exception {
-    Files.delete(folder.resolve("127.0.0.1_8001.log"));
+    Files.delete(directory.resolve("127.0.0.1_8001.log"));
     assertThat(fault()).isEqualTo("127.0.0.1_8001.log: this file is missing");
-    Files.delete(folder.resolve("node3_TRANSCRIPT.ndjson"));
+    Files.delete(directory.resolve("node3_TRANSCRIPT.ndjson"));
     assertThat(fault()).startsWith("node3_TRANSCRIPT.ndjson: this file is missing");
   }
 
   @Test
   void rejectsFilesOfAnotherStudent() throws Exception {
-    new Student("PES1UG20CS002", "Ravi", "B").write(folder);
+    new Student("PES1UG20CS002", "Ravi", "B").write(directory);
     assertThat(fault())
         .startsWith("node1_TRANSCRIPT.ndjson, line 1: ")
         .contains("a run of 'PES1UG20CS001', not of 'PES1UG20CS002'");
   }
 
   private @Nullable Quiz quiz(String json) throws IOException {
-    Files.writeString(folder.resolve("quiz.json"), json);
-    Inspection inspection = Inspection.ofFolder(folder, false);
+    Files.writeString(directory.resolve("quiz.json"), json);
+    Inspection inspection = Inspection.ofDirectory(directory, false);
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.notes()).hasSize(inspection.quiz() == null ? 1 : 0);
     return inspection.quiz();
@@ -107,25 +107,26 @@ class InspectionTest {
 
   @Test
   void scoresQuizWithKey() throws Exception {
-    assertThat(quiz(HandIn.quiz(7))).isEqualTo(new Quiz(7, 10));
-    assertThat(quiz("\uFEFF" + HandIn.quiz(10))).isEqualTo(new Quiz(10, 10));
+    assertThat(quiz(LabFixtures.quiz(7))).isEqualTo(new Quiz(7, 10));
+    assertThat(quiz("\uFEFF" + LabFixtures.quiz(10))).isEqualTo(new Quiz(10, 10));
   }
 
   @Test
   void inventedRepeatedAndExtraItemsEarnNothing() throws Exception {
     List<String> correct = new ArrayList<>();
-    HandIn.key().forEach((id, answer) -> correct.add(HandIn.item(id, answer)));
+    LabFixtures.key().forEach((id, response) -> correct.add(LabFixtures.item(id, response)));
     List<String> invented =
-        IntStream.range(0, 10).mapToObj(i -> HandIn.item("q" + i, "a")).toList();
-    String guess = HandIn.item(HandIn.key().firstKey(), "wrong");
+        IntStream.range(0, 10).mapToObj(i -> LabFixtures.item("q" + i, "a")).toList();
+    String guess = LabFixtures.item(LabFixtures.key().firstKey(), "wrong");
 
-    assertThat(quiz(HandIn.quiz(invented))).isEqualTo(new Quiz(0, 10));
-    assertThat(quiz(HandIn.quiz(nCopies(10, correct.getFirst())))).isEqualTo(new Quiz(1, 10));
-    assertThat(quiz(HandIn.quiz(List.of(guess, correct.getFirst())))).isEqualTo(new Quiz(0, 10));
-    assertThat(quiz(HandIn.quiz(correct))).isEqualTo(new Quiz(10, 10));
-    assertThat(quiz(HandIn.quiz(Stream.concat(invented.stream(), correct.stream()).toList())))
+    assertThat(quiz(LabFixtures.quiz(invented))).isEqualTo(new Quiz(0, 10));
+    assertThat(quiz(LabFixtures.quiz(nCopies(10, correct.getFirst())))).isEqualTo(new Quiz(1, 10));
+    assertThat(quiz(LabFixtures.quiz(List.of(guess, correct.getFirst()))))
         .isEqualTo(new Quiz(0, 10));
-    assertThat(quiz(HandIn.quiz(List.of("null", "{\"id\": \"q\"}", correct.getFirst()))))
+    assertThat(quiz(LabFixtures.quiz(correct))).isEqualTo(new Quiz(10, 10));
+    assertThat(quiz(LabFixtures.quiz(Stream.concat(invented.stream(), correct.stream()).toList())))
+        .isEqualTo(new Quiz(0, 10));
+    assertThat(quiz(LabFixtures.quiz(List.of("null", "{\"id\": \"q\"}", correct.getFirst()))))
         .isEqualTo(new Quiz(1, 10));
   }
 
@@ -134,23 +135,23 @@ class InspectionTest {
     assertThat(quiz("")).isNull();
     assertThat(quiz("[".repeat(100_000))).isNull();
     assertThat(quiz("{\"schema\": 1e99999999999}")).isNull();
-    assertThat(quiz(HandIn.quiz(10).replace("\"schema\": 2", "\"schema\": 1"))).isNull();
-    assertThat(quiz(HandIn.quiz(10) + " ".repeat(ArchiveFiles.SMALL_FILE_BYTES_MAX))).isNull();
+    assertThat(quiz(LabFixtures.quiz(10).replace("\"schema\": 2", "\"schema\": 1"))).isNull();
+    assertThat(quiz(LabFixtures.quiz(10) + " ".repeat(ArchiveFiles.SMALL_FILE_BYTES_MAX))).isNull();
   }
 
   @Test
   void rejectedRunKeepsQuizScore() throws Exception {
-    Files.writeString(folder.resolve("quiz.json"), HandIn.quiz(8));
-    Files.delete(folder.resolve("127.0.0.1_8001.log"));
-    assertThat(Inspection.ofFolder(folder, false).quiz()).isEqualTo(new Quiz(8, 10));
+    Files.writeString(directory.resolve("quiz.json"), LabFixtures.quiz(8));
+    Files.delete(directory.resolve("127.0.0.1_8001.log"));
+    assertThat(Inspection.ofDirectory(directory, false).quiz()).isEqualTo(new Quiz(8, 10));
   }
 
   @Test
   void readingAnArchiveStopsAtTheLimit() throws Exception {
-    try (ZipFile zip = ArchiveFiles.open(Archive.write(folder, "a", Map.of()))) {
+    try (ZipFile zip = ArchiveFiles.open(Archive.write(directory, "a", Map.of()))) {
       Inspection inspection =
-          Inspection.of(new ArchiveMaterial(zip, "", 2_000), Course.DEFAULT, false);
-      assertThat(inspection.student()).isEqualTo(HandIn.ASHA);
+          Inspection.of(new ZipSubmissionFiles(zip, "", 2_000), Course.DEFAULT, false);
+      assertThat(inspection.student()).isEqualTo(LabFixtures.ASHA);
       assertThat(inspection.fault()).contains("the archive expands to more than");
     }
   }

@@ -81,22 +81,22 @@ class RecordJsonTest {
 
   @Test
   void rejectsInvalidTextWithReason() {
-    refused("{\"Persisted\":", "end-of-input");
-    refused("{\"Persisted\":1} 2", "Trailing token");
-    refused("{\"Persisted\":\"1\"}", "Cannot coerce String");
-    refused("{\"java.lang.Runtime\":{}}", "Could not resolve type id 'java.lang.Runtime'");
-    refused("{\"Read\":{\"id\":1,\"id\":2}}", "Duplicate");
-    refused("{\"Read\":{\"name\":1}}", "Unrecognized property \"name\"");
-    refused("{\"Propose\":{\"id\":1,\"commands\":[\"\u0100\"]}}", "is not a byte");
-    refused("{\"Propose\":{\"id\":1}}", "at least one command");
-    refused("{\"Received\":{\"TimeoutNow\":[[[[[]]]]]}}", "from Array value");
-    refused("{\"Received\":null}", "Event$Received");
-    refused("{\"SnapshotReceived\":{\"index\":1,\"term\":1}}", "");
+    rejected("{\"Persisted\":", "end-of-input");
+    rejected("{\"Persisted\":1} 2", "Trailing token");
+    rejected("{\"Persisted\":\"1\"}", "Cannot coerce String");
+    rejected("{\"java.lang.Runtime\":{}}", "Could not resolve type id 'java.lang.Runtime'");
+    rejected("{\"Read\":{\"id\":1,\"id\":2}}", "Duplicate");
+    rejected("{\"Read\":{\"name\":1}}", "Unrecognized property \"name\"");
+    rejected("{\"Propose\":{\"id\":1,\"commands\":[\"\u0100\"]}}", "is not a byte");
+    rejected("{\"Propose\":{\"id\":1}}", "at least one command");
+    rejected("{\"Received\":{\"TimeoutNow\":[[[[[]]]]]}}", "from Array value");
+    rejected("{\"Received\":null}", "Event$Received");
+    rejected("{\"SnapshotReceived\":{\"index\":1,\"term\":1}}", "");
   }
 
-  private static void refused(String text, String why) {
+  private static void rejected(String text, String reason) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordJson.read(text, Event.class))
-        .withMessageContaining(why);
+        .withMessageContaining(reason);
   }
 }

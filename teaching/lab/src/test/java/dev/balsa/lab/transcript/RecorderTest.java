@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RecorderTest {
   private static final long MIB = 1 << 20;
 
-  @TempDir private Path folder;
-  private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
+  @TempDir private Path directory;
+  private final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
 
   private Recorder recorder(long bytesMax) throws IOException {
     Line.Start start =
@@ -31,17 +31,17 @@ class RecorderTest {
             Assignment.NONE,
             1,
             new Configuration(List.of(1L)),
-            Settings.STANDARD,
+            Settings.DEFAULT,
             7,
             Recovered.NOTHING,
             10,
             20,
             "now");
-    return new Recorder(file(), bytesMax, start, complaints::add);
+    return new Recorder(file(), bytesMax, start, warnings::add);
   }
 
   private Path file() {
-    return folder.resolve("node1.transcript");
+    return directory.resolve("node1.transcript");
   }
 
   private List<Line> lines() throws Exception {
@@ -59,7 +59,7 @@ class RecorderTest {
   void restartAppendsToSameFile() throws Exception {
     for (int life = 0; life < 3; life++) {
       try (Recorder recorder = recorder(MIB)) {
-        recorder.turned(15, List.of(new Event.Persisted(1)), List.of());
+        recorder.recordTurn(15, List.of(new Event.Persisted(1)), List.of());
       }
     }
 
@@ -68,7 +68,7 @@ class RecorderTest {
         .contains(new Line.Turn(5, List.of(new Event.Persisted(1))))
         .last()
         .isInstanceOf(Line.End.class);
-    assertThat(complaints).isEmpty();
+    assertThat(warnings).isEmpty();
   }
 
   @Test
@@ -87,27 +87,27 @@ class RecorderTest {
     try (Recorder recorder = recorder(10_000)) {
       for (int i = 0; i < 100; i++) {
         Event large = new Event.Propose(i, List.of(Bytes.wrap(new byte[1_000])));
-        recorder.turned(10 + i, List.of(large), List.of());
+        recorder.recordTurn(10 + i, List.of(large), List.of());
       }
     }
 
     assertThat(lines()).hasSizeLessThan(10).last().isEqualTo(new Line.End(0, Line.End.FULL));
-    assertThat(complaints).singleElement().asString().contains("balsa lab reset");
+    assertThat(warnings).singleElement().asString().contains("balsa lab reset");
 
     recorder(10_000).close();
     assertThat(lines()).last().isEqualTo(new Line.End(0, Line.End.FULL));
-    assertThat(complaints).hasSize(2);
+    assertThat(warnings).hasSize(2);
   }
 
   @Test
   void transcriptEndsWhenQueueOverflows() throws Exception {
     try (Recorder recorder = recorder(100 * MIB)) {
       Event large = new Event.Propose(1, List.of(Bytes.wrap(new byte[40 << 20])));
-      recorder.turned(11, List.of(large), List.of());
-      recorder.turned(12, List.of(), List.of());
+      recorder.recordTurn(11, List.of(large), List.of());
+      recorder.recordTurn(12, List.of(), List.of());
     }
 
     assertThat(lines()).hasSize(2).last().isEqualTo(new Line.End(1, Line.End.TOO_FAST));
-    assertThat(complaints).hasSize(1);
+    assertThat(warnings).hasSize(1);
   }
 }

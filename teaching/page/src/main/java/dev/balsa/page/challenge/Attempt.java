@@ -146,8 +146,8 @@ public final class Attempt {
 
   private void setLink(int one, int other, boolean up) {
     if (up) {
-      world.mend(one, other);
-      world.mend(other, one);
+      world.restore(one, other);
+      world.restore(other, one);
     } else {
       world.cut(one, other);
       world.cut(other, one);

@@ -117,7 +117,7 @@ public final class History {
       }
     }
     return operations.stream()
-        .filter(each -> each.answered() || observed.contains(writtenValue(each.action())))
+        .filter(each -> each.completed() || observed.contains(writtenValue(each.action())))
         .toList();
   }
 
@@ -138,7 +138,7 @@ public final class History {
       // A process has one open operation at most, and an unknown outcome stays open forever.
       String process = "{:process " + invocations.size() + ", :type :";
       invocations.add(new Line(each.invoked(), process + "invoke" + describe(each)));
-      if (each.answered()) {
+      if (each.completed()) {
         responses.add(new Line(each.returned(), process + "ok" + describe(each)));
       }
     }

@@ -40,9 +40,9 @@ final class ClientPort {
       end(lifecycle.fail(failure), failure);
     }
 
-    void answer(T answer) {
+    void respond(T response) {
       if (lifecycle.answer()) {
-        answered.accept(answer);
+        answered.accept(response);
       }
     }
 
@@ -61,7 +61,7 @@ final class ClientPort {
   private final Plan.Port limits;
   private final Queue<Work> waiting = new ArrayDeque<>();
   private int busy;
-  private int answersBytes;
+  private int responsesBytes;
   private boolean closed;
 
   ClientPort(World world, Incarnation process, SeededRandom random) {
@@ -91,14 +91,14 @@ final class ClientPort {
       return;
     }
     CompletableFuture<Bytes> future = process.node().propose(command);
-    process.asked();
+    process.requestSubmitted();
     var unused =
-        future.whenComplete((answer, failure) -> {
+        future.whenComplete((response, failure) -> {
           if (failure != null) {
             call.fail(failure);
           } else if (call.lifecycle.isOpen()) {
             call.lifecycle.applied();
-            answer(call, answer, answer.length());
+            answer(call, response, response.length());
           }
         });
   }
@@ -107,20 +107,20 @@ final class ClientPort {
       Supplier<CompletableFuture<T>> query, Sized<T> size, Consumer<T> answered, Ended ended) {
     Call<T> call = call(answered, ended);
     CompletableFuture<T> future = query.get();
-    process.asked();
+    process.requestSubmitted();
     var unused =
-        future.whenComplete((answer, failure) -> {
+        future.whenComplete((response, failure) -> {
           if (failure != null) {
             call.fail(failure);
           } else {
-            answer(call, answer, size.bytes(answer));
+            answer(call, response, size.bytes(response));
           }
         });
   }
 
   /** Computes the size of a response. */
   interface Sized<T> {
-    int bytes(T answer);
+    int bytes(T response);
   }
 
   private <T> Call<T> call(Consumer<T> answered, Ended ended) {
@@ -135,21 +135,21 @@ final class ClientPort {
     return !limits.isIdle() && bytes >= limits.longBytes();
   }
 
-  private <T> void answer(Call<T> call, T answer, int bytes) {
+  private <T> void answer(Call<T> call, T response, int bytes) {
     if (!isLong(bytes)) {
-      call.answer(answer);
-    } else if (answersBytes + bytes > limits.answersBytesMax()) {
-      world.mark(SimMarks.NO_ROOM_FOR_ANSWER);
+      call.respond(response);
+    } else if (responsesBytes + bytes > limits.responsesBytesMax()) {
+      world.mark(SimMarks.RESPONSE_OVER_BUDGET);
       call.giveUp();
     } else {
-      answersBytes += bytes;
-      Runnable giveBack = () -> answersBytes -= bytes;
+      responsesBytes += bytes;
+      Runnable release = () -> responsesBytes -= bytes;
       Runnable write =
           () -> {
-            giveBack.run();
-            call.answer(answer);
+            release.run();
+            call.respond(response);
           };
-      work(new Work(call, write, giveBack));
+      work(new Work(call, write, release));
     }
   }
 
@@ -176,7 +176,7 @@ final class ClientPort {
       Work work = waiting.remove();
       if (work.call.lifecycle.isOpen()) {
         busy++;
-        later(random.pause(limits.workNanos()), () -> end(work));
+        later(random.exponential(limits.workNanos()), () -> end(work));
       } else {
         world.mark(SimMarks.WORK_DROPPED);
         work.dropped.run();

@@ -19,7 +19,7 @@ import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.history.Operation;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Register.Action;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** Clients that read and write a few keys through random members and record the results. */
 public final class Clients {
   /** A pending request. */
-  private record Open(
+  private record PendingRequest(
       int client,
       String key,
       Action action,
@@ -50,8 +50,8 @@ public final class Clients {
   private final Plan.Workload workload;
   private final StoreLimits limits;
   private final List<Operation<Action>> history = new ArrayList<>();
-  private final List<Open> open = new ArrayList<>();
-  private final Map<Bytes, CommandOutcome> fates = new HashMap<>();
+  private final List<PendingRequest> open = new ArrayList<>();
+  private final Map<Bytes, CommandOutcome> outcomes = new HashMap<>();
   private final Map<Incarnation, ClientPort> ports = new HashMap<>();
   private long portsOpened;
   private final String[] lastSeen;
@@ -69,7 +69,7 @@ public final class Clients {
     this.lastSeen = new String[workload.keys()];
     Arrays.fill(lastSeen, Register.ABSENT);
     this.limits =
-        StoreLimits.STANDARD
+        StoreLimits.DEFAULT
             .withCommandBytes(world.plan().consensus().commandBytesMax())
             .withHistoryBytes(StoreClients.historyBytesMax(world.plan()));
   }
@@ -82,8 +82,8 @@ public final class Clients {
   /** Returns the number of pending requests to the given machines. */
   public int openAt(List<Machine> machines) {
     int count = 0;
-    for (Open question : open) {
-      if (machines.contains(question.process.machine())) {
+    for (PendingRequest pending : open) {
+      if (machines.contains(pending.process.machine())) {
         count++;
       }
     }
@@ -99,18 +99,19 @@ public final class Clients {
   }
 
   /** Stops sending new requests. */
-  public void fallSilent() {
+  public void stop() {
     quiet = true;
-    sessions.fallSilent();
+    sessions.stop();
   }
 
   private void pause(int client) {
     if (!quiet) {
-      world.at(world.nowNanos() + random.pause(workload.pauseNanos()), () -> ask(client));
+      world.at(
+          world.nowNanos() + random.exponential(workload.pauseNanos()), () -> sendRequest(client));
     }
   }
 
-  private void ask(int client) {
+  private void sendRequest(int client) {
     Incarnation process = world.machine(1 + random.below(world.size())).process();
     if (quiet || process == null || world.isLull()) {
       pause(client);
@@ -119,12 +120,12 @@ public final class Clients {
     int place = random.below(workload.keys());
     String key = "key" + place;
     Bytes keyBytes = Bytes.utf8(key);
-    double kind = random.share();
+    double kind = random.nextDouble();
     if (kind < workload.reads()) {
       read(client, place, process);
       return;
     }
-    kind = random.share();
+    kind = random.nextDouble();
     if (kind < workload.deletes()) {
       // The condition always holds; it only makes the command unique.
       Compare name = Compare.absent(Bytes.utf8("no " + value()));
@@ -169,7 +170,7 @@ public final class Clients {
   private void read(int client, int place, Incarnation process) {
     String key = "key" + place;
     Bytes keyBytes = Bytes.utf8(key);
-    Open question = question(client, key, new Action.Read(""), process, null);
+    PendingRequest pending = register(client, key, new Action.Read(""), process, null);
     boolean byLease = random.happens(world.plan().leadership().leaseReads());
     port(process)
         .read(
@@ -179,12 +180,12 @@ public final class Clients {
                     .read(
                         byLease ? Consistency.LEASE : Consistency.LINEARIZABLE,
                         () -> seen(process.store().range(RangeRequest.of(keyBytes)))),
-            answer -> answer.value().length(),
-            answer -> {
-              lastSeen[place] = answer.value();
-              answered(question, new Action.Read(answer.value()));
+            response -> response.value().length(),
+            response -> {
+              lastSeen[place] = response.value();
+              answered(pending, new Action.Read(response.value()));
             },
-            (outcome, failure) -> ended(question, outcome, failure));
+            (outcome, failure) -> ended(pending, outcome, failure));
   }
 
   private static String seen(RangeResponse response) {
@@ -199,17 +200,17 @@ public final class Clients {
   private void write(int client, String key, Incarnation process, Action action, Request request) {
     Bytes command = Commands.encode(request, limits);
     CommandOutcome fate = new CommandOutcome();
-    fates.put(command, fate);
-    Open question = question(client, key, action, process, fate);
+    outcomes.put(command, fate);
+    PendingRequest pending = register(client, key, action, process, fate);
     port(process)
         .write(
             command,
-            answer -> answered(question, withResult(action, isDone(answer))),
-            (outcome, failure) -> ended(question, outcome, failure));
+            response -> answered(pending, withResult(action, isDone(response))),
+            (outcome, failure) -> ended(pending, outcome, failure));
   }
 
-  private static boolean isDone(Bytes answer) {
-    return !(Commands.decodeResponse(answer) instanceof TxnResponse txn) || txn.succeeded();
+  private static boolean isDone(Bytes response) {
+    return !(Commands.decodeResponse(response) instanceof TxnResponse txn) || txn.succeeded();
   }
 
   private static Action withResult(Action action, boolean done) {
@@ -218,11 +219,11 @@ public final class Clients {
         : action;
   }
 
-  private Open question(
+  private PendingRequest register(
       int client, String key, Action action, Incarnation process, @Nullable CommandOutcome fate) {
-    Open question = new Open(client, key, action, process, fate, moment());
-    open.add(question);
-    return question;
+    PendingRequest pending = new PendingRequest(client, key, action, process, fate, moment());
+    open.add(pending);
+    return pending;
   }
 
   private long moment() {
@@ -230,73 +231,73 @@ public final class Clients {
     return moment;
   }
 
-  private void answered(Open question, Action action) {
-    if (isOver(question)) {
+  private void answered(PendingRequest pending, Action action) {
+    if (isOver(pending)) {
       return;
     }
     answered++;
-    if (question.fate != null) {
-      question.fate.inHistory = history.size();
+    if (pending.fate != null) {
+      pending.fate.inHistory = history.size();
     }
-    history.add(new Operation<>(question.client, question.key, question.invoked, moment(), action));
-    pause(question.client);
+    history.add(new Operation<>(pending.client, pending.key, pending.invoked, moment(), action));
+    pause(pending.client);
   }
 
   /** Removes a pending request and returns whether it had already completed. */
-  private boolean isOver(Open question) {
-    return !open.remove(question);
+  private boolean isOver(PendingRequest pending) {
+    return !open.remove(pending);
   }
 
   /** Handles a request that completed with an outcome but no result. */
-  private void ended(Open question, Outcome outcome, @Nullable Throwable failure) {
-    if (outcome == Outcome.DONE && question.action instanceof Action.Write) {
-      answered(question, question.action);
+  private void ended(PendingRequest pending, Outcome outcome, @Nullable Throwable failure) {
+    if (outcome == Outcome.DONE && pending.action instanceof Action.Write) {
+      answered(pending, pending.action);
       return;
     }
-    if (isOver(question)) {
+    if (isOver(pending)) {
       return;
     }
-    if (failure instanceof RequestException.NotDone notDone && question.fate != null) {
-      SimMarks.ofRefusedWrite(notDone.reason()).ifPresent(world::mark);
+    if (failure instanceof RequestException.NotDone notDone && pending.fate != null) {
+      SimMarks.ofRejectedWrite(notDone.reason()).ifPresent(world::mark);
     } else if (failure != null && !(failure instanceof RequestException)) {
       world.guard(() -> {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "requests fail only with documented errors", "a request failed with " + failure);
       });
     }
     if (outcome == Outcome.NOT_DONE) {
-      notDone(question);
+      notDone(pending);
     } else {
       world.mark(SimMarks.PROPOSAL_UNKNOWN);
-      unknown(question);
+      unknown(pending);
     }
-    pause(question.client);
+    pause(pending.client);
   }
 
-  private void notDone(Open question) {
-    CommandOutcome fate = question.fate;
+  private void notDone(PendingRequest pending) {
+    CommandOutcome fate = pending.fate;
     if (fate == null) {
       world.mark(SimMarks.READ_NOT_DONE);
       return;
     }
-    fate.refused = true;
+    fate.rejected = true;
     if (fate.appliedAt != Operation.NEVER) {
       world.guard(() -> {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a request reported as not done is never applied",
             "an applied command was reported as not done");
       });
     }
   }
 
-  private void unknown(Open question) {
-    CommandOutcome fate = question.fate;
+  private void unknown(PendingRequest pending) {
+    CommandOutcome fate = pending.fate;
     if (fate != null) {
       fate.unknown = true;
       fate.inHistory = history.size();
       history.add(
           new Operation<>(
-              question.client, question.key, question.invoked, Operation.NEVER, question.action));
+              pending.client, pending.key, pending.invoked, Operation.NEVER, pending.action));
     }
   }
 
@@ -307,20 +308,20 @@ public final class Clients {
     if (port != null) {
       port.close();
     }
-    for (Open question : List.copyOf(open)) {
-      if (question.process == process && !isOver(question)) {
-        unknown(question);
-        pause(question.client);
+    for (PendingRequest pending : List.copyOf(open)) {
+      if (pending.process == process && !isOver(pending)) {
+        unknown(pending);
+        pause(pending.client);
       }
     }
   }
 
   /** Called at the end of the run; pending requests never receive a response. */
   public void end() {
-    fallSilent();
-    for (Open question : List.copyOf(open)) {
-      if (!isOver(question)) {
-        unknown(question);
+    stop();
+    for (PendingRequest pending : List.copyOf(open)) {
+      if (!isOver(pending)) {
+        unknown(pending);
       }
     }
   }
@@ -332,17 +333,17 @@ public final class Clients {
     }
     appliedIndex = entry.index();
     sessions.applied(entry, result);
-    CommandOutcome fate = fates.get(entry.payload());
+    CommandOutcome fate = outcomes.get(entry.payload());
     if (fate == null) {
       return;
     }
     if (fate.appliedAt != Operation.NEVER) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "no command is applied twice",
           "the command at index " + entry.index() + " was already applied");
     }
-    if (fate.refused) {
-      throw new BrokenProperty(
+    if (fate.rejected) {
+      throw new InvariantViolation(
           "a request reported as not done is never applied",
           "index " + entry.index() + " was applied after it was reported as not done");
     }
@@ -364,18 +365,18 @@ public final class Clients {
    * also one of the original, and is found quickly because writes no longer overlap. Timestamps are
    * doubled to leave gaps for the writes.
    */
-  public List<Operation<Action>> toldHistory() {
+  public List<Operation<Action>> refinedHistory() {
     Map<Integer, CommandOutcome> writes = new HashMap<>();
-    fates.values().forEach(fate -> writes.put(fate.inHistory, fate));
+    outcomes.values().forEach(fate -> writes.put(fate.inHistory, fate));
     List<Operation<Action>> told = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
       Operation<Action> seen = history.get(i);
-      long end = seen.answered() ? 2 * seen.returned() : Operation.NEVER;
+      long end = seen.completed() ? 2 * seen.returned() : Operation.NEVER;
       CommandOutcome fate = writes.get(i);
       if (fate == null || fate.appliedAt < seen.invoked() || fate.appliedAt > seen.returned()) {
         told.add(moved(seen, 2 * seen.invoked(), end, seen.action()));
       } else if (fate.appliedAt != Operation.NEVER) {
-        Action done = seen.answered() ? seen.action() : withResult(seen.action(), fate.done);
+        Action done = seen.completed() ? seen.action() : withResult(seen.action(), fate.done);
         told.add(moved(seen, 2 * fate.appliedAt - 1, 2 * fate.appliedAt, done));
       }
     }

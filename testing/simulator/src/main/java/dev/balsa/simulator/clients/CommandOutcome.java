@@ -4,7 +4,7 @@ import dev.balsa.simulator.history.Operation;
 
 /** The outcome of a client's command. Instances are compared by identity. */
 final class CommandOutcome {
-  boolean refused;
+  boolean rejected;
   boolean unknown;
   long appliedAt = Operation.NEVER;
   boolean done;

@@ -10,9 +10,9 @@ import dev.balsa.node.NodeLimits;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.sessions.ClientSession;
-import dev.balsa.node.sessions.SessionAnswer;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.node.sessions.SessionTicker;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.AppliedAtMostOnce;
@@ -37,14 +37,14 @@ final class SessionClients {
   private static final int ANY = -1;
 
   /** A pending request. It fails when the process exits, as it would on a broken connection. */
-  private record Open(Incarnation process, CompletableFuture<Bytes> answer) {}
+  private record Open(Incarnation process, CompletableFuture<Bytes> response) {}
 
   private final World world;
   private final SeededRandom random;
   private final SeededRandom echoes;
   private final SessionLimits limits;
   private final NodeLimits times;
-  private final boolean play;
+  private final boolean enabled;
   private final long pauseNanos;
   private final List<ClientSession> sessions = new ArrayList<>();
   private final List<Open> open = new ArrayList<>();
@@ -58,8 +58,8 @@ final class SessionClients {
     this.random = random;
     this.echoes = random.fork("echoes");
     this.once = new AppliedAtMostOnce(this::noticed);
-    this.play = random.below(2) == 0;
-    this.pauseNanos = random.spread(100, 2_000) * 1_000_000;
+    this.enabled = random.below(2) == 0;
+    this.pauseNanos = random.logUniform(100, 2_000) * 1_000_000;
     this.limits =
         new SessionLimits(
             random.between(1, 6),
@@ -68,7 +68,7 @@ final class SessionClients {
             1 << 20,
             (int) (electionMillis * random.between(4, 60)));
     this.times =
-        NodeLimits.STANDARD.withTimeouts((int) (electionMillis * random.between(4, 80)), 1_000);
+        NodeLimits.DEFAULT.withTimeouts((int) (electionMillis * random.between(4, 80)), 1_000);
     for (int client = random.between(1, 4); client > 0; client--) {
       sessions.add(session(sessions.size()));
     }
@@ -87,7 +87,7 @@ final class SessionClients {
   private ClientSession session(int client) {
     boolean faithful = random.fork("member", client).below(2) == 0;
     return new ClientSession(
-        command -> ask(faithful ? client : ANY, command),
+        command -> send(faithful ? client : ANY, command),
         limits,
         times,
         world::nowNanos,
@@ -96,24 +96,24 @@ final class SessionClients {
 
   /** Starts sending requests. */
   void begin() {
-    if (!play) {
+    if (!enabled) {
       return;
     }
     for (int client = 0; client < sessions.size(); client++) {
-      goOn(client);
+      scheduleAppend(client);
     }
     tick();
   }
 
-  private void goOn(int client) {
+  private void scheduleAppend(int client) {
     world.at(
-        world.nowNanos() + random.pause(pauseNanos),
+        world.nowNanos() + random.exponential(pauseNanos),
         () -> {
           if (!quiet) {
             if (!world.isLull()) {
               append(client);
             }
-            goOn(client);
+            scheduleAppend(client);
           }
         });
   }
@@ -136,7 +136,7 @@ final class SessionClients {
     Bytes value = Bytes.utf8("s" + client + "." + values);
     Bytes command =
         Commands.encode(
-            new PutSequentialRequest(Bytes.utf8("l" + client + ":"), value), StoreLimits.STANDARD);
+            new PutSequentialRequest(Bytes.utf8("l" + client + ":"), value), StoreLimits.DEFAULT);
     once.asked(client, command);
     var unused =
         sessions
@@ -161,7 +161,7 @@ final class SessionClients {
    *
    * @param client the client whose member to use, or {@link #ANY} for any member
    */
-  private CompletableFuture<Bytes> ask(int client, Bytes command) {
+  private CompletableFuture<Bytes> send(int client, Bytes command) {
     int member = client == ANY ? random.below(world.size()) : client % world.size();
     Incarnation process = world.machine(1 + member).process();
     if (quiet || process == null) {
@@ -178,13 +178,13 @@ final class SessionClients {
               open.remove(asked);
               if (result != null) {
                 echoSometimes(command, result);
-                asked.answer().complete(result);
+                asked.response().complete(result);
               } else {
-                asked.answer().completeExceptionally(ofAll(failure));
+                asked.response().completeExceptionally(ofAll(failure));
               }
             });
-    process.asked();
-    return asked.answer();
+    process.requestSubmitted();
+    return asked.response();
   }
 
   /**
@@ -193,18 +193,18 @@ final class SessionClients {
    */
   private void echoSometimes(Bytes command, Bytes result) {
     if (echoes.below(ECHO_ONE_IN) > 0
-        || SessionAnswer.decode(result) instanceof SessionAnswer.Refused) {
+        || SessionResult.decode(result) instanceof SessionResult.Rejected) {
       return;
     }
     SeededRandom own = echoes.fork("echo", values);
     long electionNanos = world.plan().electionNanos();
     world.at(
-        world.nowNanos() + own.spread(electionNanos / 8, 20 * electionNanos),
+        world.nowNanos() + own.logUniform(electionNanos / 8, 20 * electionNanos),
         () -> {
           Incarnation process = world.machine(1 + own.below(world.size())).process();
           if (!quiet && process != null) {
             var unused = process.node().propose(command);
-            process.asked();
+            process.requestSubmitted();
           }
         });
   }
@@ -220,19 +220,19 @@ final class SessionClients {
     for (Open asked : List.copyOf(open)) {
       if (asked.process() == process) {
         open.remove(asked);
-        asked.answer().completeExceptionally(new Unknown("the process has exited"));
+        asked.response().completeExceptionally(new Unknown("the process has exited"));
       }
     }
   }
 
   /** Stops sending new requests. */
-  void fallSilent() {
+  void stop() {
     quiet = true;
   }
 
   /** Called when an entry is first applied by any member. */
   void applied(Entry entry, Bytes result) {
-    if (play
+    if (enabled
         && entry.kind() == EntryKind.COMMAND
         && SessionCommand.decode(entry.payload()) instanceof SessionCommand.Numbered command) {
       once.applied(command, result);

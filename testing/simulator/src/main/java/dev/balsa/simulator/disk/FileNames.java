@@ -51,7 +51,7 @@ final class FileNames {
   }
 
   /** Undoes a change. */
-  void takeBack(DiskStep step) {
+  void undo(DiskStep step) {
     if (step instanceof DiskStep.Bind bind) {
       bind(seen, bind.name(), bind.before());
     } else if (step instanceof DiskStep.Rename rename) {

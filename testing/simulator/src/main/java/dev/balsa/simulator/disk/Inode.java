@@ -48,15 +48,15 @@ public final class Inode {
 
   /** Applies a write to the visible bytes. */
   public void write(int position, byte[] bytes) {
-    part();
+    unshare();
     seenBytes = Math.max(seenBytes, position + bytes.length);
     seen = grown(seen, seenBytes);
     System.arraycopy(bytes, 0, seen, position, bytes.length);
   }
 
   /** Undoes a write by restoring the previously visible bytes. */
-  void takeBack(int position, byte[] before, int sizeBefore) {
-    part();
+  void undo(int position, byte[] before, int sizeBefore) {
+    unshare();
     Arrays.fill(seen, sizeBefore, seenBytes, (byte) 0);
     System.arraycopy(before, 0, seen, position, before.length);
     seenBytes = sizeBefore;
@@ -68,18 +68,18 @@ public final class Inode {
   }
 
   /** Makes all cached writes durable, and records them as corruption targets if enabled. */
-  public void sync(@Nullable Rot rot) {
+  public void sync(@Nullable DiskCorruption corruption) {
     int most = durableBytes;
     for (Unsynced write : unsynced) {
       most = Math.max(most, write.position + write.bytes.length);
     }
-    part();
+    unshare();
     durable = grown(durable, most);
     for (Unsynced write : unsynced) {
-      if (rot != null) {
+      if (corruption != null) {
         int end = Math.min(durableBytes, write.position + write.bytes.length);
         byte[] before = write.position < end ? durable(write.position, end) : new byte[0];
-        rot.synced(this, write.position, before, write.bytes.length);
+        corruption.synced(this, write.position, before, write.bytes.length);
       }
       writeDurable(write.position, write.bytes, 0, write.bytes.length);
     }
@@ -167,7 +167,7 @@ public final class Inode {
     same = true;
   }
 
-  private void part() {
+  private void unshare() {
     if (same) {
       seen = Arrays.copyOf(durable, durableBytes);
       same = false;
@@ -200,7 +200,7 @@ public final class Inode {
   }
 
   private void writeDurable(int position, byte[] from, int offset, int length) {
-    part();
+    unshare();
     durableBytes = Math.max(durableBytes, position + length);
     durable = grown(durable, durableBytes);
     System.arraycopy(from, offset, durable, position, length);

@@ -46,35 +46,35 @@ public final class SeededRandom {
   }
 
   /** Returns a value in the given inclusive range. */
-  public long between(long least, long most) {
-    return least + below(most - least + 1);
+  public long between(long min, long max) {
+    return min + below(max - min + 1);
   }
 
   /** Returns a value in the given inclusive range. */
-  public int between(int least, int most) {
-    return (int) between((long) least, (long) most);
+  public int between(int min, int max) {
+    return (int) between((long) min, (long) max);
   }
 
   /** Returns a log-uniformly distributed value between two positive numbers. */
-  public long spread(long least, long most) {
-    double low = StrictMath.log((double) least);
-    double high = StrictMath.log((double) most);
-    return Math.clamp(Math.round(StrictMath.exp(low + (high - low) * share())), least, most);
+  public long logUniform(long min, long max) {
+    double low = StrictMath.log((double) min);
+    double high = StrictMath.log((double) max);
+    return Math.clamp(Math.round(StrictMath.exp(low + (high - low) * nextDouble())), min, max);
   }
 
   /** Returns a value from 0 (inclusive) to 1 (exclusive). */
-  public double share() {
+  public double nextDouble() {
     return (next() >>> 11) * 0x1.0p-53;
   }
 
   /** Returns true with the given probability. */
   public boolean happens(double probability) {
-    return probability > 0 && share() < probability;
+    return probability > 0 && nextDouble() < probability;
   }
 
   /** Returns an exponentially distributed delay with the given mean, at least 1. */
-  public long pause(long mean) {
-    return Math.max(1, Math.round(-StrictMath.log(1 - share()) * mean));
+  public long exponential(long mean) {
+    return Math.max(1, Math.round(-StrictMath.log(1 - nextDouble()) * mean));
   }
 
   /** Returns a random element of the list. */

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /** The monotonic clock of one machine, which runs at an adjustable rate. */
 public final class SimClock implements NanoClock {
   /** The rate of an accurate clock, in millionths. */
-  public static final long RIGHT = 1_000_000;
+  public static final long NOMINAL_RATE = 1_000_000;
 
   private final LongSupplier world;
   private long worldBaseNanos;
@@ -35,12 +35,12 @@ public final class SimClock implements NanoClock {
    * @param skew the maximum error, in millionths
    */
   public static long rate(long skew, SeededRandom random) {
-    return RIGHT + (skew == 0 ? 0 : random.between(-skew, skew));
+    return NOMINAL_RATE + (skew == 0 ? 0 : random.between(-skew, skew));
   }
 
   @Override
   public long nanos() {
-    return ownBaseNanos + (world.getAsLong() - worldBaseNanos) * rate / RIGHT;
+    return ownBaseNanos + (world.getAsLong() - worldBaseNanos) * rate / NOMINAL_RATE;
   }
 
   /** Changes the rate without changing the current reading. */
@@ -59,6 +59,6 @@ public final class SimClock implements NanoClock {
   /** Returns the true time at which this clock reaches the given current or future reading. */
   public long worldNanos(long ownNanos) {
     long ahead = ownNanos - ownBaseNanos;
-    return worldBaseNanos + (ahead * RIGHT + rate - 1) / rate;
+    return worldBaseNanos + (ahead * NOMINAL_RATE + rate - 1) / rate;
   }
 }

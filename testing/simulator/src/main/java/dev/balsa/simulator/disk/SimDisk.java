@@ -44,7 +44,7 @@ public final class SimDisk implements Disk {
   private final FileNames fileNames = new FileNames();
   private final List<DiskStep> inFlight = new ArrayList<>();
   private @Nullable Fault armed;
-  private @Nullable Rot rot;
+  private @Nullable DiskCorruption corruption;
   private @Nullable Consumer<DiskStep> listener;
   private long capacityBytes = Long.MAX_VALUE;
   private int life;
@@ -66,8 +66,8 @@ public final class SimDisk implements Disk {
   }
 
   /** Starts tracking writes so that they can be corrupted later. */
-  public void mayRot() {
-    rot = new Rot(random.fork("rot"));
+  public void enableCorruption() {
+    corruption = new DiskCorruption(random.fork("rot"));
   }
 
   /**
@@ -75,13 +75,15 @@ public final class SimDisk implements Disk {
    *
    * @return false if steps are in flight or no suitable target exists
    */
-  public boolean damage(Damage kind) {
-    return rot != null && inFlight.isEmpty() && rot.strike(kind, fileNames.durableFiles());
+  public boolean damage(CorruptionKind kind) {
+    return corruption != null
+        && inFlight.isEmpty()
+        && corruption.strike(kind, fileNames.durableFiles());
   }
 
   /** Returns the corruption applied to this disk, or null. */
-  public @Nullable Damage damage() {
-    return rot == null ? null : rot.done();
+  public @Nullable CorruptionKind damage() {
+    return corruption == null ? null : corruption.done();
   }
 
   /** Returns a copy of the durable files. */
@@ -90,7 +92,7 @@ public final class SimDisk implements Disk {
   }
 
   /** Replaces all files. No process may be using the disk. */
-  public void putBack(Map<String, Inode> files) {
+  public void restore(Map<String, Inode> files) {
     fileNames.reset(files);
   }
 
@@ -111,7 +113,7 @@ public final class SimDisk implements Disk {
   /** Completes the steps in flight. */
   public void settle() {
     for (DiskStep step : inFlight) {
-      carryOut(step);
+      perform(step);
     }
     inFlight.clear();
   }
@@ -128,16 +130,16 @@ public final class SimDisk implements Disk {
     int done = random.below(inFlight.size() + 1);
     @Nullable DiskStep torn = done < inFlight.size() ? inFlight.get(done) : null;
     for (int i = inFlight.size() - 1; i >= done; i--) {
-      takeBack(inFlight.get(i));
+      undo(inFlight.get(i));
     }
     for (int i = 0; i < done; i++) {
-      carryOut(inFlight.get(i));
+      perform(inFlight.get(i));
     }
     inFlight.clear();
     if (torn instanceof DiskStep.Write write && write.bytes.length > 0) {
       byte[] part = Arrays.copyOf(write.bytes, random.below(write.bytes.length + 1));
       write.file.write(write.position, part);
-      carryOut(new DiskStep.Write(write.file, write.position, part, part, 0));
+      perform(new DiskStep.Write(write.file, write.position, part, part, 0));
     }
     life++;
     armed = null;
@@ -200,17 +202,17 @@ public final class SimDisk implements Disk {
     return sum;
   }
 
-  private void carryOut(DiskStep step) {
+  private void perform(DiskStep step) {
     if (listener != null) {
       listener.accept(step);
     }
     switch (step) {
       case DiskStep.Write write -> write.file.hold(write.position, write.bytes);
       case DiskStep.Sync sync -> {
-        if (rot != null) {
-          rot.syncing();
+        if (corruption != null) {
+          corruption.syncing();
         }
-        sync.file().sync(rot);
+        sync.file().sync(corruption);
       }
       case DiskStep.FailedSync sync -> sync.file().tear(random, Inode.Survival.SECTORS);
       case DiskStep.Bind bind -> fileNames.hold(bind);
@@ -219,12 +221,11 @@ public final class SimDisk implements Disk {
     }
   }
 
-  private void takeBack(DiskStep step) {
+  private void undo(DiskStep step) {
     switch (step) {
-      case DiskStep.Write write ->
-          write.file.takeBack(write.position, write.before, write.sizeBefore);
-      case DiskStep.Bind bind -> fileNames.takeBack(bind);
-      case DiskStep.Rename rename -> fileNames.takeBack(rename);
+      case DiskStep.Write write -> write.file.undo(write.position, write.before, write.sizeBefore);
+      case DiskStep.Bind bind -> fileNames.undo(bind);
+      case DiskStep.Rename rename -> fileNames.undo(rename);
       case DiskStep.Sync none -> {}
       case DiskStep.FailedSync none -> {}
       case DiskStep.SyncNames none -> {}

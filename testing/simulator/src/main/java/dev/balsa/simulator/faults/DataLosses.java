@@ -1,6 +1,6 @@
 package dev.balsa.simulator.faults;
 
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
@@ -38,11 +38,11 @@ final class DataLosses {
   }
 
   /** Corrupts a disk once it is idle and contains a suitable target. */
-  void damage(Machine machine, Damage kind, SeededRandom own) {
+  void damage(Machine machine, CorruptionKind kind, SeededRandom own) {
     damage(machine, kind, own, 0);
   }
 
-  private void damage(Machine machine, Damage kind, SeededRandom own, int tried) {
+  private void damage(Machine machine, CorruptionKind kind, SeededRandom own, int tried) {
     if (!nemesis.isOver()
         && world.atlas().admits(machine.member())
         && !(isNextNoticed() && machine.loss().damage(kind))
@@ -61,7 +61,7 @@ final class DataLosses {
   private void putBackLater(
       Machine machine, SimDataDirectory.Backup backup, SeededRandom own, int tried) {
     world.at(
-        world.nowNanos() + own.spread(electionNanos, 40 * electionNanos),
+        world.nowNanos() + own.logUniform(electionNanos, 40 * electionNanos),
         () -> {
           if (nemesis.isOver()
               || machine.member() != backup.identity().memberId()

@@ -33,7 +33,7 @@ final class LeaseReads {
   private static void ask(Machine leader, Incarnation process) {
     if (leader.process() == process && process.leads()) {
       var unused = process.node().read(Consistency.LEASE, () -> 0);
-      process.asked();
+      process.requestSubmitted();
     }
   }
 }

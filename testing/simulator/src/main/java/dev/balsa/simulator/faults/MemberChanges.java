@@ -7,7 +7,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * every machine has been a member, changes involve only the remaining ones.
  */
 public final class MemberChanges {
-  private record Wish(Incarnation process, CompletableFuture<MembershipView> outcome) {}
+  private record PendingChange(Incarnation process, CompletableFuture<MembershipView> outcome) {}
 
   private final World world;
   private final Nemesis nemesis;
   private final SeededRandom random;
   private final long meanNanos;
-  private final List<Wish> wishes = new ArrayList<>();
+  private final List<PendingChange> pending = new ArrayList<>();
   private boolean over;
 
   public MemberChanges(World world, Nemesis nemesis, SeededRandom random) {
@@ -52,23 +52,23 @@ public final class MemberChanges {
 
   private void later() {
     world.at(
-        world.nowNanos() + random.pause(meanNanos),
+        world.nowNanos() + random.exponential(meanNanos),
         () -> {
           if (!over) {
-            wish();
+            requestChange();
             later();
           }
         });
   }
 
-  private void wish() {
+  private void requestChange() {
     Incarnation process = random.below(8) == 0 ? anyone() : world.leader();
     SeededRandom own = new SeededRandom(random.next());
     if (process == null) {
       return;
     }
     long asked = process.machine().member();
-    wishes.removeIf(wish -> wish.outcome().isDone());
+    pending.removeIf(wish -> wish.outcome().isDone());
     CompletableFuture<MembershipView> outcome =
         process
             .node()
@@ -77,8 +77,8 @@ public final class MemberChanges {
               world.trace(asked, "requests a change from " + now + " to " + change);
               return change;
             });
-    wishes.add(new Wish(process, outcome));
-    process.asked();
+    pending.add(new PendingChange(process, outcome));
+    process.requestSubmitted();
     var unused =
         outcome.whenComplete((members, failure) -> world.guard(() -> ended(members, failure)));
   }
@@ -93,7 +93,7 @@ public final class MemberChanges {
       ObservedCluster cluster = world.checker().cluster();
       boolean known = cluster.committed().lastIndex() >= members.index();
       if (known && !cluster.configurationAt(members.index()).equals(members.configuration())) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a reported configuration is committed",
             members
                 + ", but the committed configuration is "
@@ -104,7 +104,7 @@ public final class MemberChanges {
     } else if (failure instanceof RequestException.Unknown) {
       world.mark(SimMarks.MEMBERS_UNKNOWN);
     } else {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "requests fail only with documented errors",
           "a membership change failed with " + failure);
     }
@@ -112,7 +112,7 @@ public final class MemberChanges {
 
   /** Returns the number of pending changes on running processes. */
   public long open() {
-    return wishes.stream()
+    return pending.stream()
         .filter(wish ->
             wish.process().equals(wish.process().machine().process()) && !wish.outcome().isDone())
         .count();
@@ -121,7 +121,7 @@ public final class MemberChanges {
   /** Checks that every running process has reported the outcome of its changes. */
   public void check() {
     if (open() > 0) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "every membership change completes", open() + " changes never completed");
     }
   }
@@ -175,7 +175,7 @@ public final class MemberChanges {
     }
 
     private boolean hears(NodeStatus leader, long id) {
-      long millis = leader.heardMillis(id);
+      long millis = leader.millisSinceResponse(id);
       return id == asked
           || (millis >= 0 && millis <= world.plan().consensus().electionTimeoutMillis());
     }

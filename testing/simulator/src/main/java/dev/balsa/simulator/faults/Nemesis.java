@@ -5,7 +5,7 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.machine.Incarnation;
@@ -77,7 +77,7 @@ public final class Nemesis {
 
   private void strikeLater(Fault fault, long meanNanos, SeededRandom own) {
     world.at(
-        world.nowNanos() + own.pause(meanNanos),
+        world.nowNanos() + own.exponential(meanNanos),
         () -> {
           if (!over) {
             world.trace(0, "fault " + fault);
@@ -91,7 +91,7 @@ public final class Nemesis {
     Machine machine = world.machine(1 + own.below(world.size()));
     Machine leader = world.leading();
     long now = world.nowNanos();
-    long until = now + own.spread(MILLI, 12 * electionNanos);
+    long until = now + own.logUniform(MILLI, 12 * electionNanos);
     switch (fault) {
       case KILL -> killed(machine, own, false);
       case KILL_LEADER -> killed(leader == null ? machine : leader, own, false);
@@ -132,11 +132,11 @@ public final class Nemesis {
       }
       case CLOCK -> machine.skewClock(own.pick(List.of(1_000L, 100_000L, CLOCK_SKEW_MAX)));
       case SLOW_APPLY -> machine.pauseApplier(until);
-      case FLIPPED_BITS -> losses.damage(machine, Damage.FLIPPED_BITS, own);
-      case ZEROED_PAGE -> losses.damage(machine, Damage.ZEROED_PAGE, own);
-      case PHANTOM_WRITE -> losses.damage(machine, Damage.PHANTOM_WRITE, own);
-      case MISDIRECTED_WRITE -> losses.damage(machine, Damage.MISDIRECTED_WRITE, own);
-      case BENT_STATE -> world.corruption().bend(machine);
+      case FLIPPED_BITS -> losses.damage(machine, CorruptionKind.FLIPPED_BITS, own);
+      case ZEROED_PAGE -> losses.damage(machine, CorruptionKind.ZEROED_PAGE, own);
+      case PHANTOM_WRITE -> losses.damage(machine, CorruptionKind.PHANTOM_WRITE, own);
+      case MISDIRECTED_WRITE -> losses.damage(machine, CorruptionKind.MISDIRECTED_WRITE, own);
+      case BENT_STATE -> world.corruption().corrupt(machine);
       case OLD_DIRECTORY -> {
         if (!world.checker().cluster().decidesAlone(machine.member())) {
           losses.putBackLater(machine, own);
@@ -173,11 +173,11 @@ public final class Nemesis {
    * Called when a leadership transfer starts. Occasionally pauses the leader so that a third member
    * can be elected.
    */
-  void handsOver(Machine machine) {
+  void transferStarted(Machine machine) {
     if (!over
         && world.plan().faults().containsKey(Fault.PAUSE_LEADER)
         && handOvers.below(HAND_OVER_PAUSE_ONE_IN) == 0) {
-      long until = world.nowNanos() + handOvers.spread(electionNanos, 6 * electionNanos);
+      long until = world.nowNanos() + handOvers.logUniform(electionNanos, 6 * electionNanos);
       world.at(world.nowNanos() + handOvers.below(electionNanos / 2), () -> machine.pause(until));
     }
   }
@@ -186,11 +186,11 @@ public final class Nemesis {
    * Called when a log is being truncated on disk. Occasionally crashes the machine at this moment,
    * if the plan has crashes.
    */
-  public void tailCut(Machine machine) {
+  public void logTruncated(Machine machine) {
     crashSometimes(machine, cuts, TAIL_CRASH_ONE_IN);
   }
 
-  /** Like {@link #tailCut}, but for the more frequent case of writing a snapshot. */
+  /** Like {@link #logTruncated}, but for the more frequent case of writing a snapshot. */
   public void snapshotWritten(Machine machine) {
     crashSometimes(machine, snapshotCuts, SNAPSHOT_CRASH_ONE_IN);
   }
@@ -238,7 +238,7 @@ public final class Nemesis {
 
   /** Restarts a machine after a random delay. */
   void startLater(Machine machine, SeededRandom own) {
-    long start = world.nowNanos() + own.spread(MILLI, 10 * electionNanos);
+    long start = world.nowNanos() + own.logUniform(MILLI, 10 * electionNanos);
     world.at(start, machine::start);
     if (own.below(3) == 0) {
       // Crash again during recovery.
@@ -297,9 +297,9 @@ public final class Nemesis {
     }
     for (int i = 0; i < ALONE_ENTRIES; i++) {
       PutRequest put = PutRequest.of(ALONE, Bytes.utf8("entry " + i));
-      var unused = process.node().propose(Commands.encode(put, StoreLimits.STANDARD));
+      var unused = process.node().propose(Commands.encode(put, StoreLimits.DEFAULT));
     }
-    process.asked();
+    process.requestSubmitted();
   }
 
   /**
@@ -341,10 +341,10 @@ public final class Nemesis {
   }
 
   private void partial(SeededRandom own, long until) {
-    if (ForgottenPromises.tempt(world, leases)) {
+    if (LeaseVoterRestarts.tryStart(world, leases)) {
       return;
     }
-    double share = own.share();
+    double share = own.nextDouble();
     boolean oneWay = own.below(2) == 0;
     List<long[]> cut = new ArrayList<>();
     for (long one = 1; one <= world.size(); one++) {

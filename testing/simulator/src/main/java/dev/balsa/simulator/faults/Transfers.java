@@ -3,7 +3,7 @@ package dev.balsa.simulator.faults;
 import dev.balsa.core.HardState;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * members.
  */
 public final class Transfers {
-  private record Wish(Incarnation process, CompletableFuture<Long> outcome) {}
+  private record PendingTransfer(Incarnation process, CompletableFuture<Long> outcome) {}
 
   private final World world;
   private final Nemesis nemesis;
   private final SeededRandom random;
   private final long meanNanos;
-  private final List<Wish> wishes = new ArrayList<>();
+  private final List<PendingTransfer> pending = new ArrayList<>();
   private boolean over;
 
   public Transfers(World world, Nemesis nemesis, SeededRandom random) {
@@ -45,16 +45,16 @@ public final class Transfers {
 
   private void later() {
     world.at(
-        world.nowNanos() + random.pause(meanNanos),
+        world.nowNanos() + random.exponential(meanNanos),
         () -> {
           if (!over) {
-            wish();
+            requestTransfer();
             later();
           }
         });
   }
 
-  private void wish() {
+  private void requestTransfer() {
     Incarnation process = random.below(8) == 0 ? anyone() : world.leader();
     long place = random.below(world.size() + 2);
     long to = place >= 1 && place <= world.size() ? world.machine(place).member() : place;
@@ -63,9 +63,9 @@ public final class Transfers {
     }
     world.trace(process.machine().id(), "requests a leadership transfer to " + to);
     CompletableFuture<Long> outcome = process.node().transferLeadership(to);
-    wishes.add(new Wish(process, outcome));
-    process.asked();
-    nemesis.handsOver(process.machine());
+    pending.add(new PendingTransfer(process, outcome));
+    process.requestSubmitted();
+    nemesis.transferStarted(process.machine());
     var unused = outcome.whenComplete((leader, failure) -> ended(to, leader, failure));
   }
 
@@ -75,14 +75,14 @@ public final class Transfers {
 
   private void ended(long to, @Nullable Long leader, @Nullable Throwable failure) {
     if (leader != null) {
-      world.mark(SimMarks.HANDED_OVER);
+      world.mark(SimMarks.TRANSFERRED);
       if (to != HardState.NONE && leader != to) {
         broken(
             "leadership is transferred to the target",
             "transferred to " + leader + " instead of " + to);
       }
     } else if (failure instanceof RequestException.NotDone) {
-      world.mark(SimMarks.NOT_HANDED_OVER);
+      world.mark(SimMarks.NOT_TRANSFERRED);
     } else if (!(failure instanceof RequestException.Unknown)) {
       broken("requests fail only with documented errors", "a transfer failed with " + failure);
     }
@@ -90,15 +90,15 @@ public final class Transfers {
 
   private void broken(String property, String how) {
     world.guard(() -> {
-      throw new BrokenProperty(property, how);
+      throw new InvariantViolation(property, how);
     });
   }
 
   /** Checks that every running process has reported the outcome of its transfers. */
   public void check() {
-    for (Wish wish : wishes) {
+    for (PendingTransfer wish : pending) {
       if (wish.process().equals(wish.process().machine().process()) && !wish.outcome().isDone()) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "every transfer completes",
             "member " + wish.process().machine().id() + " never reported the outcome");
       }

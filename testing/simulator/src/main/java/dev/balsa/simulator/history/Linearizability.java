@@ -54,7 +54,7 @@ public final class Linearizability {
     Map<String, List<Integer>> objects = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
       Operation<A> operation = history.get(i);
-      if (operation.answered() || !model.isReadOnly(operation.action())) {
+      if (operation.completed() || !model.isReadOnly(operation.action())) {
         objects.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(i);
       }
     }
@@ -149,7 +149,7 @@ public final class Linearizability {
         Operation<A> operation = operation(i);
         Moment itsReturn = new Moment(i, null);
         timed.add(new Timed(operation.invoked(), false, new Moment(i, itsReturn)));
-        if (operation.answered()) {
+        if (operation.completed()) {
           answeredLeft++;
         }
         timed.add(new Timed(operation.returned(), true, itsReturn));
@@ -204,7 +204,7 @@ public final class Linearizability {
     /** Linearizes a call and returns the new state, or null if it is invalid or already visited. */
     private @Nullable S tryFirst(Moment call, S state) {
       Operation<A> operation = operation(call.operation);
-      S next = model.step(state, operation.action(), operation.answered());
+      S next = model.step(state, operation.action(), operation.completed());
       if (next == null) {
         return null;
       }
@@ -215,7 +215,7 @@ public final class Linearizability {
       }
       call.lift();
       returnOf(call).lift();
-      if (operation.answered()) {
+      if (operation.completed()) {
         answeredLeft--;
       }
       return next;
@@ -225,7 +225,7 @@ public final class Linearizability {
       lifted.clear(call.operation);
       returnOf(call).putBack();
       call.putBack();
-      if (operation(call.operation).answered()) {
+      if (operation(call.operation).completed()) {
         answeredLeft++;
       }
     }

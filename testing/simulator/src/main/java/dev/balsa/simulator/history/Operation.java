@@ -29,7 +29,7 @@ public record Operation<A>(int client, String key, long invoked, long returned, 
   }
 
   /** Returns whether the outcome is known. */
-  public boolean answered() {
+  public boolean completed() {
     return returned != NEVER;
   }
 }

@@ -124,22 +124,22 @@ public final class RecordedHistory {
   }
 
   private static void add(
-      List<Operation<Register.Action>> operations, Event asked, @Nullable Event answer) {
-    boolean known = answer != null && !answer.type.equals("info");
-    boolean failed = answer != null && answer.type.equals("fail");
+      List<Operation<Register.Action>> operations, Event asked, @Nullable Event response) {
+    boolean known = response != null && !response.type.equals("info");
+    boolean failed = response != null && response.type.equals("fail");
     if (failed && !asked.name.equals("cas")) {
       return;
     }
     Register.Action action =
         switch (asked.name) {
           case "read", "get" ->
-              new Register.Action.Read(known && answer != null ? value(answer) : "");
+              new Register.Action.Read(known && response != null ? value(response) : "");
           case "write", "put" -> new Register.Action.Write(value(asked));
           case "append" -> new Register.Action.Append(value(asked));
           case "cas" -> compareAndSet(asked, known && !failed);
           default -> throw new IllegalStateException(asked.name);
         };
-    long returned = known && answer != null ? answer.line : Operation.NEVER;
+    long returned = known && response != null ? response.line : Operation.NEVER;
     operations.add(new Operation<>(asked.client, asked.key, asked.line, returned, action));
   }
 

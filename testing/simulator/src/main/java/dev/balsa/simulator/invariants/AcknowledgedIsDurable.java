@@ -19,33 +19,33 @@ final class AcknowledgedIsDurable implements Property {
 
   @Override
   public void sending(Member member, Message message) {
-    if (!(message instanceof Message.AppendEntriesResponse answer)
-        || !answer.success()
-        || answer.matchIndex() == 0) {
+    if (!(message instanceof Message.AppendEntriesResponse response)
+        || !response.success()
+        || response.matchIndex() == 0) {
       return;
     }
-    if (member.durableState.term() < answer.term()) {
-      throw new BrokenProperty(
+    if (member.durableState.term() < response.term()) {
+      throw new InvariantViolation(
           "entries are acknowledged only in a durable term",
           member
               + " acknowledges index "
-              + answer.matchIndex()
+              + response.matchIndex()
               + " in term "
-              + answer.term()
+              + response.term()
               + ", but its disk has term "
               + member.durableState.term());
     }
-    Member leader = cluster.member(answer.to());
-    boolean leads = leader.role == RoleName.LEADER && leader.term == answer.term();
-    if (!leads || member.durableState.term() > answer.term()) {
+    Member leader = cluster.member(response.to());
+    boolean leads = leader.role == RoleName.LEADER && leader.term == response.term();
+    if (!leads || member.durableState.term() > response.term()) {
       return;
     }
-    long index = answer.matchIndex();
+    long index = response.matchIndex();
     if (index <= member.snapshotIndex) {
       return;
     }
     if (member.durable.lastIndex() < index) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " acknowledges index "
@@ -54,7 +54,7 @@ final class AcknowledgedIsDurable implements Property {
               + member.durable.lastIndex());
     }
     if (!leader.log.holds(index, member.durable.termAt(index))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " acknowledges index "

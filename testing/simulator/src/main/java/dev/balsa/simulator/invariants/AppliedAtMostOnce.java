@@ -1,8 +1,8 @@
 package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.node.sessions.SessionAnswer;
 import dev.balsa.node.sessions.SessionCommand;
+import dev.balsa.node.sessions.SessionResult;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -73,11 +73,11 @@ public final class AppliedAtMostOnce {
     if (fate == null) {
       return;
     }
-    switch (SessionAnswer.decode(result)) {
-      case SessionAnswer.Done done -> {
+    switch (SessionResult.decode(result)) {
+      case SessionResult.Done done -> {
         Bytes other = numbers.putIfAbsent(number, entry.command());
         if (other != null && !other.equals(entry.command())) {
-          throw new BrokenProperty(ONCE, "two commands have the same " + number);
+          throw new InvariantViolation(ONCE, "two commands have the same " + number);
         }
         if (done.repeated()) {
           repeated(number, fate, done.result());
@@ -85,31 +85,31 @@ public final class AppliedAtMostOnce {
           first(number, fate, done.result());
         }
       }
-      case SessionAnswer.Refused refused -> {
-        switch (refused.why()) {
+      case SessionResult.Rejected rejected -> {
+        switch (rejected.reason()) {
           case ANSWERED -> noticed.accept(What.GIVEN_UP);
           case EXPIRED -> noticed.accept(What.EXPIRED);
           case OUT_OF_ORDER -> noticed.accept(What.OUT_OF_ORDER);
           case TOO_MANY_RESULTS, TOO_MANY_BYTES -> {}
         }
       }
-      case SessionAnswer.Opened opened ->
-          throw new BrokenProperty(ONCE, "a command returned " + opened);
+      case SessionResult.Opened opened ->
+          throw new InvariantViolation(ONCE, "a command returned " + opened);
     }
   }
 
   private void first(Place number, Fate fate, Bytes result) {
     if (fate.result != null) {
-      throw new BrokenProperty(ONCE, number + " is applied again");
+      throw new InvariantViolation(ONCE, number + " is applied again");
     }
     if (fate.notDone) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a request reported as not done is never applied",
           number + " was applied after it was reported as not done");
     }
     Long last = lastPlaces.put(fate.client, fate.place);
     if (last != null && last > fate.place) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a client's commands take effect in the order of its calls",
           number + " is applied after a later call of client " + fate.client);
     }
@@ -118,7 +118,7 @@ public final class AppliedAtMostOnce {
 
   private void repeated(Place number, Fate fate, Bytes result) {
     if (fate.result == null || !result.equals(fate.result)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a duplicate command returns the same result", number + " returned a different result");
     }
     noticed.accept(What.REPEATED);
@@ -128,7 +128,7 @@ public final class AppliedAtMostOnce {
   public void answered(Bytes command, Bytes result) {
     Fate fate = fates.get(command);
     if (fate == null || fate.result == null || !result.equals(fate.result)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a result matches its command",
           "a client received a wrong result, or a result for an unapplied command");
     }
@@ -138,7 +138,7 @@ public final class AppliedAtMostOnce {
   public void notDone(Bytes command) {
     Fate fate = fates.get(command);
     if (fate == null || fate.result != null) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a request reported as not done is never applied",
           "an applied command was reported as not done");
     }

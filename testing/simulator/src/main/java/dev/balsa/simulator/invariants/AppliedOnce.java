@@ -12,7 +12,7 @@ final class AppliedOnce implements Property {
   @Override
   public void restoring(Member member, SnapshotMeta meta, long stateHash) {
     if (meta.index() <= member.appliedIndex) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME, member + " reverts from entry " + member.appliedIndex + " to " + meta.index());
     }
   }
@@ -20,11 +20,11 @@ final class AppliedOnce implements Property {
   @Override
   public void applying(Member member, Entry entry, long stateHash) {
     if (entry.index() != member.appliedIndex + 1) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME, member + " applies entry " + entry.index() + " after " + member.appliedIndex);
     }
     if (entry.index() > member.commitIndex) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " applies entry "

@@ -8,7 +8,7 @@ final class CommitIsDurable implements Property {
   @Override
   public void committing(Member member, long index, boolean isNews) {
     if (!member.keeps(index, member.log.termAt(index))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "applied entries are locally durable",
           member
               + " may apply up to "

@@ -34,11 +34,11 @@ final class CommitsOwnTerm implements Property {
 
   @Override
   public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse answer
-        && answer.success()
+    if (message instanceof Message.AppendEntriesResponse response
+        && response.success()
         && member.role == RoleName.LEADER
-        && answer.term() == member.term) {
-      matches.of(member).merge(answer.from(), answer.matchIndex(), Math::max);
+        && response.term() == member.term) {
+      matches.of(member).merge(response.from(), response.matchIndex(), Math::max);
     }
   }
 
@@ -77,7 +77,7 @@ final class CommitsOwnTerm implements Property {
     }
     announced = request.leaderCommit();
     if (member.log.termAt(announced) != request.term()) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a leader counts replicas only for its own term",
           member
               + " leads term "

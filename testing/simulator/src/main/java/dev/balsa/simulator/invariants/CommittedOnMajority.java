@@ -48,7 +48,7 @@ final class CommittedOnMajority implements Property {
         return;
       }
     }
-    throw new BrokenProperty(
+    throw new InvariantViolation(
         NAME,
         member
             + " commits entry "
@@ -64,7 +64,7 @@ final class CommittedOnMajority implements Property {
   @Override
   public void storing(Member member, Entry entry) {
     long index = entry.index();
-    LogFacts committed = cluster.committed;
+    ObservedLog committed = cluster.committed;
     if (index > committed.lastIndex() || index > member.durable.lastIndex()) {
       return;
     }
@@ -72,7 +72,7 @@ final class CommittedOnMajority implements Property {
         committed.termAt(index) != entry.term()
             && committed.termAt(index) == member.durable.termAt(index);
     if (replaces && !stays(member, index)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " overwrites committed entry "

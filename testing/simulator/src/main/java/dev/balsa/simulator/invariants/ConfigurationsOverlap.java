@@ -21,14 +21,17 @@ final class ConfigurationsOverlap implements Property {
       return;
     }
     Configuration before =
-        member.log.configurationAt(entry.index() - 1, cluster.began()).configuration();
+        member
+            .log
+            .configurationAt(entry.index() - 1, cluster.initialConfiguration())
+            .configuration();
     Configuration next = entry.configuration();
     boolean overlap =
         next.isJoint()
             ? !before.isJoint() && next.outgoing().equals(before.voters())
             : next.voters().equals(before.voters());
     if (!overlap) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "consecutive configurations have overlapping majorities",
           member + " appends " + next + " at index " + entry.index() + " after " + before);
     }

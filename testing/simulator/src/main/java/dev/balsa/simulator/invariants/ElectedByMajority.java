@@ -26,9 +26,9 @@ final class ElectedByMajority implements Property {
 
   @Override
   public void sending(Member member, Message message) {
-    if (message instanceof Message.RequestVoteResponse answer && answer.granted()) {
+    if (message instanceof Message.RequestVoteResponse response && response.granted()) {
       voters
-          .computeIfAbsent(new Candidacy(answer.to(), answer.term()), any -> new HashSet<>())
+          .computeIfAbsent(new Candidacy(response.to(), response.term()), any -> new HashSet<>())
           .add(member.id);
     }
   }
@@ -39,9 +39,9 @@ final class ElectedByMajority implements Property {
       return;
     }
     Set<Long> granted = voters.getOrDefault(new Candidacy(member.id, member.term), Set.of());
-    Configuration configuration = cluster.inForceAt(member);
+    Configuration configuration = cluster.activeConfiguration(member);
     if (!Quorum.agrees(configuration, voter -> voter == member.id || granted.contains(voter))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a leader has the votes of a majority",
           member
               + " leads term "

@@ -15,7 +15,7 @@ final class ElectionSafety implements Property {
     }
     Long other = leaders.putIfAbsent(member.term, member.id);
     if (other != null && other != member.id) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "election safety",
           "members " + other + " and " + member.id + " both lead term " + member.term);
     }

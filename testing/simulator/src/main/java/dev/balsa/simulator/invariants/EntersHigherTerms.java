@@ -26,7 +26,7 @@ final class EntersHigherTerms implements Property {
     long heard = heardTerm;
     heardTerm = 0;
     if (member.term < heard) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a higher term is adopted",
           member + " receives term " + heard + " but stays in term " + member.term);
     }

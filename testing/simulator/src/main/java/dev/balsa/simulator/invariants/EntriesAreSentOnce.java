@@ -46,7 +46,7 @@ final class EntriesAreSentOnce implements Property {
     }
     if (request.prevLogIndex() < received.acceptedIndex
         && cluster.member(request.from()).linkFaultTerms.of(member) < request.term()) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "no entry is sent twice without a fault",
           member
               + " receives entry "

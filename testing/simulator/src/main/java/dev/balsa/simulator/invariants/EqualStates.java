@@ -18,7 +18,7 @@ final class EqualStates implements Property {
       return;
     }
     if (at >= hashes.size() || hashes.get(at) != stateHash) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "equal logs produce equal states",
           member
               + " diverges from other members after restoring the snapshot at entry "
@@ -35,7 +35,7 @@ final class EqualStates implements Property {
     if (at == hashes.size()) {
       hashes.add(stateHash);
     } else if (at < hashes.size() && hashes.get(at) != stateHash) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "equal logs produce equal states",
           member + " diverges from other members after entry " + entry.index());
     }

@@ -34,20 +34,20 @@ final class FollowerCommits implements Property {
     if (now.requests == 1) {
       for (int i = 0; i < effects.size(); i++) {
         if (effects.get(i) instanceof Effect.Send send
-            && send.message() instanceof Message.AppendEntriesResponse answer
-            && answer.success()
-            && answer.to() == now.leader) {
-          check(member, now, answer);
+            && send.message() instanceof Message.AppendEntriesResponse response
+            && response.success()
+            && response.to() == now.leader) {
+          check(member, now, response);
         }
       }
     }
     now.requests = 0;
   }
 
-  private static void check(Member member, Asked now, Message.AppendEntriesResponse answer) {
-    long known = Math.min(now.leaderCommit, answer.matchIndex());
+  private static void check(Member member, Asked now, Message.AppendEntriesResponse response) {
+    long known = Math.min(now.leaderCommit, response.matchIndex());
     if (member.commitIndex < known) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a follower adopts the leader's commit index",
           member
               + " has entry "

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Observes all events in a cluster, tracks its state and checks every property. Each method throws
- * {@link BrokenProperty} on a violation. Not thread-safe.
+ * {@link InvariantViolation} on a violation. Not thread-safe.
  */
 public final class InvariantChecker {
   private static final ClassValue<Set<String>> OWN_METHODS =
@@ -85,22 +85,22 @@ public final class InvariantChecker {
     List<Property> all = new ArrayList<>(rules.apply(cluster));
     all.addAll(
         List.of(
-            new DamagedStaysSilent(),
-            new LostDataStaySilent(cluster),
+            new CorruptMemberIsFenced(),
+            new DataLossIsFenced(cluster),
             new ElectionSafety(),
             new LeaderAppendOnly(),
             new LogMatching(),
             new LeaderCompleteness(cluster),
             new StateMachineSafety(cluster),
-            new OnlyForward(),
+            new MonotonicState(),
             new OneVote(),
-            new NothingForgotten(cluster),
+            new SyncedDataSurvives(cluster),
             new AcknowledgedIsDurable(cluster),
             new CommittedOnMajority(cluster),
             new CommitIsDurable(),
             new AppliedOnce(),
             new EqualStates(),
-            new GoodCopyStays(cluster)));
+            new IntactCopyRemains(cluster)));
     this.hearing = which(all, "hearing");
     this.asking = which(all, "asking");
     this.turned = which(all, "turned");
@@ -145,7 +145,7 @@ public final class InvariantChecker {
 
   private void started(long id, HardState state, LogId snapshot, LogId start, List<Entry> entries) {
     Member member = cluster.member(id);
-    LogFacts found = found(start, entries);
+    ObservedLog found = found(start, entries);
     Arrays.stream(starting).forEach(each -> each.starting(member, state, found, snapshot));
     begins(member, state, found, snapshot);
   }
@@ -156,9 +156,9 @@ public final class InvariantChecker {
   }
 
   /** Rebuilds the full log; the entries that a snapshot covers must have been committed. */
-  private LogFacts found(LogId start, List<Entry> entries) {
+  private ObservedLog found(LogId start, List<Entry> entries) {
     check(start);
-    LogFacts found = new LogFacts();
+    ObservedLog found = new ObservedLog();
     found.copy(cluster.committed, start.index());
     found.reset(start.index(), entries);
     return found;
@@ -167,7 +167,7 @@ public final class InvariantChecker {
   private void check(LogId start) {
     if (start.index() > cluster.committed.lastIndex()
         || !cluster.committed.holds(start.index(), start.term())) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "only committed entries are discarded",
           "a log starts after entry " + start.index() + " of term " + start.term());
     }
@@ -183,7 +183,7 @@ public final class InvariantChecker {
     begins(member, recovered.hardState(), found(recovered.start(), entries), snapshot(recovered));
   }
 
-  private void begins(Member member, HardState state, LogFacts found, LogId snapshot) {
+  private void begins(Member member, HardState state, ObservedLog found, LogId snapshot) {
     Arrays.stream(beginning).forEach(each -> each.beginning(member));
     member.log.copy(found);
     member.durable.copy(found);
@@ -216,8 +216,8 @@ public final class InvariantChecker {
   }
 
   /** Called when a member detects that its disk is corrupt. */
-  public void refused(long id) {
-    cluster.member(id).refused = true;
+  public void rejected(long id) {
+    cluster.member(id).rejected = true;
   }
 
   /**
@@ -251,7 +251,7 @@ public final class InvariantChecker {
   }
 
   /** Called after a turn with the member's active configuration. */
-  public void knows(long id, Configuration inForce) {
+  public void configurationActive(long id, Configuration inForce) {
     Member member = cluster.member(id);
     for (Property property : knowing) {
       property.knowing(member, inForce);
@@ -306,7 +306,7 @@ public final class InvariantChecker {
     }
   }
 
-  private void begin(LogFacts log, LogId start) {
+  private void begin(ObservedLog log, LogId start) {
     check(start);
     if (!log.holds(start.index(), start.term())) {
       log.copy(cluster.committed, start.index());
@@ -321,7 +321,7 @@ public final class InvariantChecker {
   }
 
   private void committed(Member member, long index) {
-    LogFacts committed = cluster.committed;
+    ObservedLog committed = cluster.committed;
     boolean isNews = index > committed.lastIndex();
     for (Property property : committing) {
       property.committing(member, index, isNews);
@@ -337,7 +337,8 @@ public final class InvariantChecker {
     Member member = cluster.member(id);
     Effect.Persist oldest = member.inFlight.poll();
     if (oldest == null || oldest.sequence() != write.sequence()) {
-      throw new BrokenProperty("writes complete in order", member + " wrote " + write.sequence());
+      throw new InvariantViolation(
+          "writes complete in order", member + " wrote " + write.sequence());
     }
     HardState state = write.hardState();
     if (state != null) {

@@ -11,12 +11,12 @@ final class LeaderAppendOnly implements Property {
       return;
     }
     if (entry.index() <= member.log.lastIndex()) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "leader append-only",
           member + " leads term " + member.term + " and overwrites index " + entry.index());
     }
     if (entry.term() != member.term) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "leader append-only",
           member
               + " leads term "

@@ -28,7 +28,7 @@ final class LeaderBeginsWithNoOp implements Property {
         return;
       }
     }
-    throw new BrokenProperty(
+    throw new InvariantViolation(
         "a leader starts with a no-op entry",
         member + " leads term " + member.term + " without appending a no-op entry");
   }

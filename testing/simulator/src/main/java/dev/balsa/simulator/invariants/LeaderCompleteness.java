@@ -15,13 +15,13 @@ final class LeaderCompleteness implements Property {
 
   @Override
   public void changed(Member member) {
-    LogFacts committed = cluster.committed;
+    ObservedLog committed = cluster.committed;
     if (member.role != RoleName.LEADER || committed.lastTerm() >= member.term) {
       return;
     }
     long index = committed.lastIndex();
     if (!member.log.holds(index, committed.lastTerm())) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "leader completeness",
           member
               + " leads term "

@@ -18,7 +18,7 @@ final class LeaseAllowsForDrift implements Property {
   private final long leaseNanos;
 
   /** For each leader, its local time at the last response from each follower. */
-  private final PerMember<Map<Long, Long>> answers = new PerMember<>(HashMap::new);
+  private final PerMember<Map<Long, Long>> responses = new PerMember<>(HashMap::new);
 
   LeaseAllowsForDrift(ObservedCluster cluster, long electionNanos, int driftPermille) {
     this.cluster = cluster;
@@ -27,8 +27,8 @@ final class LeaseAllowsForDrift implements Property {
 
   @Override
   public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse answer && answer.promiseMillis() > 0) {
-      answers.of(member).put(answer.from(), nowNanos);
+    if (message instanceof Message.AppendEntriesResponse response && response.promiseMillis() > 0) {
+      responses.of(member).put(response.from(), nowNanos);
     }
   }
 
@@ -44,11 +44,11 @@ final class LeaseAllowsForDrift implements Property {
   private void granted(Member leader, long nowNanos) {
     LongPredicate bound =
         id -> {
-          Long nanos = answers.of(leader).get(id);
+          Long nanos = responses.of(leader).get(id);
           return id == leader.id || (nanos != null && nowNanos - nanos <= leaseNanos);
         };
-    if (!Quorum.agrees(cluster.inForceAt(leader), bound)) {
-      throw new BrokenProperty(
+    if (!Quorum.agrees(cluster.activeConfiguration(leader), bound)) {
+      throw new InvariantViolation(
           "a lease tolerates clock drift",
           leader
               + " grants a lease read, but no majority has responded for "

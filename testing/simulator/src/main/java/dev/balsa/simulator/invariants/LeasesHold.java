@@ -100,13 +100,13 @@ final class LeasesHold implements Property {
 
   private void granted(Member leader) {
     if (handedOver.of(leader).contains(leader.term)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a transferring leader has no lease",
           leader + " grants a lease read in term " + leader.term);
     }
-    Configuration configuration = cluster.inForceAt(leader);
+    Configuration configuration = cluster.activeConfiguration(leader);
     if (!Quorum.agrees(configuration, id -> id == leader.id || isBound(id, leader))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a leaseholder cannot be replaced",
           leader
               + " grants a lease read, but no majority of "
@@ -124,10 +124,10 @@ final class LeasesHold implements Property {
 
   private void said(Member member, Message message, long nowNanos) {
     Voter voter = voters.of(member);
-    if (message instanceof Message.AppendEntriesResponse answer) {
-      voter.promises |= answer.promiseMillis() > 0;
-    } else if (message instanceof Message.RequestVoteResponse answer && answer.granted()) {
-      votes(member, voter, answer.to(), answer.term(), nowNanos);
+    if (message instanceof Message.AppendEntriesResponse response) {
+      voter.promises |= response.promiseMillis() > 0;
+    } else if (message instanceof Message.RequestVoteResponse response && response.granted()) {
+      votes(member, voter, response.to(), response.term(), nowNanos);
     } else if (message instanceof Message.RequestVote request && !request.byTransfer()) {
       votes(member, voter, member.id, request.term(), nowNanos);
     }
@@ -143,7 +143,7 @@ final class LeasesHold implements Property {
         && !hasLedBetween(voter, heard.term(), term)
         && !voter.wonTerms.contains(term)
         && nowNanos - heard.nanos() < electionNanos) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a promised vote is given to no other server",
           member
               + " votes for "

@@ -22,7 +22,7 @@ final class LogMatching implements Property {
   }
 
   @Override
-  public void starting(Member member, HardState state, LogFacts found) {
+  public void starting(Member member, HardState state, ObservedLog found) {
     for (long index = 1; index <= found.lastIndex(); index++) {
       check(member, found.at(index), found.termAt(index - 1));
     }
@@ -44,7 +44,7 @@ final class LogMatching implements Property {
 
   private static void compare(Member member, Entry entry, long termBefore, Known first) {
     if (first.termBefore() != termBefore || !areEqual(first.entry(), entry)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "log matching",
           member
               + " has a different entry at index "

@@ -12,10 +12,10 @@ public final class Member {
   final long id;
 
   /** The in-memory log of the core. */
-  final LogFacts log = new LogFacts();
+  final ObservedLog log = new ObservedLog();
 
   /** The durable log. */
-  final LogFacts durable = new LogFacts();
+  final ObservedLog durable = new ObservedLog();
 
   /** The writes issued to the disk that are not yet durable, in order. */
   final ArrayDeque<Effect.Persist> inFlight = new ArrayDeque<>();
@@ -42,10 +42,10 @@ public final class Member {
   boolean damaged;
 
   /** The durable log before an older copy of the directory was restored. */
-  final LogFacts heldOnce = new LogFacts();
+  final ObservedLog heldOnce = new ObservedLog();
 
   /** Whether the member has detected that its disk is corrupt. */
-  boolean refused;
+  boolean rejected;
 
   /** Whether the member is running after an undetected loss of durable data. */
   boolean forgot;
@@ -85,12 +85,12 @@ public final class Member {
   }
 
   /** Returns the in-memory log of the core. */
-  public LogFacts log() {
+  public ObservedLog log() {
     return log;
   }
 
   /** Returns the durable log. */
-  public LogFacts durable() {
+  public ObservedLog durable() {
     return durable;
   }
 

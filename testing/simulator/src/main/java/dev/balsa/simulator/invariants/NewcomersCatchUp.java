@@ -22,12 +22,13 @@ final class NewcomersCatchUp implements Property {
     if (entry.kind() != EntryKind.CONFIGURATION) {
       return;
     }
-    ConfigurationAt before = member.log.configurationAt(entry.index() - 1, cluster.began());
+    ConfigurationAt before =
+        member.log.configurationAt(entry.index() - 1, cluster.initialConfiguration());
     Configuration next = entry.configuration();
     for (long voter : next.voters()) {
       if (!before.configuration().votes(voter)
           && !cluster.isDurableOn(voter, before.index(), member.log.termAt(before.index()))) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a new voter has caught up",
             member
                 + " promotes member "

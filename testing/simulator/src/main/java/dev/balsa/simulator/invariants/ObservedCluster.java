@@ -10,12 +10,12 @@ import java.util.Map;
 
 /** The observed state of the whole cluster. */
 public final class ObservedCluster {
-  private final Configuration began;
+  private final Configuration initialConfiguration;
   private final List<Member> members = new ArrayList<>();
   private final Map<Long, Member> successors = new HashMap<>();
 
   /** The entries that any member has reported as committed. */
-  final LogFacts committed = new LogFacts();
+  final ObservedLog committed = new ObservedLog();
 
   /** Creates a cluster with fixed membership. */
   ObservedCluster(Configuration began) {
@@ -29,7 +29,7 @@ public final class ObservedCluster {
    * @param machines the maximum number of members, which are numbered from 1
    */
   ObservedCluster(Configuration began, int machines) {
-    this.began = began;
+    this.initialConfiguration = began;
     for (long id = 1; id <= machines; id++) {
       members.add(new Member(id));
     }
@@ -55,39 +55,39 @@ public final class ObservedCluster {
   }
 
   /** Returns the entries that any member has reported as committed. */
-  public LogFacts committed() {
+  public ObservedLog committed() {
     return committed;
   }
 
   /** Returns the initial configuration. */
-  Configuration began() {
-    return began;
+  Configuration initialConfiguration() {
+    return initialConfiguration;
   }
 
   /** Returns the latest configuration that any member has reported as committed. */
   public Configuration configuration() {
-    return committed.configuration(began).configuration();
+    return committed.configuration(initialConfiguration).configuration();
   }
 
   /** Returns the index of {@link #configuration}, or 0 for the initial configuration. */
   public long configurationIndex() {
-    return committed.configuration(began).index();
+    return committed.configuration(initialConfiguration).index();
   }
 
   /** Returns the committed configuration as of an entry. */
   public Configuration configurationAt(long index) {
-    return committed.configurationAt(index, began).configuration();
+    return committed.configurationAt(index, initialConfiguration).configuration();
   }
 
   /** Returns whether the ID appears in any committed configuration. */
   public boolean wasMember(long id) {
-    return began.isMember(id)
+    return initialConfiguration.isMember(id)
         || committed.configurations().stream().anyMatch(each -> each.configuration().isMember(id));
   }
 
   /** Returns a member's active configuration (§6). */
-  Configuration inForceAt(Member member) {
-    return member.log.configuration(began).configuration();
+  Configuration activeConfiguration(Member member) {
+    return member.log.configuration(initialConfiguration).configuration();
   }
 
   /** Returns the last committed configuration and any later ones in a member's log. */
@@ -95,7 +95,7 @@ public final class ObservedCluster {
     List<Configuration> all = new ArrayList<>(List.of(configuration()));
     long index = configurationIndex();
     for (Member member : members) {
-      for (LogFacts log : List.of(member.log, member.durable)) {
+      for (ObservedLog log : List.of(member.log, member.durable)) {
         for (ConfigurationAt each : log.configurations()) {
           if (each.index() >= index) {
             all.add(each.configuration());
@@ -109,7 +109,7 @@ public final class ObservedCluster {
   /** Returns the configurations that a member's leader may have used to commit an entry. */
   List<Configuration> counting(Member member, long index) {
     List<Configuration> all = new ArrayList<>();
-    all.add(member.log.configurationAt(index, began).configuration());
+    all.add(member.log.configurationAt(index, initialConfiguration).configuration());
     for (ConfigurationAt each : member.log.configurations()) {
       if (each.index() > index) {
         all.add(each.configuration());
@@ -125,7 +125,7 @@ public final class ObservedCluster {
   public boolean decidesAlone(long id) {
     Member member = member(id);
     List<Configuration> all = counting(member, member.durable.lastIndex());
-    all.add(member.durable.configuration(began).configuration());
+    all.add(member.durable.configuration(initialConfiguration).configuration());
     return all.stream().anyMatch(each -> each.isQuorum(voter -> voter == id));
   }
 

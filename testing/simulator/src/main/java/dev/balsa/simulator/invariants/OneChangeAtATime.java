@@ -24,9 +24,9 @@ final class OneChangeAtATime implements Property {
     if (entry.kind() != EntryKind.CONFIGURATION || !leadsFor(member, entry.term())) {
       return;
     }
-    ConfigurationAt before = member.log.configuration(cluster.began());
+    ConfigurationAt before = member.log.configuration(cluster.initialConfiguration());
     if (!isCommitted(member, before.index())) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " appends a configuration at index "
@@ -37,7 +37,7 @@ final class OneChangeAtATime implements Property {
     }
     long first = firstOf(member.log, entry.term());
     if (first == 0 || !isCommitted(member, first)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " appends a configuration at index "
@@ -62,7 +62,7 @@ final class OneChangeAtATime implements Property {
             .anyMatch(each -> cluster.isDurableOnQuorum(each, index, term));
   }
 
-  private static long firstOf(LogFacts log, long term) {
+  private static long firstOf(ObservedLog log, long term) {
     long first = 0;
     for (long index = log.lastIndex(); log.termAt(index) == term; index--) {
       first = index;

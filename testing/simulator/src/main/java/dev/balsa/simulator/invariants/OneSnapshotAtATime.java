@@ -36,12 +36,12 @@ final class OneSnapshotAtATime implements Property {
 
   @Override
   public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse answer
-        && answer.success()
+    if (message instanceof Message.AppendEntriesResponse response
+        && response.success()
         && member.role == RoleName.LEADER
-        && answer.term() == member.term) {
-      Follower follower = leaders.of(member).of(answer.from());
-      follower.acknowledged = Math.max(follower.acknowledged, answer.matchIndex());
+        && response.term() == member.term) {
+      Follower follower = leaders.of(member).of(response.from());
+      follower.acknowledged = Math.max(follower.acknowledged, response.matchIndex());
       if (follower.acknowledged >= follower.sendingIndex) {
         follower.sendingIndex = 0;
       }
@@ -67,7 +67,7 @@ final class OneSnapshotAtATime implements Property {
 
   private static void check(Member member, Effect.SendSnapshot send, Follower follower) {
     if (follower.sendingIndex > 0) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " sends member "
@@ -77,7 +77,7 @@ final class OneSnapshotAtATime implements Property {
               + " is in flight");
     }
     if (follower.acknowledged >= send.meta().index()) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " sends a snapshot at entry "
@@ -97,7 +97,7 @@ final class OneSnapshotAtATime implements Property {
       follower.waitedRounds = 0;
     } else if (request.round() != follower.askedRound
         && ++follower.waitedRounds > WAITED_ROUNDS_MAX) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME, member + " sends member " + request.to() + " neither entries nor a snapshot");
     }
     follower.askedRound = request.round();

@@ -17,8 +17,8 @@ final class OneVote implements Property {
 
   @Override
   public void sending(Member member, Message message) {
-    if (message instanceof Message.RequestVoteResponse answer && answer.granted()) {
-      count(member, answer.term(), answer.to());
+    if (message instanceof Message.RequestVoteResponse response && response.granted()) {
+      count(member, response.term(), response.to());
     } else if (message instanceof Message.RequestVote request) {
       count(member, request.term(), member.id);
     }
@@ -27,14 +27,14 @@ final class OneVote implements Property {
   private void count(Member member, long term, long candidate) {
     Long before = votes.putIfAbsent(new Ballot(member.id, term), candidate);
     if (before != null && before != candidate) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME, member + " votes for " + before + " and for " + candidate + " in term " + term);
     }
     long durableTerm = member.durableState.term();
     boolean durable =
         durableTerm > term || (durableTerm == term && member.durableState.votedFor() == candidate);
     if (!durable) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           NAME,
           member
               + " sends its vote for "

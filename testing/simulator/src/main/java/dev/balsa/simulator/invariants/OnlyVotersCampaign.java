@@ -25,7 +25,7 @@ final class OnlyVotersCampaign implements Property {
         return;
       }
     }
-    throw new BrokenProperty(
+    throw new InvariantViolation(
         "only voters campaign",
         member
             + " is "
@@ -33,6 +33,6 @@ final class OnlyVotersCampaign implements Property {
             + " in term "
             + member.term
             + " but is not a voter in "
-            + cluster.inForceAt(member));
+            + cluster.activeConfiguration(member));
   }
 }

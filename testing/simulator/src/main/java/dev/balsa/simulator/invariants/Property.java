@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * A property that must hold after every step of a run. Unless noted otherwise, callbacks run after
- * the member's observed state has been updated. They throw {@link BrokenProperty} on a violation.
+ * the member's observed state has been updated. They throw {@link InvariantViolation} on a
+ * violation.
  */
 interface Property {
   /**
@@ -69,12 +70,12 @@ interface Property {
    * @param found the recovered log, including the entries that its snapshot covers
    * @param snapshot the last entry of the snapshot, or {@link LogId#ORIGIN} if there is none
    */
-  default void starting(Member member, HardState state, LogFacts found, LogId snapshot) {
+  default void starting(Member member, HardState state, ObservedLog found, LogId snapshot) {
     starting(member, state, found);
   }
 
   /** Called on a restart, for properties that do not depend on snapshots. */
-  default void starting(Member member, HardState state, LogFacts found) {}
+  default void starting(Member member, HardState state, ObservedLog found) {}
 
   /**
    * Called when a new process of a member starts and all work of the previous process is gone.

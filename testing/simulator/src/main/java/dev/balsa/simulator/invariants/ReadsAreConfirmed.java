@@ -52,10 +52,10 @@ final class ReadsAreConfirmed implements Property {
 
   @Override
   public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse answer
+    if (message instanceof Message.AppendEntriesResponse response
         && member.role == RoleName.LEADER
-        && answer.term() == member.term) {
-      leaders.of(member).echoedRounds.merge(answer.from(), answer.round(), Math::max);
+        && response.term() == member.term) {
+      leaders.of(member).echoedRounds.merge(response.from(), response.round(), Math::max);
     }
   }
 
@@ -65,7 +65,7 @@ final class ReadsAreConfirmed implements Property {
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
         case Effect.ReadReady ready -> check(member, leader, ready.id());
-        case Effect.Refused refused -> leader.sentRoundWhenAsked.remove(refused.id());
+        case Effect.Refused rejected -> leader.sentRoundWhenAsked.remove(rejected.id());
         case Effect.Send send -> sent(leader, send.message());
         case Effect.Persist write -> write.thenSend().forEach(message -> sent(leader, message));
         default -> {}
@@ -84,10 +84,10 @@ final class ReadsAreConfirmed implements Property {
     if (before == null) {
       return;
     }
-    Configuration configuration = cluster.inForceAt(member);
+    Configuration configuration = cluster.activeConfiguration(member);
     if (!Quorum.agrees(
         configuration, voter -> voter == member.id || leader.echoedRounds.of(voter) > before)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a read is confirmed by a majority",
           member
               + " serves a read requested after round "

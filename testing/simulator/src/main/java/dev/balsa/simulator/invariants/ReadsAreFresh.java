@@ -32,7 +32,7 @@ final class ReadsAreFresh implements Property {
       if (effects.get(i) instanceof Effect.ReadReady ready) {
         Long committed = committedWhenAsked.remove(ready.id());
         if (committed != null && ready.readIndex() < committed) {
-          throw new BrokenProperty(
+          throw new InvariantViolation(
               "a read observes all earlier commits",
               member
                   + " serves a read at entry "
@@ -41,8 +41,8 @@ final class ReadsAreFresh implements Property {
                   + committed
                   + " was committed before the request");
         }
-      } else if (effects.get(i) instanceof Effect.Refused refused) {
-        committedWhenAsked.remove(refused.id());
+      } else if (effects.get(i) instanceof Effect.Refused rejected) {
+        committedWhenAsked.remove(rejected.id());
       }
     }
   }

@@ -17,9 +17,12 @@ final class SnapshotConfiguration implements Property {
   @Override
   public void keeping(Member member, SnapshotMeta meta) {
     Configuration right =
-        cluster.committed.configurationAt(meta.index(), cluster.began()).configuration();
+        cluster
+            .committed
+            .configurationAt(meta.index(), cluster.initialConfiguration())
+            .configuration();
     if (!meta.configuration().equals(right)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a snapshot has the configuration of its last entry",
           member
               + " has a snapshot at entry "

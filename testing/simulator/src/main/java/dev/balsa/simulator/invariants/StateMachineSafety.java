@@ -15,10 +15,10 @@ final class StateMachineSafety implements Property {
 
   @Override
   public void committing(Member member, long index, boolean isNews) {
-    LogFacts committed = cluster.committed;
+    ObservedLog committed = cluster.committed;
     long common = Math.min(index, committed.lastIndex());
     if (!member.log.holds(common, committed.termAt(common))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "state machine safety",
           member
               + " commits entry "
@@ -32,14 +32,14 @@ final class StateMachineSafety implements Property {
 
   @Override
   public void applying(Member member, Entry entry, long stateHash) {
-    LogFacts committed = cluster.committed;
+    ObservedLog committed = cluster.committed;
     if (entry.index() > committed.lastIndex()) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "state machine safety",
           member + " applies entry " + entry.index() + ", which no member has committed");
     }
     if (!committed.at(entry.index()).equals(entry)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "state machine safety",
           member
               + " applies at index "

@@ -29,12 +29,12 @@ final class StaysAboveAcknowledged implements Property {
 
   @Override
   public void hearing(Member member, Message message, long nowNanos) {
-    if (message instanceof Message.AppendEntriesResponse answer
-        && answer.success()
+    if (message instanceof Message.AppendEntriesResponse response
+        && response.success()
         && member.role == RoleName.LEADER
-        && answer.term() == member.term) {
-      Acknowledged follower = leaders.of(member).of(answer.from());
-      follower.heardIndex = Math.max(follower.heardIndex, answer.matchIndex());
+        && response.term() == member.term) {
+      Acknowledged follower = leaders.of(member).of(response.from());
+      follower.heardIndex = Math.max(follower.heardIndex, response.matchIndex());
     }
   }
 
@@ -57,7 +57,7 @@ final class StaysAboveAcknowledged implements Property {
     // A member that is waiting for a snapshot receives only heartbeats without a position.
     boolean asksNothing = request.prevLogIndex() == 0 && request.entries().isEmpty();
     if (!asksNothing && request.prevLogIndex() < acknowledged.index) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a leader does not backtrack below acknowledged entries",
           member
               + " backtracks to entry "

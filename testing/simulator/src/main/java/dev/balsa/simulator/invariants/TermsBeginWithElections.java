@@ -15,7 +15,7 @@ final class TermsBeginWithElections implements Property {
     if (member.role == RoleName.CANDIDATE) {
       highestTerm = Math.max(highestTerm, member.term);
     } else if (member.term > highestTerm) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "each term begins with an election",
           member
               + " is in term "

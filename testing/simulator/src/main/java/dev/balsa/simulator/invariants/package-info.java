@@ -10,10 +10,10 @@
  * <tr><td>Log Matching</td><td>§5.3</td><td>LogMatching</td></tr>
  * <tr><td>Leader Completeness</td><td>§5.4</td><td>LeaderCompleteness</td></tr>
  * <tr><td>State Machine Safety</td><td>§5.4.3</td><td>StateMachineSafety</td></tr>
- * <tr><td>term, vote and commit index are monotonic</td><td>Figure 2</td><td>OnlyForward</td></tr>
+ * <tr><td>term, vote and commit index are monotonic</td><td>Figure 2</td><td>MonotonicState</td></tr>
  * <tr><td>one vote per term, across restarts</td><td>§5.2</td><td>OneVote</td></tr>
  * <tr><td>synced data survives a restart</td><td>Figure 2, persistent
- * state</td><td>NothingForgotten</td></tr>
+ * state</td><td>SyncedDataSurvives</td></tr>
  * <tr><td>an acknowledgment covers only durable entries</td><td>Figure 2, "updated on stable
  * storage before responding"</td><td>AcknowledgedIsDurable</td></tr>
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
@@ -25,17 +25,17 @@
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
  * <tr><td>a leader has the votes of a majority, of its own
  * term</td><td>§5.2</td><td>ElectedByMajority</td></tr>
- * <tr><td>a candidate yields only to a leader or a vote</td><td>§5.2</td><td>CandidateGoesOn</td></tr>
- * <tr><td>no server campaigns against an active leader</td><td>§5.2</td><td>LetsLeaderLead</td></tr>
+ * <tr><td>a candidate yields only to a leader or a vote</td><td>§5.2</td><td>CandidateKeepsCampaigning</td></tr>
+ * <tr><td>no server campaigns against an active leader</td><td>§5.2</td><td>NoEarlyCampaign</td></tr>
  * <tr><td>a server responds to every request</td><td>Figure 2,
- * receivers</td><td>EveryoneAnswers</td></tr>
+ * receivers</td><td>EveryRequestGetsResponse</td></tr>
  * <tr><td>a leader starts with a no-op entry</td><td>§8</td><td>LeaderBeginsWithNoOp</td></tr>
  * <tr><td>a leader counts replicas only for its own term</td><td>§5.4.2</td><td>CommitsOwnTerm</td></tr>
  * <tr><td>commits are announced within a millisecond, or immediately if a client is
- *     waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreTold</td></tr>
+ *     waiting</td><td>docs/internals/life-of-a-write.md</td><td>CommitsAreAnnounced</td></tr>
  * <tr><td>a follower adopts the leader's commit index</td><td>Figure 2, AppendEntries, receiver
  * 5</td><td>FollowerCommits</td></tr>
- * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>GoesBackByTerms</td></tr>
+ * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>BacktracksByTerm</td></tr>
  * <tr><td>no entry is sent twice without a fault</td><td>dissertation
  * §10.2.2</td><td>EntriesAreSentOnce</td></tr>
  * <tr><td>a leader does not backtrack below acknowledged entries</td><td>Figure 2, Leaders:
@@ -49,9 +49,9 @@
  * <tr><td>a session's command is applied at most once, and returns the matching
  *     result</td><td>dissertation §6.3</td><td>AppliedAtMostOnce</td></tr>
  * <tr><td>only a leader can order an election</td><td>dissertation §3.10,
- * §4.2.3</td><td>CampaignsAtOnceIfTold</td></tr>
+ * §4.2.3</td><td>TransferRequiresTimeoutNow</td></tr>
  * <tr><td>a transfer finishes within an election timeout, and blocks
- *     proposals</td><td>dissertation §3.10</td><td>HandsOver</td></tr>
+ *     proposals</td><td>dissertation §3.10</td><td>TransferIsBounded</td></tr>
  * <tr><td>a leaseholder cannot be replaced; a promised vote is given to no other server; a
  *     transferring leader has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
  * <tr><td>a lease tolerates clock drift</td><td>dissertation
@@ -60,26 +60,26 @@
  * committed</td><td>dissertation §4.1, Ongaro's correction of
  * 2015</td><td>OneChangeAtATime</td></tr>
  * <tr><td>consecutive configurations have overlapping majorities</td><td>§6</td><td>ConfigurationsOverlap</td></tr>
- * <tr><td>the configuration matches the log</td><td>§6</td><td>MembersAsTheLogSays</td></tr>
+ * <tr><td>the configuration matches the log</td><td>§6</td><td>ConfigurationMatchesLog</td></tr>
  * <tr><td>a new voter has caught up</td><td>dissertation §4.2.1</td><td>NewcomersCatchUp</td></tr>
  * <tr><td>only voters campaign</td><td>dissertation §4.2.1,
  * §4.2.2</td><td>OnlyVotersCampaign</td></tr>
  * <tr><td>a leader without a vote steps down</td><td>dissertation
- * §4.2.2</td><td>LeavesWithoutVote</td></tr>
+ * §4.2.2</td><td>DemotedLeaderStepsDown</td></tr>
  * <tr><td>only removed members are notified of removal</td><td>decision
- * 0009</td><td>ToldIfRemoved</td></tr>
+ * 0009</td><td>RemovalNoticeIsValid</td></tr>
  * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
- * §4.2.3</td><td>RemovedDisturbNobody</td></tr>
+ * §4.2.3</td><td>RemovedMemberDoesNotDisrupt</td></tr>
  * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
  * <tr><td>a received snapshot is intact, even if it reuses
  *     chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
  * <tr><td>an active member is not replaced</td><td>docs/server/repair.md,
- * readmission</td><td>HeardKeepItsPlace</td></tr>
+ * readmission</td><td>ActiveMemberIsNotReplaced</td></tr>
  * <tr><td>equal logs produce equal states</td><td>§2</td><td>EqualStates</td></tr>
  * <tr><td>an intact copy of committed entries remains</td><td>P1, with a minority
- *     corrupted</td><td>GoodCopyStays</td></tr>
+ *     corrupted</td><td>IntactCopyRemains</td></tr>
  * <tr><td>a corrupt member does not participate</td><td>rule
- * D3</td><td>DamagedStaysSilent</td></tr>
+ * D3</td><td>CorruptMemberIsFenced</td></tr>
  * </table>
  */
 @NullMarked

@@ -29,16 +29,16 @@ final class CorruptedStateMachine implements StateMachine {
 
   @Override
   public Bytes apply(Entry entry) {
-    Bytes answer = machine.apply(entry);
+    Bytes response = machine.apply(entry);
     if (!corruption.strikes(member, entry)) {
-      return answer;
+      return response;
     }
     if (corruptedIndex == 0) {
       corruptedIndex = entry.index();
     }
     // Each member diverges differently.
-    byte[] other = Arrays.copyOf(answer.toArray(), answer.length() + 1);
-    other[answer.length()] = (byte) member.id();
+    byte[] other = Arrays.copyOf(response.toArray(), response.length() + 1);
+    other[response.length()] = (byte) member.id();
     return Bytes.wrap(other);
   }
 

@@ -2,7 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.marks.SimMarks;
 
 /** Corrupts or loses the data directory of a machine, and recovers it (docs/server/repair.md). */
@@ -32,12 +32,12 @@ public final class DataLoss {
    *
    * @return false if that is not currently possible
    */
-  public boolean damage(Damage kind) {
+  public boolean damage(CorruptionKind kind) {
     if (!directory.disk().damage(kind)) {
       return false;
     }
     world.trace(member(), "is corrupted: " + kind);
-    machine.rot().struck();
+    machine.scrubCheck().struck();
     hit();
     Incarnation process = machine.process();
     if (process != null) {

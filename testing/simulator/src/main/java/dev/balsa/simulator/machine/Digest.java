@@ -75,10 +75,10 @@ public final class Digest {
         mix(proposed.firstIndex());
         mix(proposed.term());
       }
-      case Effect.Refused refused -> {
+      case Effect.Refused rejected -> {
         mix(7);
-        mix(refused.id());
-        mix(refused.reason().name().hashCode());
+        mix(rejected.id());
+        mix(rejected.reason().name().hashCode());
       }
       case Effect.Transferred over -> mix(over.outcome().name().hashCode() * 31L + over.leader());
       case Effect.RoleChanged changed -> {

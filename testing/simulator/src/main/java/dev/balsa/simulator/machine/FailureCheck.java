@@ -6,7 +6,7 @@ import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.RemovedException;
 import dev.balsa.simulator.disk.InjectedException;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 
 /** Checks the cause of a node failure. */
@@ -18,7 +18,7 @@ final class FailureCheck {
    *
    * @return whether the node must never run on its data again
    */
-  static boolean forGood(World world, Incarnation process, Throwable cause) {
+  static boolean isPermanent(World world, Incarnation process, Throwable cause) {
     Throwable root = cause;
     while (root.getCause() != null) {
       root = root.getCause();
@@ -38,9 +38,9 @@ final class FailureCheck {
     } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
         && machine.disk().damage() != null) {
       world.mark(SimMarks.DAMAGE_FOUND_RUNNING);
-      world.checker().refused(machine.member());
+      world.checker().rejected(machine.member());
     } else {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a node stops only if its disk fails", "member " + machine.id() + ": " + root);
     }
     return root instanceof EntriesLostException;

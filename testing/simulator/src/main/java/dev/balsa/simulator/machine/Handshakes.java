@@ -6,13 +6,13 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.admission.Admission;
-import dev.balsa.node.admission.Certified;
-import dev.balsa.node.admission.Former;
+import dev.balsa.node.admission.CertificateCheck;
+import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.Hello;
-import dev.balsa.node.admission.RefusalReason;
+import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import java.net.InetSocketAddress;
@@ -77,23 +77,25 @@ public final class Handshakes {
    * @return whether each side admitted the other
    */
   boolean dial(Incarnation from, Incarnation to) {
-    long dialled = idOf(from.transport().admission(), to.machine());
-    if (dialled == 0) {
+    long dialed = idOf(from.transport().admission(), to.machine());
+    if (dialed == 0) {
       return false;
     }
     long now = world.nowNanos();
-    Hello hello = from.transport().admission().hello(dialled);
+    Hello hello = from.transport().admission().hello(dialed);
     Verdict verdict =
-        to.transport().admission().judge(hello, Certified.NOT_ASKED, Former.NONE, now);
+        to.transport()
+            .admission()
+            .checkInbound(hello, CertificateCheck.NONE, ExistingConnection.NONE, now);
     if (!carriesOut(to, from, hello.identity(), verdict)) {
       return false;
     }
     Hello welcome = to.transport().admission().hello(from.machine().member());
-    Verdict answer =
+    Verdict response =
         from.transport()
             .admission()
-            .judgeAnswer(dialled, welcome, Certified.NOT_ASKED, Former.NONE, now);
-    return carriesOut(from, to, welcome.identity(), answer);
+            .checkOutbound(dialed, welcome, CertificateCheck.NONE, ExistingConnection.NONE, now);
+    return carriesOut(from, to, welcome.identity(), response);
   }
 
   /**
@@ -109,25 +111,29 @@ public final class Handshakes {
       if (judge != null && world.network().isAlive(original, judge)) {
         Hello hello = dialling.hello(other.member());
         long former = original.machine().directory().identity().bootCounter();
-        Verdict verdict = judge(judge, hello, new Former(former, Former.Sign.AWAITED));
-        if (verdict instanceof Verdict.AskFormer) {
-          verdict = judge(judge, hello, new Former(former, Former.Sign.GIVEN));
+        Verdict verdict =
+            judge(
+                judge, hello, new ExistingConnection(former, ExistingConnection.Liveness.PENDING));
+        if (verdict instanceof Verdict.ProbeExisting) {
+          verdict =
+              judge(
+                  judge, hello, new ExistingConnection(former, ExistingConnection.Liveness.ALIVE));
         }
-        if (!(verdict instanceof Verdict.Refuse)) {
-          throw new BrokenProperty(
+        if (!(verdict instanceof Verdict.Reject)) {
+          throw new InvariantViolation(
               "a cloned data directory is rejected",
               "member " + other.member() + " admits a clone of " + hello.identity());
         }
-        world.mark(SimMarks.COPY_REFUSED);
+        world.mark(SimMarks.COPY_REJECTED);
       }
     }
   }
 
-  private Verdict judge(Incarnation judge, Hello hello, Former former) {
+  private Verdict judge(Incarnation judge, Hello hello, ExistingConnection former) {
     return judge
         .transport()
         .admission()
-        .judge(hello, Certified.NOT_ASKED, former, world.nowNanos());
+        .checkInbound(hello, CertificateCheck.NONE, former, world.nowNanos());
   }
 
   /** Returns the ID of the member that a process expects on a machine, or 0 if there is none. */
@@ -150,22 +156,22 @@ public final class Handshakes {
     return switch (verdict) {
       case Verdict.Admit admit -> {
         remember(judge);
-        if (admit.asksToJoin()) {
+        if (admit.requestsJoin()) {
           world.mark(SimMarks.PROVISIONAL);
           asksToJoin(judge, identity);
           askAgainLater(judge);
         }
         yield true;
       }
-      case Verdict.AskFormer ask -> false;
-      case Verdict.Refuse refuse -> {
-        if (refuse.reason() == RefusalReason.OTHER_BEGINNING) {
+      case Verdict.ProbeExisting ask -> false;
+      case Verdict.Reject reject -> {
+        if (reject.reason() == RejectionReason.OTHER_BEGINNING) {
           world.mark(SimMarks.OTHER_BEGINNING);
         }
-        if (refuse.asksToJoin()) {
+        if (reject.requestsJoin()) {
           asksToJoin(judge, identity);
         }
-        refused(judged, refuse.reason(), judge.machine().directory().identity().directoryId());
+        rejected(judged, reject.reason(), judge.machine().directory().identity().directoryId());
         yield false;
       }
     };
@@ -177,7 +183,7 @@ public final class Handshakes {
     SimDataDirectory directory = process.machine().directory();
     List<KnownPeer> known = admission.known();
     if (known.size() == directory.known().size() && !ids(known).equals(ids(directory.known()))) {
-      world.mark(SimMarks.PLACE_MADE);
+      world.mark(SimMarks.PEER_EVICTED);
     }
     directory.remember(known);
     check(process.transport().newest(), directory);
@@ -190,7 +196,7 @@ public final class Handshakes {
       if (directory.met(voter) != null
           && !kept.contains(voter)
           && !newest.electorate().containsAll(kept)) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a known voter is never forgotten",
             "member "
                 + directory.identity().memberId()
@@ -208,24 +214,24 @@ public final class Handshakes {
     return known.stream().map(KnownPeer::memberId).collect(Collectors.toSet());
   }
 
-  private void refused(Incarnation process, RefusalReason reason, long by) {
+  private void rejected(Incarnation process, RejectionReason reason, long by) {
     boolean blank = process.machine().directory().wasBlank() && world.plan().membership().rejoins();
-    if (process.transport().admission().refused(reason, by) != null
-        || (blank && reason.tellsOfAnotherDirectory())) {
-      world.mark(SimMarks.OLD_DIRECTORY_REFUSED);
+    if (process.transport().admission().rejected(reason, by) != null
+        || (blank && reason.indicatesPreviousDirectory())) {
+      world.mark(SimMarks.OLD_DIRECTORY_REJECTED);
       world.trace(process.machine().member(), "is permanently rejected: " + reason);
       if (!process.machine().loss().isLost()) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "only a member that lost data is permanently rejected",
             "member " + process.machine().member() + " has not lost data: " + reason);
       }
-      process.machine().retire();
+      process.machine().fence();
     }
   }
 
   private void asksToJoin(Incarnation judge, Identity successor) {
     if (judge.machine().pausedUntilNanos() <= world.nowNanos()) {
-      world.mark(SimMarks.KNOCKED);
+      world.mark(SimMarks.JOIN_REQUESTED);
       judge.transport().replacementHandler().joinRequested(successor.memberId());
     }
   }

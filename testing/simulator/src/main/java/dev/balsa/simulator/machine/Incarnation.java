@@ -62,7 +62,7 @@ public final class Incarnation implements NodeObserver {
   private final List<Effect.Persist> written = new ArrayList<>();
   private final List<Runnable> outgoing = new ArrayList<>();
   private final List<NodeObserver> observers = new ArrayList<>();
-  private final boolean visits;
+  private final boolean runsInline;
   private boolean writerTurns;
   private boolean diskWorks;
   private long doneWrite;
@@ -75,7 +75,7 @@ public final class Incarnation implements NodeObserver {
     this.clock = clock;
     this.log = log;
     this.random = new SeededRandom(seed);
-    this.visits = new SeededRandom(plan.seed()).fork("visits").below(2) == 0;
+    this.runsInline = new SeededRandom(plan.seed()).fork("visits").below(2) == 0;
     NodeSettings settings =
         plan.settings(machine.id(), machine.member(), machine.directory().initial(), random.next());
     this.stateMachine = new SimStateMachine(world, machine);
@@ -113,7 +113,7 @@ public final class Incarnation implements NodeObserver {
   }
 
   /** Returns whether this process is a witness. */
-  public boolean witnesses() {
+  public boolean isWitness() {
     return stateMachine.witnesses();
   }
 
@@ -162,22 +162,22 @@ public final class Incarnation implements NodeObserver {
       scheduled[agent] = true;
       long delay = world.plan().turnDelayNanos();
       long wait = delay == 0 ? 0 : random.below(delay);
-      world.at(goesOnNanos(agent, world.nowNanos() + wait), turns[agent]);
+      world.at(resumeNanos(agent, world.nowNanos() + wait), turns[agent]);
     }
   }
 
-  private void wakeThoseWithMail() {
-    if (visits
+  private void wakePendingAgents() {
+    if (runsInline
         && !scheduled[CONSENSUS]
-        && agents[CONSENSUS].hasMail()
-        && goesOnNanos(CONSENSUS, world.nowNanos()) <= world.nowNanos()
+        && agents[CONSENSUS].hasWork()
+        && resumeNanos(CONSENSUS, world.nowNanos()) <= world.nowNanos()
         && random.below(2) == 0) {
-      world.mark(SimMarks.CORE_VISITED);
+      world.mark(SimMarks.CORE_RAN_INLINE);
       turn(CONSENSUS);
     }
     for (int agent = 0; agent < agents.length; agent++) {
       boolean waitsForDisk = diskWorks && usesDisk(agent);
-      if (!scheduled[agent] && !waitsForDisk && agents[agent].hasMail()) {
+      if (!scheduled[agent] && !waitsForDisk && agents[agent].hasWork()) {
         wake(agent);
       }
     }
@@ -187,7 +187,7 @@ public final class Incarnation implements NodeObserver {
     return agent == LOG_WRITER || agent == SNAPSHOTTER || agent == SEGMENT_MAKER;
   }
 
-  private long goesOnNanos(int agent, long nanos) {
+  private long resumeNanos(int agent, long nanos) {
     return Math.max(
         nanos, agent == APPLIER ? machine.applierPausedUntilNanos() : machine.pausedUntilNanos());
   }
@@ -197,7 +197,7 @@ public final class Incarnation implements NodeObserver {
       return;
     }
     long now = world.nowNanos();
-    long goesOn = goesOnNanos(agent, now);
+    long goesOn = resumeNanos(agent, now);
     if (goesOn > now) {
       world.at(goesOn, turns[agent]);
       return;
@@ -209,7 +209,7 @@ public final class Incarnation implements NodeObserver {
       if (agents[agent].doWork() > 0 && agent == CONSENSUS && diskWorks) {
         world.mark(SimMarks.WRITE_OVERTAKEN);
       }
-      wakeThoseWithMail();
+      wakePendingAgents();
     }
     Throwable failure = scheduler.failure();
     if (failure != null) {
@@ -279,7 +279,7 @@ public final class Incarnation implements NodeObserver {
     if (dead) {
       return;
     }
-    long goesOn = goesOnNanos(LOG_WRITER, world.nowNanos());
+    long goesOn = resumeNanos(LOG_WRITER, world.nowNanos());
     if (goesOn > world.nowNanos()) {
       world.at(goesOn, this::writtenAll);
       return;
@@ -300,19 +300,19 @@ public final class Incarnation implements NodeObserver {
     outgoing.forEach(Runnable::run);
     outgoing.clear();
     wake(CONSENSUS);
-    wakeThoseWithMail();
+    wakePendingAgents();
     setTimer(LOG_WRITER);
     setTimer(SNAPSHOTTER);
   }
 
   void receive(long from, PeerMessage message) {
     node.received(from, message);
-    wakeThoseWithMail();
+    wakePendingAgents();
   }
 
   void disconnected(long from) {
     node.disconnected(from);
-    wakeThoseWithMail();
+    wakePendingAgents();
   }
 
   /** Adds an observer of all subsequent node events. */
@@ -321,8 +321,8 @@ public final class Incarnation implements NodeObserver {
   }
 
   /** Wakes the agents after a client has submitted a request. */
-  public void asked() {
-    wakeThoseWithMail();
+  public void requestSubmitted() {
+    wakePendingAgents();
   }
 
   private void leave(long to, PeerMessage message) {
@@ -371,7 +371,7 @@ public final class Incarnation implements NodeObserver {
     quiescentCore.turned(events);
     world.guard(() -> {
       world.checker().turned(machine.member(), nowNanos, events, effects);
-      world.checker().knows(machine.member(), quiescentCore.raft().configuration());
+      world.checker().configurationActive(machine.member(), quiescentCore.raft().configuration());
     });
   }
 

@@ -6,12 +6,12 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.node.PeerMessage;
-import dev.balsa.simulator.disk.Damage;
+import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.InjectedException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import java.io.IOException;
@@ -29,16 +29,16 @@ public final class Machine {
   private final World world;
   private final long id;
   private final SeededRandom random;
-  private final DiskPace pace;
+  private final DiskLatency pace;
   private final SimClock clock;
   private final SimDataDirectory directory;
   private final DataLoss loss;
-  private final RotWatch rot;
+  private final ScrubCheck scrubCheck;
   private @Nullable Incarnation process;
   private int starts;
   private boolean starting;
   private boolean held;
-  private boolean refuses;
+  private boolean rejects;
   private boolean left;
   private long pausedUntilNanos;
   private long applierPausedUntilNanos;
@@ -48,7 +48,7 @@ public final class Machine {
     this.world = world;
     this.id = id;
     this.random = new SeededRandom(plan.seed()).fork("machine", id);
-    this.pace = new DiskPace(world, this::disk, random);
+    this.pace = new DiskLatency(world, this::disk, random);
     this.clock =
         new SimClock(
             world::nowNanos,
@@ -56,7 +56,7 @@ public final class Machine {
             plan.leadership().clockRate(plan.clockSkew(), random));
     this.directory = new SimDataDirectory(plan, id, random);
     this.loss = new DataLoss(world, this, directory);
-    this.rot = new RotWatch(world, this);
+    this.scrubCheck = new ScrubCheck(world, this);
   }
 
   /** Returns the machine's ID, which never changes. */
@@ -115,7 +115,7 @@ public final class Machine {
 
   /** Starts a process, unless one is already running or the machine is held down. */
   public void start() {
-    if (process != null || starting || held || refuses || left) {
+    if (process != null || starting || held || rejects || left) {
       return;
     }
     int start = ++starts;
@@ -147,11 +147,11 @@ public final class Machine {
       }
       return opened;
     } catch (DamagedLogException damaged) {
-      refuse(damaged);
-      return refuses ? null : open();
+      reject(damaged);
+      return rejects ? null : open();
     } catch (InjectedException | DiskFullException failed) {
       if (failed instanceof DiskFullException && reserve) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a member starts on a full disk", "member " + member() + ": " + failed);
       }
       world.mark(SimMarks.START_FAILED);
@@ -159,7 +159,7 @@ public final class Machine {
       startLater();
       return null;
     } catch (IOException e) {
-      throw new BrokenProperty("a healthy disk can be opened", "member " + member() + ": " + e);
+      throw new InvariantViolation("a healthy disk can be opened", "member " + member() + ": " + e);
     }
   }
 
@@ -167,20 +167,20 @@ public final class Machine {
    * Handles corruption found at startup. The member must not vote, acknowledge entries or start
    * until it is repaired. With automatic rejoining, the data is set aside.
    */
-  private void refuse(DamagedLogException found) {
-    Damage damage = disk().damage();
+  private void reject(DamagedLogException found) {
+    CorruptionKind damage = disk().damage();
     if (damage == null) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a crash does not corrupt the log",
           "member " + member() + " failed to start: " + found.getMessage());
     }
     world.trace(member(), "fails to start: " + found.getMessage());
     world.mark(damage.noticed());
-    rot.found(found);
-    world.checker().refused(member());
+    scrubCheck.found(found);
+    world.checker().rejected(member());
     disk().exit();
-    refuses = !world.plan().membership().rejoins();
-    if (!refuses) {
+    rejects = !world.plan().membership().rejoins();
+    if (!rejects) {
       loss.setAside();
     }
   }
@@ -207,8 +207,8 @@ public final class Machine {
     begun.begin();
   }
 
-  RotWatch rot() {
-    return rot;
+  ScrubCheck scrubCheck() {
+    return scrubCheck;
   }
 
   public DataLoss loss() {
@@ -225,14 +225,14 @@ public final class Machine {
   }
 
   /** Fences the data directory; the machine stays down or rejoins with a new ID. */
-  void retire() {
-    Incarnation retired = process;
-    if (retired != null) {
-      retired.close();
+  void fence() {
+    Incarnation fenced = process;
+    if (fenced != null) {
+      fenced.close();
       disk().exit();
       ended();
-      refuses = !world.plan().membership().rejoins();
-      if (!refuses) {
+      rejects = !world.plan().membership().rejoins();
+      if (!rejects) {
         loss.setAside();
         startLater();
       }
@@ -241,7 +241,7 @@ public final class Machine {
 
   /** Checks at the end of a run that unread corruption is either detected now or harmless. */
   public void examine() {
-    if (disk().damage() == null || refuses) {
+    if (disk().damage() == null || rejects) {
       return;
     }
     world.mark(SimMarks.DAMAGE_UNREAD);
@@ -316,8 +316,8 @@ public final class Machine {
     if (failed == null) {
       return;
     }
-    if (FailureCheck.forGood(world, failed, cause)) {
-      retire();
+    if (FailureCheck.isPermanent(world, failed, cause)) {
+      fence();
       return;
     }
     failed.close();
@@ -328,7 +328,7 @@ public final class Machine {
 
   private void ended() {
     Incarnation dead = process;
-    rot.ends();
+    scrubCheck.ends();
     process = null;
     starting = false;
     if (dead != null) {
@@ -346,7 +346,7 @@ public final class Machine {
 
   /** Pauses the process until the given time. */
   public void pause(long untilNanos) {
-    rot.heldUp(untilNanos);
+    scrubCheck.heldUp(untilNanos);
     pausedUntilNanos = Math.max(pausedUntilNanos, untilNanos);
   }
 
@@ -357,13 +357,13 @@ public final class Machine {
 
   /** Stalls the disk until the given time. */
   public void hangDisk(long untilNanos) {
-    rot.heldUp(untilNanos);
+    scrubCheck.heldUp(untilNanos);
     pace.hang(untilNanos);
   }
 
   /** Slows the disk down until the given time. */
   public void slowDisk(long untilNanos) {
-    rot.heldUp(untilNanos);
+    scrubCheck.heldUp(untilNanos);
     pace.slow(untilNanos);
   }
 

@@ -8,7 +8,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.PrefixDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.simulator.disk.SimDisk;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     Journal journal =
         Journal.open(PrefixDisk.of(disk, JOURNAL), settings, new OneGroup(files, member));
     List<String> marks = new ArrayList<>();
-    if (journal.redone() > 0) {
+    if (journal.replayedWrites() > 0) {
       marks.add(SimMarks.JOURNAL_REDONE);
     }
     if (disk.list().stream().anyMatch(name -> name.startsWith(JOURNAL) && name.endsWith(".snap"))) {
@@ -62,10 +62,10 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     }
 
     @Override
-    public void refuses(int group, DamagedLogException why) {
-      throw new BrokenProperty(
+    public void markRejected(int group, DamagedLogException reason) {
+      throw new InvariantViolation(
           "a crash does not corrupt the log",
-          "the journal of member " + member + ": " + why.getMessage());
+          "the journal of member " + member + ": " + reason.getMessage());
     }
   }
 
@@ -77,7 +77,7 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     while (start + entries.size() < last) {
       List<Entry> more = log.read(start + entries.size() + 1, 1 << 20);
       if (more.isEmpty()) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "synced data survives a restart",
             "member "
                 + member

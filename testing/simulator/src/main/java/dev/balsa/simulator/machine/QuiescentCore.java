@@ -36,7 +36,7 @@ public final class QuiescentCore {
     this.world = world;
     this.core = new DelayedCore(raft);
     this.quiescence =
-        mayCome(world.plan())
+        isEnabled(world.plan())
             ? new Quiescence(
                 core,
                 machine.member(),
@@ -48,7 +48,7 @@ public final class QuiescentCore {
   }
 
   /** Returns whether the plan enables quiescence. */
-  public static boolean mayCome(Plan plan) {
+  public static boolean isEnabled(Plan plan) {
     return plan.leadership().quietTimeouts() > 0;
   }
 
@@ -58,13 +58,13 @@ public final class QuiescentCore {
         new SeededRandom(plan.seed())
             .fork("slumber")
             .between(SLEEP_TIMEOUTS_LEAST, SLEEP_TIMEOUTS_MOST);
-    return HostLimits.STANDARD.withSleep(
+    return HostLimits.DEFAULT.withQuiescence(
         plan.leadership().quietTimeouts() * electionMillis, timeouts * electionMillis);
   }
 
   /** Returns whether clients are currently paused so that the group can quiesce. */
   public static boolean isLull(Plan plan, long nowNanos) {
-    return mayCome(plan)
+    return isEnabled(plan)
         && nowNanos / (LULL_QUIETS * plan.leadership().quietTimeouts() * plan.electionNanos()) % 2
             == 1;
   }
@@ -99,7 +99,7 @@ public final class QuiescentCore {
   }
 
   boolean isAsleep() {
-    return quiescence != null && quiescence.isAsleep();
+    return quiescence != null && quiescence.isQuiesced();
   }
 
   /** Called after each turn of the core. */

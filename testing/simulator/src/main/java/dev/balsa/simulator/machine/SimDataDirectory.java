@@ -33,7 +33,7 @@ public final class SimDataDirectory {
   private final long machine;
   private final SeededRandom random;
   private final SeededRandom lives;
-  private final boolean mayRot;
+  private final boolean mayCorruption;
   private final Plan plan;
   private Configuration initial;
   private Identity identity;
@@ -52,7 +52,7 @@ public final class SimDataDirectory {
     this.random = random;
     this.lives = random.fork("lives");
     this.plan = plan;
-    this.mayRot = plan.damages();
+    this.mayCorruption = plan.damages();
     this.initial = plan.began(machine);
     this.identity = blank(machine);
     this.disk = blankDisk(random.fork("disk"));
@@ -67,8 +67,8 @@ public final class SimDataDirectory {
 
   private SimDisk blankDisk(SeededRandom own) {
     SimDisk made = new SimDisk(own);
-    if (mayRot) {
-      made.mayRot();
+    if (mayCorruption) {
+      made.enableCorruption();
     }
     return made;
   }
@@ -84,7 +84,7 @@ public final class SimDataDirectory {
 
   /** Records that the member has been admitted to a cluster. */
   void joined(long bootstrapId) {
-    identity = identity.in(bootstrapId);
+    identity = identity.withBootstrapId(bootstrapId);
   }
 
   List<KnownPeer> known() {
@@ -122,7 +122,7 @@ public final class SimDataDirectory {
   void starts() {
     met.clear();
     remember(known);
-    List<Long> all = new ArrayList<>(identity.lives());
+    List<Long> all = new ArrayList<>(identity.incarnations());
     all.addFirst(lives.next() | 1);
     identity =
         new Identity(
@@ -130,7 +130,7 @@ public final class SimDataDirectory {
             identity.memberId(),
             identity.directoryId(),
             identity.bootCounter() + 1,
-            all.subList(0, Math.min(all.size(), Identity.LIVES_MAX)),
+            all.subList(0, Math.min(all.size(), Identity.INCARNATIONS_MAX)),
             identity.bootstrapId());
   }
 
@@ -153,7 +153,7 @@ public final class SimDataDirectory {
   void putBack(Backup backup) {
     identity = backup.identity();
     known = backup.known();
-    disk.putBack(backup.files());
+    disk.restore(backup.files());
     incomplete = true;
   }
 

@@ -61,22 +61,22 @@ public final class SimNetwork {
   private final Link[][] links;
 
   private final Handshakes handshakes;
-  private Plan.Network behaviour;
+  private Plan.Network behavior;
 
-  public SimNetwork(World world, SeededRandom random, Plan.Network behaviour, int members) {
+  public SimNetwork(World world, SeededRandom random, Plan.Network behavior, int members) {
     this.world = world;
     this.random = random;
-    this.behaviour = behaviour;
+    this.behavior = behavior;
     this.links = new Link[members + 1][members + 1];
     this.handshakes = new Handshakes(world, random.fork("handshakes"));
     for (int from = 1; from <= members; from++) {
       for (int to = 1; to <= members; to++) {
         Link link = new Link(from, to);
         links[from][to] = link;
-        if (behaviour.bytesPerSecond() > 0) {
+        if (behavior.bytesPerSecond() > 0) {
           link.queue =
               new RateLimitedLink(
-                  world, behaviour.bytesPerSecond(), message -> transmit(link, message));
+                  world, behavior.bytesPerSecond(), message -> transmit(link, message));
         }
       }
     }
@@ -123,12 +123,12 @@ public final class SimNetwork {
   }
 
   private void transmit(Link link, PeerMessage message) {
-    if (link.blocked || random.happens(behaviour.lost())) {
+    if (link.blocked || random.happens(behavior.lost())) {
       world.mark(SimMarks.MESSAGE_LOST);
       return;
     }
     carry(link, link.fromMember, link.toMember, message);
-    if (message instanceof PeerMessage.Consensus && random.happens(behaviour.doubled())) {
+    if (message instanceof PeerMessage.Consensus && random.happens(behavior.doubled())) {
       fault(link, SimMarks.MESSAGE_DOUBLED);
       carry(link, link.fromMember, link.toMember, message);
     }
@@ -141,13 +141,13 @@ public final class SimNetwork {
 
   private void carry(Link link, long from, long to, PeerMessage message) {
     long now = world.nowNanos();
-    long arrival = now + behaviour.delayNanos() + random.below(behaviour.delayNanos() + 1);
-    if (random.happens(behaviour.late())) {
+    long arrival = now + behavior.delayNanos() + random.below(behavior.delayNanos() + 1);
+    if (random.happens(behavior.late())) {
       world.mark(SimMarks.MESSAGE_LATE);
-      arrival += random.below(behaviour.lateNanos() + 1);
+      arrival += random.below(behavior.lateNanos() + 1);
     }
     arrival = Math.max(arrival, link.cloggedUntilNanos);
-    if (behaviour.ordered()) {
+    if (behavior.ordered()) {
       arrival = Math.max(arrival, link.lastArrivalNanos);
     } else if (arrival < link.lastArrivalNanos) {
       fault(link, SimMarks.MESSAGE_OVERTAKEN);
@@ -194,7 +194,7 @@ public final class SimNetwork {
     link.blocked = blocked;
     if (!blocked) {
       reconnectLater(from, to);
-    } else if (behaviour.noticing()) {
+    } else if (behavior.noticing()) {
       long wait =
           random.between(world.plan().electionNanos() / 2, 4 * world.plan().electionNanos());
       world.at(
@@ -219,7 +219,7 @@ public final class SimNetwork {
 
   /** Disables rate limits and the delay, loss and duplication of messages. */
   public void calm() {
-    behaviour = Plan.Network.reliable(behaviour.delayNanos());
+    behavior = Plan.Network.reliable(behavior.delayNanos());
     for (int from = 1; from < links.length; from++) {
       for (Link link : linksOf(from)) {
         if (link.queue != null) {
@@ -312,13 +312,13 @@ public final class SimNetwork {
     if (there.blocked || back.blocked || here == null || peer == null) {
       return;
     }
-    boolean dialled = handshakes.dial(here, peer);
-    boolean dialledBack = stillRun(here, peer) && handshakes.dial(peer, here);
-    if (dialledBack && !dialled) {
+    boolean dialed = handshakes.dial(here, peer);
+    boolean dialedBack = stillRun(here, peer) && handshakes.dial(peer, here);
+    if (dialedBack && !dialed) {
       // Retry, because the reverse handshake may have introduced the peer.
-      dialled = handshakes.dial(here, peer);
+      dialed = handshakes.dial(here, peer);
     }
-    if (dialled && dialledBack) {
+    if (dialed && dialedBack) {
       there.connected = true;
       there.toMember = peer.machine().member();
       there.toProcess = peer;

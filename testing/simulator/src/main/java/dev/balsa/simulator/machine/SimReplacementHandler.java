@@ -5,7 +5,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.node.ReplicaReplacement;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.driver.RaftNode;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.HashSet;
 import java.util.Set;
@@ -45,12 +45,12 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
         successor,
         change -> {
           CompletableFuture<MembershipView> changed = node.changeMembers(change);
-          process.asked();
+          process.requestSubmitted();
           return changed;
         });
     if (putOff && !mustWait) {
       world.guard(() -> {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a member that lost its data rejoins",
             MemberId.text(successor) + " was deferred, although a change could have started");
       });
@@ -62,7 +62,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
    * whether that member is lost runs.
    */
   public void joinRequestedByMistake(long stranger) {
-    replacement.leaves(process.node().status(), stranger);
+    replacement.replaceableMember(process.node().status(), stranger);
   }
 
   private Machine machine() {
@@ -75,13 +75,13 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   }
 
   @Override
-  public void gone(long former) {
+  public void presumedDead(long former) {
     putOff = true;
     world.checker().readmits(machine().member(), former, machine().clockNanos());
   }
 
   @Override
-  public void begins(long former, long successor) {
+  public void started(long former, long successor) {
     putOff = false;
     joining.add(successor);
     world.trace(
@@ -90,7 +90,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   }
 
   @Override
-  public void ended(long former, long successor, @Nullable Throwable failure) {
+  public void completed(long former, long successor, @Nullable Throwable failure) {
     joining.remove(successor);
     if (failure == null) {
       world.mark(SimMarks.READMITTED);
@@ -98,7 +98,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
       world.mark(SimMarks.NOT_READMITTED);
     } else {
       world.guard(() -> {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "requests fail only with documented errors", "a readmission failed with " + failure);
       });
     }

@@ -56,7 +56,7 @@ final class SimScheduler implements Scheduler {
   public AgentRunner runner(Duty duty, Agent agent, Lifecycle ofNode) {
     lifecycle = ofNode;
     agents.put(duty, agent);
-    return ByHand.INSTANCE;
+    return ManualRunner.INSTANCE;
   }
 
   @Override
@@ -76,8 +76,8 @@ final class SimScheduler implements Scheduler {
     return core().idlePolicy();
   }
 
-  /** A runner without a thread; the simulator polls {@link Agent#hasMail} instead. */
-  private enum ByHand implements AgentRunner {
+  /** A runner without a thread; the simulator polls {@link Agent#hasWork} instead. */
+  private enum ManualRunner implements AgentRunner {
     INSTANCE;
 
     @Override
@@ -98,7 +98,7 @@ final class SimScheduler implements Scheduler {
     }
 
     @Override
-    public String whereabouts() {
+    public String describeLocation() {
       return "in a simulation";
     }
   }

@@ -1,7 +1,7 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.node.NodeEvent;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 
 /** Checks snapshots received from other members, which may reuse chunks of an older snapshot. */
@@ -13,8 +13,8 @@ final class SnapshotArrivalCheck {
     if (arrival.reusedBytes() > 0) {
       world.mark(SimMarks.SNAPSHOT_REUSED);
     }
-    if (!arrival.whole() && world.atlas().isGood(machine.member())) {
-      throw new BrokenProperty(
+    if (!arrival.valid() && world.atlas().isGood(machine.member())) {
+      throw new InvariantViolation(
           "a received snapshot is intact",
           "member "
               + machine.member()

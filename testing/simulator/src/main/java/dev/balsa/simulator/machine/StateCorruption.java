@@ -4,7 +4,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.sessions.SessionCommand;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,17 +34,17 @@ public final class StateCorruption {
   private static final int WRITES_AT_ONCE = 8;
 
   /** The maximum number of corruptions listed in a violation. */
-  private static final int TOLD_MAX = 8;
+  private static final int LISTED_MAX = 8;
 
-  private record Bend(long member, long index) {}
+  private record Corruption(long member, long index) {}
 
-  private record Saying(Incarnation by, Divergence divergence) {}
+  private record DivergenceReport(Incarnation by, Divergence divergence) {}
 
   private final World world;
   private final Set<Long> due = new HashSet<>();
   private final Set<Long> dueAtOnce = new HashSet<>();
-  private final List<Bend> bends = new ArrayList<>();
-  private final List<Saying> said = new ArrayList<>();
+  private final List<Corruption> corruptions = new ArrayList<>();
+  private final List<DivergenceReport> said = new ArrayList<>();
   private long appliedIndex;
 
   public StateCorruption(World world) {
@@ -52,12 +52,12 @@ public final class StateCorruption {
   }
 
   /** Makes a member diverge on a command that another member has already applied. */
-  public void bend(Machine machine) {
+  public void corrupt(Machine machine) {
     due.add(machine.id());
   }
 
   /** Makes a member diverge on the next command. */
-  public void bendAtOnce(Machine machine) {
+  public void corruptNext(Machine machine) {
     dueAtOnce.add(machine.id());
   }
 
@@ -71,8 +71,8 @@ public final class StateCorruption {
                 && !world.observer().hasOpenRequests(machine));
     if (strikes) {
       due.remove(machine.id());
-      bends.add(new Bend(machine.id(), entry.index()));
-      world.mark(SimMarks.BENT_STATE);
+      corruptions.add(new Corruption(machine.id(), entry.index()));
+      world.mark(SimMarks.STATE_CORRUPTED);
       world.trace(machine.id(), "diverges at entry " + entry.index());
     }
     return strikes;
@@ -85,21 +85,21 @@ public final class StateCorruption {
 
   /** Called when a member reports a divergence. */
   void said(Incarnation by, Divergence divergence) {
-    said.add(new Saying(by, divergence));
-    if (divergence.agreed() == null) {
+    said.add(new DivergenceReport(by, divergence));
+    if (divergence.majorityHash() == null) {
       world.mark(SimMarks.DIVERGENCE_UNDECIDED);
     }
-    if (bends.stream()
+    if (corruptions.stream()
         .noneMatch(bend ->
             divergence.hashes().containsKey(bend.member()) && names(divergence, bend.index()))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a divergence report has the correct index",
           "member "
               + by.machine().id()
               + " reports "
               + divergence
               + ", but the injected corruptions are "
-              + bends);
+              + corruptions);
     }
   }
 
@@ -112,7 +112,7 @@ public final class StateCorruption {
     world.mark(SimMarks.DIVERGENCE_FOUND);
     long corruptedIndex = process.corruptedIndex();
     if (corruptedIndex == 0 || !names(found.divergence(), corruptedIndex)) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "only a divergent member stops",
           "member "
               + process.machine().id()
@@ -139,12 +139,13 @@ public final class StateCorruption {
     }
     while (!bent.values().stream().allMatch(process -> isUncovered(process, healed))) {
       if (world.nowNanos() >= deadline) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a divergent state is detected",
             "no divergence was detected among "
                 + bent.keySet().stream().map(Machine::id).toList()
                 + " after "
-                + bends.subList(Math.max(0, bends.size() - TOLD_MAX), bends.size())
+                + corruptions.subList(
+                    Math.max(0, corruptions.size() - LISTED_MAX), corruptions.size())
                 + "; last report: "
                 + (said.isEmpty() ? "nothing" : said.getLast().divergence()));
       }
@@ -155,7 +156,7 @@ public final class StateCorruption {
     }
     while (!bent.isEmpty() && !healed.stream().allMatch(Machine::isUp)) {
       if (world.nowNanos() >= deadline + FOUND_TIMEOUTS_MAX * electionNanos) {
-        throw new BrokenProperty("a divergent member restarts", "timed out");
+        throw new InvariantViolation("a divergent member restarts", "timed out");
       }
       world.runUntil(world.nowNanos() + electionNanos / 2);
     }
@@ -168,11 +169,11 @@ public final class StateCorruption {
     }
     long right = healed.stream().filter(StateCorruption::isRight).count();
     return right < world.plan().configuration().majority()
-        && healed.stream().allMatch(other -> saidOf(process.machine(), other));
+        && healed.stream().allMatch(other -> wasReported(process.machine(), other));
   }
 
   /** Returns whether a running member has reported that the states of the two machines differ. */
-  private boolean saidOf(Machine one, Machine other) {
+  private boolean wasReported(Machine one, Machine other) {
     return one == other
         || said.stream()
             .anyMatch(saying -> {

@@ -10,8 +10,8 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.StateMachine;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
 import dev.balsa.simulator.invariants.InvariantChecker;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.MarkCounts;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
@@ -54,8 +54,8 @@ public final class World {
   private final List<Machine> machines = new ArrayList<>();
   private Function<Store, StateMachine> program = store -> store;
   private Consumer<Incarnation> startListener = process -> {};
-  private Plan.Disk diskBehaviour;
-  private @Nullable BrokenProperty broken;
+  private Plan.Disk diskBehavior;
+  private @Nullable InvariantViolation broken;
   private long nowNanos;
   private long events;
   private int eventsAtOnce;
@@ -97,7 +97,7 @@ public final class World {
     this.observer = observer;
     this.plan = plan;
     this.trace = trace;
-    this.diskBehaviour = plan.disk();
+    this.diskBehavior = plan.disk();
     this.checker =
         new InvariantChecker(
             plan.configuration(),
@@ -140,7 +140,7 @@ public final class World {
       throw broken;
     }
     if (eventsAtOnce > EVENTS_AT_ONCE_MAX) {
-      throw new BrokenProperty("time advances", "infinite event loop at " + nowNanos);
+      throw new InvariantViolation("time advances", "infinite event loop at " + nowNanos);
     }
   }
 
@@ -173,7 +173,7 @@ public final class World {
   public void guard(Runnable check) {
     try {
       check.run();
-    } catch (BrokenProperty found) {
+    } catch (InvariantViolation found) {
       if (broken == null) {
         broken = found;
       }
@@ -224,7 +224,7 @@ public final class World {
   }
 
   /** Returns the first violation that {@link #guard} has caught, or null. */
-  public @Nullable BrokenProperty violation() {
+  public @Nullable InvariantViolation violation() {
     return broken;
   }
 
@@ -290,12 +290,12 @@ public final class World {
     return machines.size();
   }
 
-  public Plan.Disk diskBehaviour() {
-    return diskBehaviour;
+  public Plan.Disk diskBehavior() {
+    return diskBehavior;
   }
 
   /** Disables random slow syncs on all disks. */
   public void calmDisks() {
-    diskBehaviour = new Plan.Disk(diskBehaviour.syncNanos(), 0, 0, diskBehaviour.journaled());
+    diskBehavior = new Plan.Disk(diskBehavior.syncNanos(), 0, 0, diskBehavior.journaled());
   }
 }

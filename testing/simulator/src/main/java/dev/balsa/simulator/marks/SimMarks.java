@@ -28,7 +28,7 @@ public final class SimMarks {
   public static final String DISK_FULL = "disk full, node waiting for space";
   public static final String DISK_HAS_ROOM = "disk space available again";
   public static final String STARTED_FULL = "started on a full disk";
-  public static final String BENT_STATE = "state machine corrupted";
+  public static final String STATE_CORRUPTED = "state machine corrupted";
   public static final String DIVERGENCE_UNDECIDED = "states diverged without a known majority";
   public static final String DIVERGENCE_FOUND = "node stopped after diverging from the majority";
   public static final String START_FAILED = "start failed on a disk error";
@@ -45,7 +45,7 @@ public final class SimMarks {
   public static final String MESSAGE_OVERTAKEN = "message overtaken by a later one";
   public static final String HEARTBEAT_OVERTOOK = "heartbeat overtook entries on a full link";
   public static final String MESSAGE_LATE = "message delayed";
-  public static final String CORE_VISITED = "core ran inline on the enqueuing thread";
+  public static final String CORE_RAN_INLINE = "core ran inline on the enqueuing thread";
   public static final String WRITE_OVERTAKEN = "core ran during disk I/O";
   public static final String PROPOSAL_UNKNOWN = "proposal outcome unknown";
   static final String PROPOSAL_LOST = "proposal overwritten by another leader";
@@ -59,14 +59,14 @@ public final class SimMarks {
   public static final String EXPIRED_AFTER_APPLIED =
       "request timed out while its response was written";
   public static final String WORK_DROPPED = "work dropped for a completed request";
-  public static final String NO_ROOM_FOR_ANSWER = "no capacity for a large response";
-  public static final String HANDED_OVER = "leadership transferred";
-  public static final String NOT_HANDED_OVER = "leadership not transferred";
+  public static final String RESPONSE_OVER_BUDGET = "no capacity for a large response";
+  public static final String TRANSFERRED = "leadership transferred";
+  public static final String NOT_TRANSFERRED = "leadership not transferred";
   public static final String MEMBERS_CHANGED = "membership change completed";
   public static final String MEMBERS_NOT_CHANGED = "membership change not done";
   public static final String MEMBERS_UNKNOWN = "membership change outcome unknown";
   public static final String MEMBER_REMOVED = "node stopped after its removal";
-  public static final String STALENESS_TOLD = "stale read with known staleness";
+  public static final String STALENESS_KNOWN = "stale read with known staleness";
   public static final String STALENESS_UNKNOWN = "stale read with unknown staleness";
   public static final String UNKNOWN_APPLIED = "proposal with unknown outcome applied";
   public static final String SESSION_REPEATED =
@@ -93,17 +93,17 @@ public final class SimMarks {
   public static final String WRONG_LIST = "wiped directory started with a different member list";
   public static final String OTHER_BEGINNING =
       "member rejected for a different initial member list";
-  public static final String PLACE_MADE = "known peer evicted from a full table";
-  public static final String COPY_REFUSED = "cloned directory rejected while the original runs";
+  public static final String PEER_EVICTED = "known peer evicted from a full table";
+  public static final String COPY_REJECTED = "cloned directory rejected while the original runs";
   public static final String SET_ASIDE = "data set aside for a replacement";
-  public static final String KNOCKED = "replacement requested to join";
+  public static final String JOIN_REQUESTED = "replacement requested to join";
   public static final String PROVISIONAL = "replacement admitted provisionally";
   public static final String JOIN_REQUESTED_EARLY =
       "replacement requested to join while its predecessor was active";
   public static final String READMITTED = "replacement admitted";
   public static final String NOT_READMITTED = "replacement not yet admitted";
   public static final String DAMAGE_FOUND_RUNNING = "corruption detected by a running node";
-  public static final String OLD_DIRECTORY_REFUSED = "outdated directory rejected by a peer";
+  public static final String OLD_DIRECTORY_REJECTED = "outdated directory rejected by a peer";
   public static final String DAMAGE_UNREAD = "corruption never read";
   public static final String FLIP_NOTICED = "flipped bits detected";
   public static final String ZEROS_NOTICED = "zeroed page detected";
@@ -134,7 +134,7 @@ public final class SimMarks {
           DISK_FULL,
           DISK_HAS_ROOM,
           STARTED_FULL,
-          BENT_STATE,
+          STATE_CORRUPTED,
           DIVERGENCE_UNDECIDED,
           DIVERGENCE_FOUND,
           START_FAILED,
@@ -151,7 +151,7 @@ public final class SimMarks {
           MESSAGE_OVERTAKEN,
           HEARTBEAT_OVERTOOK,
           MESSAGE_LATE,
-          CORE_VISITED,
+          CORE_RAN_INLINE,
           WRITE_OVERTAKEN,
           PROPOSAL_UNKNOWN,
           PROPOSAL_LOST,
@@ -163,14 +163,14 @@ public final class SimMarks {
           EXPIRED_AFTER_PROPOSAL,
           EXPIRED_AFTER_APPLIED,
           WORK_DROPPED,
-          NO_ROOM_FOR_ANSWER,
-          HANDED_OVER,
-          NOT_HANDED_OVER,
+          RESPONSE_OVER_BUDGET,
+          TRANSFERRED,
+          NOT_TRANSFERRED,
           MEMBERS_CHANGED,
           MEMBERS_NOT_CHANGED,
           MEMBERS_UNKNOWN,
           MEMBER_REMOVED,
-          STALENESS_TOLD,
+          STALENESS_KNOWN,
           STALENESS_UNKNOWN,
           UNKNOWN_APPLIED,
           SESSION_REPEATED,
@@ -191,16 +191,16 @@ public final class SimMarks {
           WIPED,
           WRONG_LIST,
           OTHER_BEGINNING,
-          PLACE_MADE,
-          COPY_REFUSED,
+          PEER_EVICTED,
+          COPY_REJECTED,
           SET_ASIDE,
-          KNOCKED,
+          JOIN_REQUESTED,
           PROVISIONAL,
           JOIN_REQUESTED_EARLY,
           READMITTED,
           NOT_READMITTED,
           DAMAGE_FOUND_RUNNING,
-          OLD_DIRECTORY_REFUSED,
+          OLD_DIRECTORY_REJECTED,
           DAMAGE_UNREAD,
           FLIP_NOTICED,
           ZEROS_NOTICED,
@@ -210,7 +210,7 @@ public final class SimMarks {
   private SimMarks() {}
 
   /** Returns the mark for a write that was rejected for the given reason, if there is one. */
-  public static Optional<String> ofRefusedWrite(RequestException.NotDone.Reason reason) {
+  public static Optional<String> ofRejectedWrite(RequestException.NotDone.Reason reason) {
     return switch (reason) {
       case LOST -> Optional.of(PROPOSAL_LOST);
       case NO_LEADER -> Optional.of(PROPOSAL_WITHOUT_LEADER);

@@ -42,7 +42,7 @@ public final class CalmPlan {
             16_384,
             new NodeLimits.Timeouts(2000, 20_000, 50, 1000, 2000)),
         snapshots,
-        LogSettings.STANDARD
+        LogSettings.DEFAULT
             .withSizes(segmentBytes, COMMAND_BYTES_MAX)
             .withMemory(8192, 4096)
             .withSnapshotChunkBytes(1024),
@@ -54,14 +54,14 @@ public final class CalmPlan {
    * Returns a plan with the default settings, except for smaller files, because a simulated disk
    * keeps them in memory.
    */
-  public static Plan asShipped(long seed, int members) {
+  public static Plan withDefaults(long seed, int members) {
     return of(
         seed,
         members,
-        Settings.STANDARD,
-        NodeLimits.STANDARD,
-        SnapshotLimits.STANDARD,
-        LogSettings.STANDARD.withSizes(SMALL_SEGMENT_BYTES, Settings.STANDARD.commandBytesMax()),
+        Settings.DEFAULT,
+        NodeLimits.DEFAULT,
+        SnapshotLimits.DEFAULT,
+        LogSettings.DEFAULT.withSizes(SMALL_SEGMENT_BYTES, Settings.DEFAULT.commandBytesMax()),
         CALM,
         LeadershipPlan.PLAIN);
   }
@@ -72,7 +72,7 @@ public final class CalmPlan {
    */
   public static Plan withSnapshots(long seed, int members) {
     int commandBytesMax = 16 << 10;
-    Settings shipped = Settings.STANDARD;
+    Settings shipped = Settings.DEFAULT;
     return of(
         seed,
         members,
@@ -85,15 +85,11 @@ public final class CalmPlan {
             512 << 10,
             32 << 10,
             shipped.readsMax()),
-        NodeLimits.STANDARD,
+        NodeLimits.DEFAULT,
         new SnapshotLimits(
-            4 << 10,
-            0,
-            64 << 10,
-            SnapshotLimits.STANDARD.space(),
-            SnapshotLimits.STANDARD.sending()),
-        LogSettings.STANDARD.withSizes(
-            LogSettings.segmentBytesLeast(commandBytesMax), commandBytesMax),
+            4 << 10, 0, 64 << 10, SnapshotLimits.DEFAULT.space(), SnapshotLimits.DEFAULT.sending()),
+        LogSettings.DEFAULT.withSizes(
+            LogSettings.segmentBytesMin(commandBytesMax), commandBytesMax),
         CALM,
         LeadershipPlan.PLAIN);
   }

@@ -47,11 +47,11 @@ final class HarshProfile {
   Plan.Network network(int electionMillis) {
     long electionNanos = electionMillis * MILLI;
     return new Plan.Network(
-        random.spread(50 * MICRO, electionNanos / 20),
-        0.05 + random.share() * 0.35,
-        random.spread(electionNanos / 2, 3 * electionNanos),
-        random.share() * 0.05,
-        random.share() * 0.3,
+        random.logUniform(50 * MICRO, electionNanos / 20),
+        0.05 + random.nextDouble() * 0.35,
+        random.logUniform(electionNanos / 2, 3 * electionNanos),
+        random.nextDouble() * 0.05,
+        random.nextDouble() * 0.3,
         false,
         random.below(3) > 0,
         0);
@@ -61,8 +61,8 @@ final class HarshProfile {
   Plan.Disk disk(int electionMillis) {
     long electionNanos = electionMillis * MILLI;
     return new Plan.Disk(
-        random.spread(50 * MICRO, electionNanos / 10),
-        0.3 * random.share(),
+        random.logUniform(50 * MICRO, electionNanos / 10),
+        0.3 * random.nextDouble(),
         electionNanos / 2,
         false);
   }

@@ -40,12 +40,12 @@ public record LeadershipPlan(
       priorities.add(unequal ? random.between(0, Settings.PRIORITY_MAX) : Settings.PRIORITY_MAX);
     }
     boolean transfers = random.below(2) == 0;
-    long transferNanos = random.spread(10L, 200L) * electionMillis * MILLI;
+    long transferNanos = random.logUniform(10L, 200L) * electionMillis * MILLI;
     boolean leases = random.below(3) == 0;
     int drift = random.pick(List.of(60, 250));
-    double leaseReads = random.share();
+    double leaseReads = random.nextDouble();
     boolean staleReads = random.below(2) == 0;
-    long staleReadNanos = random.spread(20 * MILLI, 500 * MILLI);
+    long staleReadNanos = random.logUniform(20 * MILLI, 500 * MILLI);
     boolean witnesses = members >= 3 && random.below(4) == 0;
     SeededRandom own = random.fork("sleep");
     boolean sleeps = own.below(SLEEP_ONE_IN) == 0 && !leases;
@@ -79,7 +79,7 @@ public record LeadershipPlan(
     long skew = clockSkew(wanted);
     // A lease that is held too long is detectable only at the maximum clock drift.
     if (leaseDriftPermille > 0 && random.below(2) == 0) {
-      return SimClock.RIGHT + (random.below(2) == 0 ? skew : -skew);
+      return SimClock.NOMINAL_RATE + (random.below(2) == 0 ? skew : -skew);
     }
     return SimClock.rate(skew, random);
   }

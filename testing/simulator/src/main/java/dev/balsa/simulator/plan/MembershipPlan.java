@@ -33,7 +33,7 @@ public record MembershipPlan(int machines, long changeNanos, boolean rejoins) {
       return NONE;
     }
     int machines = configuration.voters().size() + random.between(1, SPARES_MAX);
-    long times = random.pick(List.of(random.spread(8L, 40L), random.spread(20L, 300L)));
+    long times = random.pick(List.of(random.logUniform(8L, 40L), random.logUniform(20L, 300L)));
     boolean rejoins =
         random.fork("rejoins").below(REJOIN_ONE_IN) == 0
             && configuration.voters().size() >= REJOIN_LEAST;

@@ -119,10 +119,10 @@ public record Plan(
    * @param workNanos the mean processing time on a worker
    * @param timeoutNanos the request timeout
    * @param longBytes the size from which a command or response counts as large
-   * @param answersBytesMax the maximum total size of the large responses that wait for a worker
+   * @param responsesBytesMax the maximum total size of the large responses that wait for a worker
    */
   public record Port(
-      int workers, long workNanos, long timeoutNanos, int longBytes, int answersBytesMax) {
+      int workers, long workNanos, long timeoutNanos, int longBytes, int responsesBytesMax) {
     /** A port that processes everything immediately. */
     static final Port IDLE = new Port(0, 0, 0, 0, 0);
 
@@ -133,7 +133,7 @@ public record Plan(
 
   /** Returns the plan for the given seed. */
   public static Plan of(long seed) {
-    return PlanDraw.of(seed);
+    return PlanGenerator.of(seed);
   }
 
   /** Returns the number of machines, including spares. */
@@ -217,7 +217,7 @@ public record Plan(
   /**
    * Returns a copy in which the given faults, if enabled, are more frequent by the given factor.
    */
-  public Plan oftener(List<Fault> some, int times) {
+  public Plan moreFrequent(List<Fault> some, int times) {
     Map<Fault, Long> more = new TreeMap<>(faults);
     some.forEach(fault -> more.computeIfPresent(fault, (same, meanNanos) -> meanNanos / times));
     return with(network, disk, workload, more, safetyNanos);
@@ -285,7 +285,7 @@ public record Plan(
   }
 
   /** Returns a copy with the given membership plan. */
-  public Plan withMoves(MembershipPlan newMoves) {
+  public Plan withMembership(MembershipPlan newMoves) {
     return new Plan(
         seed,
         configuration,
@@ -305,11 +305,11 @@ public record Plan(
   }
 
   /** Returns a copy with the default timeouts. */
-  public Plan withShippedTimeouts() {
+  public Plan withDefaultTimeouts() {
     Settings shipped =
         new Settings(
-            Settings.STANDARD.electionTimeoutMillis(),
-            Settings.STANDARD.heartbeatMillis(),
+            Settings.DEFAULT.electionTimeoutMillis(),
+            Settings.DEFAULT.heartbeatMillis(),
             consensus.commandBytesMax(),
             consensus.appendBytesMax(),
             consensus.windowBytesMax(),

@@ -14,7 +14,7 @@ public final class Scrubbing {
   /** Returns the scrub limits for a plan. */
   public static ScrubLimits limits(Plan plan) {
     SeededRandom random = new SeededRandom(plan.seed()).fork("scrub");
-    long bytesPerSecond = random.spread(64L * KIB, 4096L * KIB);
+    long bytesPerSecond = random.logUniform(64L * KIB, 4096L * KIB);
     int timeouts = random.between(ROUND_TIMEOUTS_MIN, ROUND_TIMEOUTS_MAX);
     return new ScrubLimits(bytesPerSecond, timeouts * plan.consensus().electionTimeoutMillis());
   }

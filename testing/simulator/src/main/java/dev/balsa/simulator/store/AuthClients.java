@@ -11,7 +11,7 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -52,7 +52,7 @@ final class AuthClients {
   }
 
   void begin() {
-    calls.repeat(random.spread(200, 2_000), this::ask);
+    calls.repeat(random.logUniform(200, 2_000), this::ask);
   }
 
   private void ask() {
@@ -96,7 +96,7 @@ final class AuthClients {
                   && tokens.contains(bearer.tokenHash()));
       world.mark(done ? SimMarks.USER_PERMITTED : SimMarks.USER_DENIED);
       if (done != (isUser && hasRole && writable.contains(put.key()))) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a write is authorized by the permissions at its entry",
             command + " returned " + response);
       }

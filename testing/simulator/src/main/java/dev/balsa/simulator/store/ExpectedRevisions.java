@@ -5,7 +5,7 @@ import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class ExpectedRevisions {
     Map<Bytes, KeyValue> present = new TreeMap<>();
     after.scan(ALL, pair -> present.put(pair.key(), pair) == null);
     if (revision > before.revision() && (revision != after.revision() || !present.equals(state))) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "a lease deletes exactly its keys, in one revision",
           "revision %d has %s instead of %s".formatted(after.revision(), present, state));
     }

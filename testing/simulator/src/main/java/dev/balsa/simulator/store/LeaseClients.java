@@ -13,7 +13,7 @@ import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -55,7 +55,7 @@ final class LeaseClients {
   }
 
   void begin() {
-    calls.repeat(random.spread(100, 1_000), this::ask);
+    calls.repeat(random.logUniform(100, 1_000), this::ask);
   }
 
   private void ask() {
@@ -92,12 +92,12 @@ final class LeaseClients {
 
   /** Assumes a renewal before every entry, so it fails long before a lease expires early. */
   private void checkLogTime(long stepMillis) {
-    long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.RIGHT;
+    long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.NOMINAL_RATE;
     appliedNanos = world.nowNanos();
     slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
     // Allow for the rounding of clocks and ticks.
     if (slackNanos < -MILLI) {
-      throw new BrokenProperty(
+      throw new InvariantViolation(
           "log time advances no faster than leases tolerate",
           -slackNanos / MILLI + " ms over the limit");
     }
@@ -111,8 +111,8 @@ final class LeaseClients {
     world.mark(SimMarks.KEY_LEASE_EXPIRED);
     long rate = fastestRate();
     long livedNanos = world.nowNanos() - Objects.requireNonNull(renewedNanos.get(lease.id()));
-    if (livedNanos * rate / SimClock.RIGHT < lease.ttlSeconds() * SECOND) {
-      throw new BrokenProperty(
+    if (livedNanos * rate / SimClock.NOMINAL_RATE < lease.ttlSeconds() * SECOND) {
+      throw new InvariantViolation(
           "no lease expires early",
           "%s expired %d ms after its renewal; the fastest clock rate was %d"
               .formatted(lease, livedNanos / MILLI, rate));
@@ -124,7 +124,7 @@ final class LeaseClients {
     long deadlineNanos = world.nowNanos() + END_NANOS_MAX;
     while (!latest.get().leases().isEmpty()) {
       if (world.nowNanos() >= deadlineNanos) {
-        throw new BrokenProperty(
+        throw new InvariantViolation(
             "a lease that is not renewed expires", latest.get().leases().all() + " did not expire");
       }
       world.runUntil(world.nowNanos() + SECOND / 2);

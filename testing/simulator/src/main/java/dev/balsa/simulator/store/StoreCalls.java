@@ -17,7 +17,7 @@ final class StoreCalls {
   private final World world;
   private final SeededRandom random;
   private final Set<Bytes> commands = new HashSet<>();
-  private boolean silent;
+  private boolean stopped;
 
   StoreCalls(World world, SeededRandom random) {
     this.world = world;
@@ -27,9 +27,9 @@ final class StoreCalls {
   /** Runs an action repeatedly, with random pauses, until the clients stop. */
   void repeat(long meanMillis, Runnable action) {
     world.at(
-        world.nowNanos() + random.pause(meanMillis * 1_000_000),
+        world.nowNanos() + random.exponential(meanMillis * 1_000_000),
         () -> {
-          if (!silent) {
+          if (!stopped) {
             action.run();
             repeat(meanMillis, action);
           }
@@ -39,7 +39,7 @@ final class StoreCalls {
   /** Returns the process on a random machine, or null if it is down or a witness. */
   @Nullable Incarnation process() {
     Incarnation process = random.pick(world.machines()).process();
-    return process == null || process.witnesses() ? null : process;
+    return process == null || process.isWitness() ? null : process;
   }
 
   void propose(Request request) {
@@ -48,24 +48,24 @@ final class StoreCalls {
 
   /** Proposes a request without retrying. The result is checked when the entry is applied. */
   void propose(@Nullable Incarnation process, Request request, Caller caller) {
-    if (silent || process == null || process.machine().process() != process) {
+    if (stopped || process == null || process.machine().process() != process) {
       return;
     }
-    Bytes command = Commands.encode(request, StoreLimits.STANDARD, caller);
+    Bytes command = Commands.encode(request, StoreLimits.DEFAULT, caller);
     commands.add(command);
     var unused = process.node().propose(command);
-    process.asked();
+    process.requestSubmitted();
   }
 
   boolean isOwn(Bytes command) {
     return commands.contains(command);
   }
 
-  boolean isSilent() {
-    return silent;
+  boolean isStopped() {
+    return stopped;
   }
 
-  void fallSilent() {
-    silent = true;
+  void stop() {
+    stopped = true;
   }
 }

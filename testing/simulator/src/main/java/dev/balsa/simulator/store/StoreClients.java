@@ -25,7 +25,7 @@ import dev.balsa.simulator.plan.Plan;
  * LeaderDuties} on its local clock.
  */
 public final class StoreClients {
-  private static final int PLAYS_ONE_IN = 6;
+  private static final int ENABLED_ONE_IN = 6;
   private static final long MILLI = 1_000_000;
 
   private final World world;
@@ -36,7 +36,7 @@ public final class StoreClients {
   private final AuthClients users;
   private final TxnClients transactions;
   private StoreView latest = new Store().view();
-  private boolean plays;
+  private boolean enabled;
 
   public StoreClients(World world, SeededRandom random) {
     this.world = world;
@@ -48,20 +48,20 @@ public final class StoreClients {
   }
 
   /** Excludes plans with quiescence, because ticks would keep the group active. */
-  private static boolean playsIn(Plan plan) {
-    return new SeededRandom(plan.seed()).fork("store clients").below(PLAYS_ONE_IN) == 0
-        && !QuiescentCore.mayCome(plan);
+  private static boolean isEnabled(Plan plan) {
+    return new SeededRandom(plan.seed()).fork("store clients").below(ENABLED_ONE_IN) == 0
+        && !QuiescentCore.isEnabled(plan);
   }
 
   /** Returns the history size limit. A long history makes snapshots large and runs slow. */
   public static long historyBytesMax(Plan plan) {
-    return playsIn(plan) ? 32 << 10 : 1 << 10;
+    return isEnabled(plan) ? 32 << 10 : 1 << 10;
   }
 
   /** Starts sending requests, if these clients are enabled for the seed. */
   public void begin() {
-    plays = playsIn(world.plan());
-    if (plays) {
+    enabled = isEnabled(world.plan());
+    if (enabled) {
       leases.begin();
       users.begin();
       transactions.begin();
@@ -73,16 +73,16 @@ public final class StoreClients {
 
   /** Called before the first turn of a process. */
   public void starts(Incarnation process) {
-    if (plays) {
+    if (enabled) {
       AutoCompaction compaction =
           new AutoCompaction(random.between(1_000, 30_000), 0, random.between(0, 100), true);
-      poll(process, new LeaderDuties(compaction, StoreLimits.STANDARD));
+      poll(process, new LeaderDuties(compaction, StoreLimits.DEFAULT));
     }
   }
 
   private void poll(Incarnation process, LeaderDuties duties) {
     Machine machine = process.machine();
-    if (machine.process() != process || calls.isSilent()) {
+    if (machine.process() != process || calls.isStopped()) {
       return;
     }
     if (machine.pausedUntilNanos() <= world.nowNanos()) {
@@ -93,7 +93,7 @@ public final class StoreClients {
           continue;
         }
         // The thread can be delayed between its decision and its proposal, even into a later term.
-        long lateMillis = random.below(20) == 0 ? random.spread(10, 5_000) : 0;
+        long lateMillis = random.below(20) == 0 ? random.logUniform(10, 5_000) : 0;
         world.at(
             world.nowNanos() + lateMillis * MILLI,
             () -> calls.propose(process, request, Caller.TRUSTED));
@@ -104,7 +104,7 @@ public final class StoreClients {
 
   /** Called when a member applies an entry; only the first application is checked. */
   public void applied(Entry entry, Bytes result, StoreView view) {
-    if (!plays || view.appliedIndex() <= latest.appliedIndex()) {
+    if (!enabled || view.appliedIndex() <= latest.appliedIndex()) {
       return;
     }
     expected.add(latest, view);
@@ -124,7 +124,7 @@ public final class StoreClients {
   }
 
   /** Stops sending new requests. */
-  public void fallSilent() {
-    calls.fallSilent();
+  public void stop() {
+    calls.stop();
   }
 }

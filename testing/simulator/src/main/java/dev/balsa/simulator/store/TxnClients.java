@@ -16,7 +16,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -45,10 +45,10 @@ final class TxnClients {
   }
 
   void begin() {
-    repeat(random.spread(200, 2_000), this::transfer);
+    repeat(random.logUniform(200, 2_000), this::transfer);
     repeat(500, this::readOld);
     repeat(
-        random.spread(1_000, 20_000),
+        random.logUniform(1_000, 20_000),
         view -> calls.propose(new CompactionRequest(view.revision() - random.below(10))));
   }
 
@@ -85,7 +85,7 @@ final class TxnClients {
   void check(StoreView view) {
     List<KeyValue> accounts = expected.pairs(ALL_ACCOUNTS, view.revision());
     if (accounts.stream().mapToLong(TxnClients::balance).sum() != 0) {
-      throw new BrokenProperty("transactions preserve the total balance", accounts.toString());
+      throw new InvariantViolation("transactions preserve the total balance", accounts.toString());
     }
   }
 
@@ -117,16 +117,16 @@ final class TxnClients {
             0,
             0,
             0);
-    Response answer = view.attempt(request).response();
-    Response right = rightAnswer(view, request);
-    if (!answer.equals(right)) {
-      throw new BrokenProperty(
+    Response response = view.attempt(request).response();
+    Response right = expectedResponse(view, request);
+    if (!response.equals(right)) {
+      throw new InvariantViolation(
           "a historical read returns the original data",
-          "revision %d reads as %s instead of %s".formatted(revision, answer, right));
+          "revision %d reads as %s instead of %s".formatted(revision, response, right));
     }
   }
 
-  private Response rightAnswer(StoreView view, RangeRequest request) {
+  private Response expectedResponse(StoreView view, RangeRequest request) {
     if (request.revision() < view.compactRevision()) {
       return new ErrorResponse(KvError.COMPACTED);
     }

@@ -13,7 +13,7 @@ import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
 import dev.balsa.simulator.disk.SeededRandom;
-import dev.balsa.simulator.invariants.BrokenProperty;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
@@ -43,7 +43,7 @@ final class WatchClient implements WatchSink {
   private long next;
 
   /** The number of messages that the connection can still accept. */
-  private int room;
+  private int capacity;
 
   private record Connection(
       Incarnation process,
@@ -64,9 +64,9 @@ final class WatchClient implements WatchSink {
   }
 
   void begin() {
-    calls.repeat(random.spread(100, 1_000), this::turn);
-    calls.repeat(random.spread(200, 5_000), this::read);
-    calls.repeat(random.spread(2_000, 60_000), this::disconnect);
+    calls.repeat(random.logUniform(100, 1_000), this::turn);
+    calls.repeat(random.logUniform(200, 5_000), this::read);
+    calls.repeat(random.logUniform(2_000, 60_000), this::disconnect);
   }
 
   private void turn() {
@@ -92,7 +92,7 @@ final class WatchClient implements WatchSink {
   }
 
   private void read() {
-    room = random.between(1, 8);
+    capacity = random.between(1, 8);
     if (connection != null) {
       connection.stream.onReady();
     }
@@ -111,7 +111,8 @@ final class WatchClient implements WatchSink {
     ViewQueue views = new ViewQueue();
     WatchHub hub =
         new WatchHub(
-            view, new WatchLimits(random.spread(1, 65_536), random.between(1, 20), 1 << 20, 2_000));
+            view,
+            new WatchLimits(random.logUniform(1, 65_536), random.between(1, 20), 1 << 20, 2_000));
     connection = new Connection(process, views, views::add, hub, hub.open(this));
     process.store().addListener(connection.listener);
     connection.stream.create(WatchRequest.of(keys, next, Option.PREV_KV, Option.PROGRESS_NOTIFY));
@@ -127,12 +128,12 @@ final class WatchClient implements WatchSink {
 
   @Override
   public boolean isReady() {
-    return room > 0;
+    return capacity > 0;
   }
 
   @Override
   public void send(WatchResponse response) {
-    room--;
+    capacity--;
     long compactRevision = Objects.requireNonNull(connection).hub.view().compactRevision();
     switch (response) {
       case WatchResponse.Created created -> next = next == 0 ? created.revision() + 1 : next;
@@ -180,7 +181,7 @@ final class WatchClient implements WatchSink {
 
   private void require(boolean holds, String property, Object evidence) {
     if (!holds) {
-      throw new BrokenProperty(property, "a watcher at revision " + next + ": " + evidence);
+      throw new InvariantViolation(property, "a watcher at revision " + next + ": " + evidence);
     }
   }
 }

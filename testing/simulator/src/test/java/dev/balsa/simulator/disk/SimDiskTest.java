@@ -167,7 +167,7 @@ class SimDiskTest {
     disk.settle();
     disk.cutPower();
     assertThat(read(disk, "a") + disk.list()).isEqualTo("cut[a, b]");
-    disk.putBack(copy);
+    disk.restore(copy);
     assertThat(read(disk, "a") + disk.list()).isEqualTo("old[a]");
     disk.cutPower();
     assertThat(read(disk, "a") + disk.list()).isEqualTo("old[a]");

@@ -114,7 +114,7 @@ class LinearizabilityTest {
 
   private static long end(List<Operation<Action>> history) {
     return history.stream()
-        .mapToLong(o -> Math.max(o.invoked(), o.answered() ? o.returned() : 0))
+        .mapToLong(o -> Math.max(o.invoked(), o.completed() ? o.returned() : 0))
         .max()
         .orElse(0);
   }

@@ -68,7 +68,7 @@ class InvariantCheckerTest {
   private static void breaks(String property, ThrowingCallable what) {
     assertThatThrownBy(what)
         .isInstanceOfSatisfying(
-            BrokenProperty.class,
+            InvariantViolation.class,
             broken ->
                 org.assertj.core.api.Assertions.assertThat(broken.property()).isEqualTo(property));
   }
@@ -298,7 +298,7 @@ class InvariantCheckerTest {
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
     checker.damaged(2);
     checker.sent(acknowledges(2, 1, 1));
-    checker.refused(2);
+    checker.rejected(2);
     breaks(property, () -> checker.sent(acknowledges(2, 1, 1)));
     breaks(property, () -> checker.sent(new Message.RequestVoteResponse(2, 1, 1, true)));
     breaks(property, () -> checker.started(2, new HardState(1, 1), List.of(entry(1, 1))));

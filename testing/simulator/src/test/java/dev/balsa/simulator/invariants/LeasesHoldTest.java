@@ -48,7 +48,7 @@ class LeasesHoldTest {
   }
 
   private static void breaks(String rule, Runnable what) {
-    assertThatThrownBy(what::run).isInstanceOf(BrokenProperty.class).hasMessageContaining(rule);
+    assertThatThrownBy(what::run).isInstanceOf(InvariantViolation.class).hasMessageContaining(rule);
   }
 
   @Test

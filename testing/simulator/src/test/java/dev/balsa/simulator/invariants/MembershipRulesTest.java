@@ -41,7 +41,7 @@ class MembershipRulesTest {
   private static void breaks(String property, ThrowingCallable what) {
     assertThatThrownBy(what)
         .isInstanceOfSatisfying(
-            BrokenProperty.class, broken -> assertThat(broken.property()).isEqualTo(property));
+            InvariantViolation.class, broken -> assertThat(broken.property()).isEqualTo(property));
   }
 
   private void turn(long id, Effect... effects) {
@@ -166,13 +166,13 @@ class MembershipRulesTest {
   @Test
   void detectsConfigurationThatDiffersFromLog() {
     Configuration two = new Configuration(List.of(1L, 2L));
-    checker.knows(3, BEGAN);
-    checker.knows(4, Configuration.NONE);
+    checker.configurationActive(3, BEGAN);
+    checker.configurationActive(4, Configuration.NONE);
     String property = "the configuration matches the log";
-    breaks(property, () -> checker.knows(3, two));
+    breaks(property, () -> checker.configurationActive(3, two));
     lead();
     store(1, entry(2, joint(List.of(1L, 2L), BEGAN.voters())));
-    breaks(property, () -> checker.knows(1, BEGAN));
+    breaks(property, () -> checker.configurationActive(1, BEGAN));
   }
 
   @Test
@@ -198,11 +198,11 @@ class MembershipRulesTest {
     for (long id = 1; id <= 3; id++) {
       store(id, entry(3, without));
     }
-    checker.knows(1, without);
+    checker.configurationActive(1, without);
     turn(1, new Effect.Commit(3));
-    breaks("a leader without a vote steps down", () -> checker.knows(1, without));
+    breaks("a leader without a vote steps down", () -> checker.configurationActive(1, without));
     turn(1, becomes(RoleName.FOLLOWER, 1));
-    checker.knows(1, without);
+    checker.configurationActive(1, without);
   }
 
   @Test

@@ -43,7 +43,7 @@ class RulesTest {
   private static void breaks(String property, ThrowingCallable what) {
     assertThatThrownBy(what)
         .isInstanceOfSatisfying(
-            BrokenProperty.class, broken -> assertThat(broken.property()).isEqualTo(property));
+            InvariantViolation.class, broken -> assertThat(broken.property()).isEqualTo(property));
   }
 
   private void turn(long id, Effect... effects) {
@@ -92,7 +92,7 @@ class RulesTest {
     return new Message.AppendEntriesResponse(2, 1, 1, 1, true, 0, match, 0, 0);
   }
 
-  private static Message.AppendEntriesResponse refusal(long prev, long hint) {
+  private static Message.AppendEntriesResponse rejection(long prev, long hint) {
     return new Message.AppendEntriesResponse(2, 1, 1, 1, false, prev, 0, 1, hint);
   }
 
@@ -119,11 +119,11 @@ class RulesTest {
   @Test
   void detectsIgnoredHigherTerm() {
     hears(1, new Message.PreVote(2, 1, 7, 0, 0), new Effect.Noted(Mark.PRE_VOTE_IGNORED));
-    Message answer = new Message.PreVoteResponse(2, 1, 1, 0, false);
+    Message response = new Message.PreVoteResponse(2, 1, 1, 0, false);
     turn(2, becomes(RoleName.CANDIDATE, 1));
-    hears(1, answer, becomes(RoleName.FOLLOWER, 1));
-    hears(1, answer);
-    breaks("a higher term is adopted", () -> hears(3, answer));
+    hears(1, response, becomes(RoleName.FOLLOWER, 1));
+    hears(1, response);
+    breaks("a higher term is adopted", () -> hears(3, response));
   }
 
   @Test
@@ -191,18 +191,18 @@ class RulesTest {
     hears(2, append(1, 1), follows, send(success(1)), new Effect.Commit(1));
     store(3, noOp(1, 1));
     Message tells = new Message.AppendEntries(1, 3, 1, 1, 1, List.of(), 1, 1);
-    Message answer = new Message.AppendEntriesResponse(3, 1, 1, 1, true, 1, 1, 0, 0);
+    Message response = new Message.AppendEntriesResponse(3, 1, 1, 1, true, 1, 1, 0, 0);
     breaks(
         "a follower adopts the leader's commit index",
-        () -> hears(3, tells, follows, send(answer)));
+        () -> hears(3, tells, follows, send(response)));
   }
 
   @Test
   void detectsProbeAboveHint() {
     elect(1, noOp(1, 1), noOp(2, 1), noOp(3, 1), noOp(4, 1));
     turn(1, send(append(4, 0)));
-    hears(1, refusal(4, 1), send(append(1, 0)));
-    hears(1, refusal(1, 0));
+    hears(1, rejection(4, 1), send(append(1, 0)));
+    hears(1, rejection(1, 0));
     breaks("a leader backtracks by term, not by entry", () -> turn(1, send(append(1, 0))));
   }
 
@@ -211,8 +211,8 @@ class RulesTest {
     elect(1, noOp(1, 1), noOp(2, 1), noOp(3, 1));
     turn(1, send(append(3, 0)));
     turn(1, send(append(2, 0)));
-    hears(1, refusal(3, 0), send(append(2, 0)));
-    hears(1, refusal(2, 1), send(append(1, 0)));
+    hears(1, rejection(3, 0), send(append(2, 0)));
+    hears(1, rejection(2, 1), send(append(1, 0)));
     hears(1, success(2), send(append(2, 0, noOp(3, 1))));
     assertThatCode(() -> turn(1, send(append(3, 0)))).doesNotThrowAnyException();
   }
@@ -242,8 +242,8 @@ class RulesTest {
   void detectsAbandonedCampaign() {
     turn(1, becomes(RoleName.CANDIDATE, 1));
     Message.AppendEntries leads = new Message.AppendEntries(2, 1, 1, 0, 0, List.of(), 0, 1);
-    Message answer = new Message.AppendEntriesResponse(1, 2, 1, 1, true, 0, 0, 0, 0);
-    hears(1, leads, becomes(RoleName.FOLLOWER, 1), send(answer));
+    Message response = new Message.AppendEntriesResponse(1, 2, 1, 1, true, 0, 0, 0, 0);
+    hears(1, leads, becomes(RoleName.FOLLOWER, 1), send(response));
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
     checker.turned(1, 2_000, List.of(), List.of(campaigns));
     breaks(
@@ -254,10 +254,10 @@ class RulesTest {
   @Test
   void detectsCampaignAgainstActiveLeader() {
     turn(1, becomes(RoleName.CANDIDATE, 1));
-    Effect answer = send(new Message.AppendEntriesResponse(2, 1, 1, 1, false, 5, 0, 0, 0));
+    Effect response = send(new Message.AppendEntriesResponse(2, 1, 1, 1, false, 5, 0, 0, 0));
     Effect follows = becomes(RoleName.FOLLOWER, 1);
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
-    checker.turned(2, 5_000, List.of(new Event.Received(append(5, 0))), List.of(follows, answer));
+    checker.turned(2, 5_000, List.of(new Event.Received(append(5, 0))), List.of(follows, response));
     breaks(
         "no server campaigns against an active leader",
         () -> checker.turned(2, 5_999, List.of(), List.of(campaigns)));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Checks when disk events reach a follower that has two writes in flight. */
 class DelayedCoreTest {
   private final Raft raft =
-      new Raft(1, new Configuration(List.of(1L, 2L)), Settings.STANDARD, 1, Recovered.NOTHING, 0);
+      new Raft(1, new Configuration(List.of(1L, 2L)), Settings.DEFAULT, 1, Recovered.NOTHING, 0);
   private final DelayedCore core = new DelayedCore(raft);
 
   DelayedCoreTest() {

@@ -11,12 +11,12 @@ import java.util.List;
  * A deliberate bug in one source file.
  *
  * @param id the ID in the lists of known bugs
- * @param what a short description
+ * @param description a short description
  * @param file the source file, relative to the repository root
  * @param edits the changes
  * @param seedsMax the number of seeds within which the bug must be detected
  */
-public record Mutant(String id, String what, String file, List<Edit> edits, int seedsMax) {
+public record Mutant(String id, String description, String file, List<Edit> edits, int seedsMax) {
   /**
    * One text replacement.
    *
@@ -45,7 +45,7 @@ public record Mutant(String id, String what, String file, List<Edit> edits, int 
   Mutant and(String search, String replace) {
     List<Edit> both = new ArrayList<>(edits);
     both.add(new Edit(search, replace));
-    return new Mutant(id, what, file, both, seedsMax);
+    return new Mutant(id, description, file, both, seedsMax);
   }
 
   boolean isHard() {
@@ -92,6 +92,6 @@ public record Mutant(String id, String what, String file, List<Edit> edits, int 
 
   @Override
   public String toString() {
-    return id + " " + what;
+    return id + " " + description;
   }
 }

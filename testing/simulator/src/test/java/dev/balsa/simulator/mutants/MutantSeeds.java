@@ -20,8 +20,8 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   static Plan plan(long seed) {
     return Plan.of(seed)
         .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
-        .oftener(Fault.DAMAGES, DAMAGE_TIMES)
-        .oftener(
+        .moreFrequent(Fault.DAMAGES, DAMAGE_TIMES)
+        .moreFrequent(
             List.of(Fault.MISDIRECTED_WRITE, Fault.BENT_STATE, Fault.WIPED, Fault.STRANGER),
             DAMAGE_TIMES);
   }

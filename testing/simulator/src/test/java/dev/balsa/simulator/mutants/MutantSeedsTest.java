@@ -23,7 +23,8 @@ class MutantSeedsTest {
   private static final int THREADS = 2;
 
   static LongStream firstSeeds() {
-    return LongStream.range(0, SEEDS / BATCH_SIZE).map(i -> MutantHunt.FIRST_SEED + i * BATCH_SIZE);
+    return LongStream.range(0, SEEDS / BATCH_SIZE)
+        .map(i -> MutantSearch.FIRST_SEED + i * BATCH_SIZE);
   }
 
   @ParameterizedTest

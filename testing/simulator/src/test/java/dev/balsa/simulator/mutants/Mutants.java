@@ -18,12 +18,12 @@ public final class Mutants {
     groups.put("Leadership", MutantsOfLeadership.ALL);
     groups.put("Membership", MutantsOfMembers.ALL);
     groups.put("Witnesses", MutantsOfWitnesses.ALL);
-    groups.put("Data loss and rejoining", MutantsOfReturn.ALL);
+    groups.put("Data loss and rejoining", MutantsOfRejoin.ALL);
     groups.put("Node", MutantsOfNode.ALL);
     groups.put("Client port", MutantsOfPort.ALL);
     groups.put("Sessions", MutantsOfSessions.ALL);
     groups.put("State divergence", MutantsOfStates.ALL);
-    groups.put("Quiescence", MutantsOfSleep.ALL);
+    groups.put("Quiescence", MutantsOfQuiescence.ALL);
     groups.put("Full disks", MutantsOfSpace.ALL);
     groups.put("Storage", MutantsOfStorage.ALL);
     groups.put("Multi-group journal", MutantsOfJournal.ALL);
@@ -33,15 +33,15 @@ public final class Mutants {
 
   /** Returns the known bugs that are not planted, with the reasons. */
   static Map<String, String> notPlanted() {
-    Map<String, String> why = new LinkedHashMap<>();
-    why.put("R5", "same as M10");
-    why.put("R6", "same as M09");
-    why.put("E3", "same as M25");
-    why.put(
+    Map<String, String> reason = new LinkedHashMap<>();
+    reason.put("R5", "same as M10");
+    reason.put("R6", "same as M09");
+    reason.put("E3", "same as M25");
+    reason.put(
         "E5",
         "M27 covers commands applied twice after a restart; the log is read only at "
             + "startup, and the state is held only in memory");
-    return why;
+    return reason;
   }
 
   public static List<Mutant> all() {

@@ -122,8 +122,8 @@ final class MutantsOfElection {
               "M13",
               "election timeout not random",
               CORE + "Timeouts.java",
-              "return electionNanos + reluctanceNanos + (random() >>> 1) % electionNanos;",
-              "return electionNanos + reluctanceNanos + ((random() >>> 1) & 1);"),
+              "return electionNanos + priorityDelayNanos + (random() >>> 1) % electionNanos;",
+              "return electionNanos + priorityDelayNanos + ((random() >>> 1) & 1);"),
           usual(
               "R1",
               "higher term does not clear the vote",

@@ -64,8 +64,8 @@ final class MutantsOfMembers {
                   "if (!leader.hasCommittedInTerm()) {",
                   "if (state.term() == 0) {")
               .and(
-                  "|| !leader.hasCommittedInTerm() || leader.writeHangs()",
-                  "|| leader.writeHangs()"),
+                  "|| !leader.hasCommittedInTerm() || leader.isWriteStalled()",
+                  "|| leader.isWriteStalled()"),
           usual(
               "M38a",
               "election uses one majority of the combined old and new voters",
@@ -136,7 +136,7 @@ final class MutantsOfMembers {
               CORE + "Membership.java",
               """
               && !committed.configuration().isMember(id)
-                        && configurations.knewBefore(committed.index(), id)) {\
+                        && configurations.wasMemberBefore(committed.index(), id)) {\
               """,
               "&& !committed.configuration().isMember(id)) {"),
           usual(

@@ -40,7 +40,7 @@ final class MutantsOfSnapshots {
               "writing = begun;",
               """
               consensus.add(
-                          new ConsensusMail.Done(
+                          new ConsensusMessage.Done(
                               new Event.SnapshotTaken(
                                   next.meta(),
                                   log.discardableIndex(next.meta().index(), limits.keptBytes()))));
@@ -67,7 +67,7 @@ final class MutantsOfSnapshots {
           hard(
               "M32",
               "chunks of two snapshots mixed",
-              NODE + "snapshots/SnapshotReceiving.java",
+              NODE + "snapshots/IncomingSnapshots.java",
               "if (into == null || !offered.equals(present)) {",
               "if (into == null) {"),
           usual(
@@ -96,8 +96,8 @@ final class MutantsOfSnapshots {
               "S3",
               "snapshot from the leader not restored",
               NODE + "driver/Applier.java",
-              "case ApplierMail.Restore restore -> restore(restore.meta());",
-              "case ApplierMail.Restore restore -> commitIndex = Math.max(commitIndex, 0);"),
+              "case ApplierMessage.Restore restore -> restore(restore.meta());",
+              "case ApplierMessage.Restore restore -> commitIndex = Math.max(commitIndex, 0);"),
           usual(
               "S4",
               "snapshot transfer restarted in every round",

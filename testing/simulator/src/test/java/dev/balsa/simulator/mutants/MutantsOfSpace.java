@@ -35,6 +35,6 @@ final class MutantsOfSpace {
               "F4",
               "member exits when its disk is full",
               NODE + "driver/LogWriter.java",
-              "} catch (DiskFullException noRoom) {",
-              "} catch (java.nio.file.NoSuchFileException noRoom) {"));
+              "} catch (DiskFullException noSpace) {",
+              "} catch (java.nio.file.NoSuchFileException noSpace) {"));
 }

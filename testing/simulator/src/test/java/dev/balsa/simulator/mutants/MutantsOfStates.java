@@ -27,7 +27,7 @@ final class MutantsOfStates {
           usual(
               "H3",
               "states compared at different indexes",
-              NODE + "divergence/DivergenceWatch.java",
+              NODE + "divergence/DivergenceDetector.java",
               "byIndex.computeIfAbsent(each.index(),",
               "byIndex.computeIfAbsent(each.index() / 100,"),
           usual(
@@ -39,13 +39,13 @@ final class MutantsOfStates {
           usual(
               "H5",
               "hash of one voter treated as that of a majority",
-              NODE + "divergence/DivergenceWatch.java",
+              NODE + "divergence/DivergenceDetector.java",
               "if (configuration.isQuorum(voter -> hash.equals(hashes.get(voter)))) {",
               "if (configuration.isQuorum(voter -> hashes.containsKey(voter))) {"),
           usual(
               "H6",
               "divergent member is reported but keeps running",
-              NODE + "divergence/DivergenceWatch.java",
-              "if (divergence.oddOnes().contains(self)) {",
-              "if (divergence.oddOnes().size() > divergence.hashes().size()) {"));
+              NODE + "divergence/DivergenceDetector.java",
+              "if (divergence.divergedMembers().contains(self)) {",
+              "if (divergence.divergedMembers().size() > divergence.hashes().size()) {"));
 }

@@ -46,7 +46,7 @@ final class MutantsOfStorage {
               "corruption truncated like a torn tail, and the node votes",
               LOG + "segments/SegmentScan.java",
               """
-              return image.hasUnreached(sectors, frame.offset(), frame.end())
+              return image.hasUnwritten(sectors, frame.offset(), frame.end())
                       ? unlessSynced(frame.offset(), new End.Torn(frame.offset(), at))
                       : new End.Damaged(at, why);\
               """,
@@ -88,7 +88,7 @@ final class MutantsOfStorage {
               "E2",
               "torn last write is fatal",
               LOG + "segments/SegmentScan.java",
-              "return image.hasUnreached(sectors, frame.offset(), frame.end())",
+              "return image.hasUnwritten(sectors, frame.offset(), frame.end())",
               "return frame.offset() < 0"),
           usual(
               "E4",

@@ -17,8 +17,8 @@ public final class MutantsOfStories {
               "Y1",
               "leader with a slow disk steps down although no other disk is faster",
               CORE + "Leader.java",
-              "if (writeHangs() && followers.anyHasFasterDisk()) {",
-              "if (writeHangs()) {"),
+              "if (isWriteStalled() && followers.anyHasFasterDisk()) {",
+              "if (isWriteStalled()) {"),
           usual(
               "Y2",
               "election times out before the votes are persisted",
@@ -35,7 +35,7 @@ public final class MutantsOfStories {
               "Y4",
               "sole voter votes for itself despite its promise",
               CORE + "Follower.java",
-              "if (state.voteWithholding().isAgainst(state.id())) {",
+              "if (state.voteWithholding().forbidsVoteFor(state.id())) {",
               "if (state.term() < 0) {"),
           usual(
               "Y5",
@@ -46,7 +46,7 @@ public final class MutantsOfStories {
           usual(
               "Y6",
               "snapshot chunks resent after a timeout",
-              "engine/node/src/main/java/dev/balsa/node/snapshots/SnapshotSending.java",
+              "engine/node/src/main/java/dev/balsa/node/snapshots/OutgoingSnapshot.java",
               "probeDue = unanswered() > 0;",
               "next = wanted.getFirst().from();"));
 

@@ -34,7 +34,8 @@ final class MutantsOfTests {
     String row() {
       String name = test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
       return "| %s | %s | %s | [%s](../../%s) `%s` |\n"
-          .formatted(mutant.id(), MutantsPage.where(mutant), mutant.what(), name, test, method);
+          .formatted(
+              mutant.id(), MutantsPage.where(mutant), mutant.description(), name, test, method);
     }
   }
 

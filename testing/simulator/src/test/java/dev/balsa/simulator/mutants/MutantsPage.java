@@ -37,12 +37,12 @@ final class MutantsPage {
 
   private MutantsPage() {}
 
-  static void write(List<MutantHunt.Caught> caught) throws IOException {
+  static void write(List<MutantSearch.Caught> caught) throws IOException {
     StringBuilder page = new StringBuilder();
     page.append(introduction());
     for (Map.Entry<String, List<Mutant>> group : Mutants.groups().entrySet()) {
       page.append("\n## ").append(group.getKey()).append("\n").append(HEAD);
-      for (MutantHunt.Caught one : caught) {
+      for (MutantSearch.Caught one : caught) {
         if (group.getValue().contains(one.mutant())) {
           page.append(row(one));
         }
@@ -51,7 +51,7 @@ final class MutantsPage {
     page.append(TESTED);
     MutantsOfTests.ALL.forEach(tested -> page.append(tested.row()));
     page.append("\n## Not planted\n\n| bug | reason |\n|---|---|\n");
-    Mutants.notPlanted().forEach((id, why) -> page.append(notPlanted(id, why)));
+    Mutants.notPlanted().forEach((id, reason) -> page.append(notPlanted(id, reason)));
     page.append("\n").append(summary(caught));
     Files.writeString(FILE, page);
   }
@@ -90,14 +90,14 @@ final class MutantsPage {
         node. To verify that the same seeds pass on unmodified code, run
         `-Dtest=MutantSeedsTest -Dbalsa.effort=long`.
         """,
-        MutantsTest.USUALLY,
-        MutantHunt.FIRST_SEED,
+        MutantsTest.DEFAULT_COUNT,
+        MutantSearch.FIRST_SEED,
         MutantSeeds.SAFETY_SECONDS,
         Mutant.SEEDS_USUAL,
         Mutant.SEEDS_HARD);
   }
 
-  private static String row(MutantHunt.Caught one) {
+  private static String row(MutantSearch.Caught one) {
     Mutant mutant = one.mutant();
     return String.format(
         Locale.ROOT,
@@ -105,7 +105,7 @@ final class MutantsPage {
         mutant.id(),
         mutant.isHard() ? "*" : "",
         where(mutant),
-        mutant.what(),
+        mutant.description(),
         one.seeds(),
         one.property(),
         one.cpuSeconds());
@@ -117,14 +117,14 @@ final class MutantsPage {
     return "[" + name.substring(name.lastIndexOf('.') + 1) + "](../../" + mutant.file() + ")";
   }
 
-  static String notPlanted(String id, String why) {
-    return "| " + id + " | " + why + " |\n";
+  static String notPlanted(String id, String reason) {
+    return "| " + id + " | " + reason + " |\n";
   }
 
-  private static String summary(List<MutantHunt.Caught> caught) {
-    List<MutantHunt.Caught> sorted = new ArrayList<>(caught);
-    sorted.sort(Comparator.comparingInt(MutantHunt.Caught::seeds));
-    MutantHunt.Caught worst = sorted.getLast();
+  private static String summary(List<MutantSearch.Caught> caught) {
+    List<MutantSearch.Caught> sorted = new ArrayList<>(caught);
+    sorted.sort(Comparator.comparingInt(MutantSearch.Caught::seeds));
+    MutantSearch.Caught worst = sorted.getLast();
     return String.format(
         Locale.ROOT,
         "All %d mutants were detected. Seeds needed: median %d, maximum (%s) %,d. "
@@ -133,7 +133,7 @@ final class MutantsPage {
         sorted.get(sorted.size() / 2).seeds(),
         worst.mutant().id(),
         worst.seeds(),
-        caught.stream().mapToDouble(MutantHunt.Caught::cpuSeconds).sum());
+        caught.stream().mapToDouble(MutantSearch.Caught::cpuSeconds).sum());
   }
 
   /** Parses the rows of the current page. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class MutantsTest {
   /** The number of mutants that run by default. */
-  static final int USUALLY = 2;
+  static final int DEFAULT_COUNT = 2;
 
   /** The maximum number of seeds that a mutant may need to be in the default sample. */
   private static final int QUICK_SEEDS = 10;
@@ -81,7 +81,7 @@ class MutantsTest {
               mutant.id(),
               mutant.isHard(),
               MutantsPage.where(mutant),
-              mutant.what(),
+              mutant.description(),
               found.seeds(),
               found.property()));
     }
@@ -94,7 +94,7 @@ class MutantsTest {
       assertThat(page).contains(tested.row());
     }
     Mutants.notPlanted()
-        .forEach((id, why) -> assertThat(page).contains(MutantsPage.notPlanted(id, why)));
+        .forEach((id, reason) -> assertThat(page).contains(MutantsPage.notPlanted(id, reason)));
   }
 
   /** Each mutant is a separate test, so that a long run stays within the test timeout. */
@@ -103,15 +103,15 @@ class MutantsTest {
   Stream<DynamicTest> detectsPlantedBugs() throws IOException {
     List<Mutant> chosen = chosen();
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
-    List<MutantHunt.Caught> detected = new ArrayList<>();
+    List<MutantSearch.Caught> detected = new ArrayList<>();
     List<DynamicTest> tests = new ArrayList<>();
     for (Mutant mutant : chosen) {
-      Future<MutantHunt.Caught> hunt = executor.submit(() -> MutantHunt.run(mutant));
+      Future<MutantSearch.Caught> hunt = executor.submit(() -> MutantSearch.run(mutant));
       tests.add(
           dynamicTest(
               mutant.id(),
               () -> {
-                MutantHunt.Caught caught = hunt.get();
+                MutantSearch.Caught caught = hunt.get();
                 System.out.println(caught);
                 assertThat(caught.property())
                     .as("%s; replay: -Dtest=MutantsTest -Dbalsa.mutants=%s", caught, mutant.id())
@@ -147,8 +147,8 @@ class MutantsTest {
                 .filter(row -> row.seeds() <= QUICK_SEEDS)
                 .map(MutantsPage.Row::id)
                 .toList());
-    Collections.shuffle(quick, new Random(Sources.number()));
-    List<Mutant> sample = named(quick.subList(0, USUALLY));
+    Collections.shuffle(quick, new Random(Sources.checksum()));
+    List<Mutant> sample = named(quick.subList(0, DEFAULT_COUNT));
     return Effort.choose(sample, sample, Mutants.all());
   }
 

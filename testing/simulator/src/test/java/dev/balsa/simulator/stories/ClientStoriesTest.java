@@ -51,7 +51,7 @@ class ClientStoriesTest {
             assertThat(s.failure(write)).isNotNull();
           }
           for (CompletableFuture<String> read : reads) {
-            s.ends(read);
+            s.awaitCompletion(read);
             assertThat(read.isCompletedExceptionally() || read.join().equals("last")).isTrue();
           }
           assertThat(s.read(old, "x")).isEqualTo("last");
@@ -115,8 +115,8 @@ class ClientStoriesTest {
           s.run(0.1);
           s.stop(leader);
           assertThat(asked).allMatch(CompletableFuture::isDone);
-          RequestException why = s.failure(asked.getFirst());
-          assertThat(why).isNotNull();
+          RequestException reason = s.failure(asked.getFirst());
+          assertThat(reason).isNotNull();
           s.join();
           s.start(leader);
         });

@@ -2,7 +2,7 @@ package dev.balsa.simulator.stories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.simulator.Bending;
+import dev.balsa.simulator.DivergenceSteps;
 import dev.balsa.simulator.Scenario;
 import org.junit.jupiter.api.Test;
 
@@ -14,12 +14,12 @@ class DivergenceStoriesTest {
   /** Writes enough for each member to compare its state with the leader's. */
   private static void writes(Scenario s) {
     for (int i = 0; i < 80; i++) {
-      s.ends(s.put(s.leader(), "y" + i, "1"));
+      s.awaitCompletion(s.put(s.leader(), "y" + i, "1"));
     }
   }
 
   private static void bend(Scenario s, long odd) {
-    Bending.bend(s, odd);
+    DivergenceSteps.diverge(s, odd);
     s.write(s.leader(), "x", "1");
     s.settle(s.others());
   }
@@ -64,7 +64,7 @@ class DivergenceStoriesTest {
         3,
         s -> {
           long leader = s.leader();
-          Bending.bend(s, leader);
+          DivergenceSteps.diverge(s, leader);
           bend(s, s.others(leader).getFirst());
           writes(s);
           s.await("reports from all three members", () -> s.times(UNDECIDED) >= 3);

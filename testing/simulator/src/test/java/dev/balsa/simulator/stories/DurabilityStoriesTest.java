@@ -52,7 +52,7 @@ class DurabilityStoriesTest {
   @ParameterizedTest
   @MethodSource("damages")
   void b44CorruptMemberNeitherLeadsNorVotes(String damage) {
-    int[] refused = {0};
+    int[] rejected = {0};
     Scenario.play(
         3,
         s -> {
@@ -68,7 +68,7 @@ class DurabilityStoriesTest {
           s.tryToStart(next);
           s.start(third);
           if (!s.isUp(next)) {
-            refused[0]++;
+            rejected[0]++;
             s.run(20);
             assertThat(s.leads(third)).as("with one vote of three").isFalse();
           }
@@ -79,15 +79,15 @@ class DurabilityStoriesTest {
             assertThat(s.read(third, "x" + i)).isEqualTo("1");
           }
         });
-    assertThat(refused[0]).as("runs that detected the corruption").isPositive();
+    assertThat(rejected[0]).as("runs that detected the corruption").isPositive();
   }
 
   /** A sole voter cannot be repaired from a peer, so it fails to start rather than lose data. */
   @ParameterizedTest
   @MethodSource("damages")
   void b44CorruptSoleVoterStaysDownOrLosesNothing(String damage) {
-    int[] refused = {0};
-    Scenario.playToItsDeath(
+    int[] rejected = {0};
+    Scenario.playWithoutLivenessCheck(
         1,
         s -> {
           s.leader();
@@ -98,7 +98,7 @@ class DurabilityStoriesTest {
           s.cutPower(1L);
           s.tryToStart(1);
           if (!s.isUp(1)) {
-            refused[0]++;
+            rejected[0]++;
             return;
           }
           s.leader();
@@ -106,7 +106,7 @@ class DurabilityStoriesTest {
             assertThat(s.read(1, "x" + i)).isEqualTo("1");
           }
         });
-    assertThat(refused[0]).as("runs that detected the corruption").isPositive();
+    assertThat(rejected[0]).as("runs that detected the corruption").isPositive();
   }
 
   /** Known bug: a torn last record was not repaired, or was treated as complete. */
@@ -139,7 +139,7 @@ class DurabilityStoriesTest {
           CompletableFuture<String> stuck = s.put(old, "x", "stuck");
           s.await("another leader", () -> s.leader() != old);
           s.write(s.leader(), "x", "1");
-          s.ends(stuck);
+          s.awaitCompletion(stuck);
           assertThat(s.times("leader stepped down, a write hangs")).isPositive();
           s.run(30);
           s.settle(s.others());

@@ -16,12 +16,12 @@ class FullDiskStoriesTest {
   private static int writeUntilFull(Scenario s, long member) {
     for (int i = 0; i < WRITES_MAX; i++) {
       CompletableFuture<String> written = s.put(member, "x" + i, LONG);
-      s.ends(written);
+      s.awaitCompletion(written);
       if (written.isCompletedExceptionally()) {
         assertThat(s.failure(written))
             .isInstanceOfSatisfying(
                 NotDone.class,
-                refused -> assertThat(refused.reason()).isEqualTo(NotDone.Reason.NO_SPACE));
+                rejected -> assertThat(rejected.reason()).isEqualTo(NotDone.Reason.NO_SPACE));
         return i;
       }
     }
@@ -57,7 +57,7 @@ class FullDiskStoriesTest {
           s.fillDisk(full);
           for (int i = 0; i < WRITES_MAX / 2; i++) {
             CompletableFuture<String> written = s.put(s.leader(), "x" + i, LONG);
-            s.ends(written);
+            s.awaitCompletion(written);
           }
           assertThat(s.leader()).isNotEqualTo(full);
           assertThat(s.times("leader stepped down, its disk is full")).isEqualTo(1);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.Consistency;
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.Leading;
-import dev.balsa.simulator.Moving;
+import dev.balsa.simulator.LeadershipSteps;
+import dev.balsa.simulator.MembershipSteps;
 import dev.balsa.simulator.Scenario;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -22,8 +22,8 @@ class LeadershipStoriesTest {
             long old = s.leader();
             long next = s.others(old).getFirst();
             s.propose(old, "x", 20);
-            CompletableFuture<String> over = Leading.transfer(s, old, next);
-            s.ends(over);
+            CompletableFuture<String> over = LeadershipSteps.transfer(s, old, next);
+            s.awaitCompletion(over);
             assertThat(over.join()).isEqualTo("" + next);
             assertThat(s.leader()).isEqualTo(next);
           }
@@ -39,14 +39,14 @@ class LeadershipStoriesTest {
           long leader = s.leader();
           long dead = s.others(leader).getFirst();
           s.kill(dead);
-          CompletableFuture<String> over = Leading.transfer(s, leader, dead);
+          CompletableFuture<String> over = LeadershipSteps.transfer(s, leader, dead);
           CompletableFuture<String> held = s.put(leader, "x", "held");
           assertThat(s.failure(over)).isInstanceOf(RequestException.Unknown.class);
-          s.ends(held);
+          s.awaitCompletion(held);
           assertThat(held.join()).isEqualTo("held");
           assertThat(s.leader()).isEqualTo(leader);
           s.run(2);
-          assertThat(s.failure(Leading.transfer(s, leader, dead)))
+          assertThat(s.failure(LeadershipSteps.transfer(s, leader, dead)))
               .isInstanceOf(RequestException.NotDone.class)
               .hasMessageContaining("has been unresponsive");
           s.start(dead);
@@ -62,7 +62,7 @@ class LeadershipStoriesTest {
           long old = s.leader();
           long next = s.others(old).getFirst();
           long third = s.others(old, next).getFirst();
-          s.ends(Leading.transfer(s, old, next));
+          s.awaitCompletion(LeadershipSteps.transfer(s, old, next));
           s.kill(third);
           s.write(next, "x", "two left");
           s.start(third);
@@ -81,12 +81,12 @@ class LeadershipStoriesTest {
         s -> {
           long old = s.leader();
           long next = s.others(old).getFirst();
-          CompletableFuture<String> over = Leading.transfer(s, old, next);
+          CompletableFuture<String> over = LeadershipSteps.transfer(s, old, next);
           CompletableFuture<String> held = s.put(old, "x", "held");
           CompletableFuture<String> passedOn = s.put(s.others(old, next).getFirst(), "y", "too");
-          s.ends(over);
-          s.ends(held);
-          s.ends(passedOn);
+          s.awaitCompletion(over);
+          s.awaitCompletion(held);
+          s.awaitCompletion(passedOn);
           assertThat(held.join() + passedOn.join()).isEqualTo("heldtoo");
         });
   }
@@ -94,33 +94,33 @@ class LeadershipStoriesTest {
   /** Known bug: a paused leader served reads on an expired lease. */
   @Test
   void pausedLeaderDoesNotUseExpiredLease() {
-    Leading.playWithLeases(
+    LeadershipSteps.playWithLeases(
         3,
         s -> {
           long old = s.leader();
           s.write(old, "x", "old");
-          assertThat(Leading.read(s, old, Consistency.LEASE, "x")).isEqualTo("old");
+          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("old");
           s.pause(old, 6);
           s.await("another leader", () -> s.leader() != old);
           s.write(s.leader(), "x", "new");
-          assertThat(Leading.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
+          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
         });
   }
 
   /** Known bug: the old leader served lease reads after a transfer. */
   @Test
   void transferRevokesLease() {
-    Leading.playWithLeases(
+    LeadershipSteps.playWithLeases(
         3,
         s -> {
           long old = s.leader();
           long next = s.others(old).getFirst();
           s.write(old, "x", "old");
           s.holdUp(next, old, 0.8);
-          var _ = Leading.transfer(s, old, next);
+          var _ = LeadershipSteps.transfer(s, old, next);
           s.await("the next leader", () -> s.leads(next));
           s.write(next, "x", "new");
-          assertThat(Leading.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
+          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
         });
   }
 
@@ -158,33 +158,34 @@ class LeadershipStoriesTest {
           assertThat(s.read(cut, "x")).isEqualTo("old");
           s.isolate(cut);
           s.write(leader, "x", "new");
-          assertThat(Leading.read(s, cut, Consistency.bounded(60_000), "x")).isEqualTo("old");
-          assertThat(Leading.read(s, cut, Consistency.LOCAL, "x")).isEqualTo("old");
-          assertThat(s.failure(Leading.get(s, cut, Consistency.bounded(1), "x")))
+          assertThat(LeadershipSteps.read(s, cut, Consistency.bounded(60_000), "x"))
+              .isEqualTo("old");
+          assertThat(LeadershipSteps.read(s, cut, Consistency.LOCAL, "x")).isEqualTo("old");
+          assertThat(s.failure(LeadershipSteps.get(s, cut, Consistency.bounded(1), "x")))
               .isInstanceOf(RequestException.NotDone.class);
           s.join();
-          assertThat(Leading.read(s, cut, Consistency.bounded(1), "x")).isEqualTo("new");
+          assertThat(LeadershipSteps.read(s, cut, Consistency.bounded(1), "x")).isEqualTo("new");
         });
   }
 
   /** Known bug: a sole voter campaigned right after a restart, during its former leader's lease. */
   @Test
   void newSoleVoterKeepsLeasePromise() {
-    Leading.playWithLeases(
+    LeadershipSteps.playWithLeases(
         2,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long voter = s.others(leader).getFirst();
           s.write(leader, "x", "old");
-          var _ = Moving.change(s, leader, members -> members.without(leader));
-          s.awaitExactly("one voter", () -> !Moving.members(s, voter).isMember(leader));
+          var _ = MembershipSteps.change(s, leader, members -> members.without(leader));
+          s.awaitExactly("one voter", () -> !MembershipSteps.members(s, voter).isMember(leader));
           s.cut(leader, voter);
           s.run(0.05);
           s.kill(voter);
           s.start(voter);
           s.write(voter, "x", "new");
 
-          CompletableFuture<String> read = Leading.get(s, leader, Consistency.LEASE, "x");
+          CompletableFuture<String> read = LeadershipSteps.get(s, leader, Consistency.LEASE, "x");
           s.run(0.1);
           assertThat(read).isNotCompleted();
           s.join();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.Moving;
+import dev.balsa.simulator.MembershipSteps;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -18,20 +18,21 @@ class MembershipStoriesTest {
    */
   @Test
   void b30CompetingChangesFormNoDisjointMajorities() {
-    Moving.play(
+    MembershipSteps.play(
         4,
         5,
         s -> {
-          long first = Moving.leader(s);
+          long first = MembershipSteps.leader(s);
           s.write(first, "x", "before");
           List<Long> rest = s.others(first, 5L);
           rest.forEach(member -> s.cut(first, member));
-          CompletableFuture<String> added = Moving.change(s, first, now -> now.withVoter(5, ""));
+          CompletableFuture<String> added =
+              MembershipSteps.change(s, first, now -> now.withVoter(5, ""));
           s.await("another leader", () -> s.leader() != first);
           long second = s.leader();
           long third = s.others(first, second, 5L).getFirst();
           long fourth = s.others(first, second, third, 5L).getFirst();
-          Moving.changed(s, now -> now.without(first));
+          MembershipSteps.changed(s, now -> now.without(first));
           s.write(s.leader(), "x", "after");
           // With the new member, those that lack the change form a majority of the first
           // configuration.
@@ -43,7 +44,7 @@ class MembershipStoriesTest {
           assertThat(s.leads(first)).isFalse();
           s.join();
           assertThat(s.read(s.leader(), "x")).isEqualTo("after");
-          assertThat(Moving.members(s, s.leader()))
+          assertThat(MembershipSteps.members(s, s.leader()))
               .isEqualTo(new Configuration(s.others(first, 5L)));
         });
   }
@@ -51,18 +52,18 @@ class MembershipStoriesTest {
   /** Known bug: a server that was removed while down caused repeated elections after restarting. */
   @Test
   void b07RestartedRemovedMemberStopsWithoutDisruption() {
-    Moving.play(
+    MembershipSteps.play(
         3,
         4,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long away = s.others(leader, 4L).getFirst();
           s.kill(away);
-          Moving.changed(s, now -> now.replacing(away, 4, ""));
+          MembershipSteps.changed(s, now -> now.replacing(away, 4, ""));
           long term = s.term(s.leader());
           s.run(3);
           s.start(away);
-          s.await("the removal notice", () -> Moving.hasLeft(s, away));
+          s.await("the removal notice", () -> MembershipSteps.hasLeft(s, away));
           s.run(10);
           assertThat(s.leader()).isEqualTo(leader);
           assertThat(s.term(leader)).isEqualTo(term);
@@ -72,12 +73,12 @@ class MembershipStoriesTest {
   /** Known bug: learners and machines waiting to be added voted or counted toward a quorum. */
   @Test
   void b07LearnersAndSparesDoNotCountTowardQuorum() {
-    Moving.play(
+    MembershipSteps.play(
         3,
         5,
         s -> {
-          Moving.changed(s, now -> now.withLearner(4, ""));
-          long leader = Moving.leader(s);
+          MembershipSteps.changed(s, now -> now.withLearner(4, ""));
+          long leader = MembershipSteps.leader(s);
           s.others(leader, 4L, 5L).forEach(s::kill);
           CompletableFuture<String> write = s.put(leader, "x", "1");
           s.run(10);
@@ -90,20 +91,21 @@ class MembershipStoriesTest {
   /** Known bug: a new voter that never caught up blocked all later changes. */
   @Test
   void laggingNewVoterDoesNotBlockLaterChanges() {
-    Moving.play(
+    MembershipSteps.play(
         3,
         5,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           s.kill(4);
-          CompletableFuture<String> waits = Moving.change(s, leader, now -> now.withVoter(4, ""));
+          CompletableFuture<String> waits =
+              MembershipSteps.change(s, leader, now -> now.withVoter(4, ""));
           s.run(5);
           assertThat(waits).isNotDone();
-          assertThat(Moving.members(s, leader).isStaging()).isTrue();
+          assertThat(MembershipSteps.members(s, leader).isStaging()).isTrue();
           s.write(leader, "x", "as ever");
-          Moving.changed(s, now -> now.without(4).withVoter(5, ""));
+          MembershipSteps.changed(s, now -> now.without(4).withVoter(5, ""));
           assertThat(s.failure(waits)).isInstanceOf(RequestException.NotDone.class);
-          assertThat(Moving.members(s, leader))
+          assertThat(MembershipSteps.members(s, leader))
               .isEqualTo(new Configuration(List.of(1L, 2L, 3L, 5L)));
         });
   }
@@ -111,15 +113,16 @@ class MembershipStoriesTest {
   /** Known bug: removing a leader under load crashed the other members. */
   @Test
   void b35RemovingLeaderUnderLoadKeepsClusterHealthy() {
-    Moving.play(
+    MembershipSteps.play(
         4,
         4,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           s.propose(leader, "x", 40);
-          CompletableFuture<String> removed = Moving.change(s, leader, now -> now.without(leader));
+          CompletableFuture<String> removed =
+              MembershipSteps.change(s, leader, now -> now.without(leader));
           s.propose(leader, "y", 40);
-          s.await("the leader to leave", () -> Moving.hasLeft(s, leader));
+          s.await("the leader to leave", () -> MembershipSteps.hasLeft(s, leader));
           assertThat(removed).isCompleted();
           s.write(s.leader(), "z", "1");
           s.settle(s.others(leader));
@@ -129,24 +132,24 @@ class MembershipStoriesTest {
   /** Known bug: a promotion lost replication progress, or a learner restarted as a voter. */
   @Test
   void b33PromotionAndDemotionSurviveRestart() {
-    Moving.playWithSnapshots(
+    MembershipSteps.playWithSnapshots(
         3,
         4,
         s -> {
           s.propose(s.leader(), "x", 40);
-          Moving.changed(s, now -> now.withLearner(4, ""));
-          Moving.changed(s, now -> now.withVoter(4, ""));
-          long demoted = Moving.leader(s);
-          Moving.changed(s, now -> now.withLearner(demoted, ""));
+          MembershipSteps.changed(s, now -> now.withLearner(4, ""));
+          MembershipSteps.changed(s, now -> now.withVoter(4, ""));
+          long demoted = MembershipSteps.leader(s);
+          MembershipSteps.changed(s, now -> now.withLearner(demoted, ""));
           s.await("another leader", () -> s.leader() != demoted);
           s.propose(s.leader(), "y", 40);
           s.settle(s.others());
           s.cutPowerOfAll();
-          Configuration members = Moving.members(s, s.leader());
+          Configuration members = MembershipSteps.members(s, s.leader());
           assertThat(members.voters()).isEqualTo(s.others(demoted));
           assertThat(members.learners()).containsExactly(demoted);
           s.settle(s.others());
-          assertThat(Moving.members(s, 4)).isEqualTo(members);
+          assertThat(MembershipSteps.members(s, 4)).isEqualTo(members);
         });
   }
 
@@ -155,20 +158,22 @@ class MembershipStoriesTest {
    */
   @Test
   void b32SnapshotFromBeforeAdditionDoesNotRemoveMember() {
-    Moving.playWithSnapshots(
+    MembershipSteps.playWithSnapshots(
         3,
         4,
         s -> {
-          long first = Moving.leader(s);
+          long first = MembershipSteps.leader(s);
           s.others(first, 4L).forEach(member -> s.cut(first, member));
-          var _ = Moving.change(s, first, now -> now.withLearner(4, ""));
-          s.await("the learner to receive a configuration", () -> !Moving.members(s, 4).isNone());
+          var _ = MembershipSteps.change(s, first, now -> now.withLearner(4, ""));
+          s.await(
+              "the learner to receive a configuration",
+              () -> !MembershipSteps.members(s, 4).isNone());
           s.cut(first, 4);
           s.await("another leader", () -> s.leader() != first);
           for (int i = 0; i < 60; i++) {
             s.write(s.leader(), "x" + i, "y".repeat(200));
           }
-          Moving.changed(s, now -> now.withLearner(4, ""));
+          MembershipSteps.changed(s, now -> now.withLearner(4, ""));
           s.settle(s.others(first));
           s.join();
           s.settle(s.others());
@@ -178,17 +183,17 @@ class MembershipStoriesTest {
   /** Known bug: the only member of one half of a joint configuration acted as a cluster of one. */
   @Test
   void b21SoleMemberOfJointHalfIsNoQuorum() {
-    Moving.play(
+    MembershipSteps.play(
         3,
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           s.isolate(leader);
           var _ =
-              Moving.change(
+              MembershipSteps.change(
                   s, leader, now -> new MembershipTarget(List.of(leader), List.of(), List.of()));
           CompletableFuture<String> write = s.put(leader, "x", "alone");
-          s.await("the change to start", () -> Moving.members(s, leader).isJoint());
+          s.await("the change to start", () -> MembershipSteps.members(s, leader).isJoint());
           assertThat(s.failure(write)).isInstanceOf(RequestException.class);
           s.kill(leader);
           s.start(leader);
@@ -197,19 +202,19 @@ class MembershipStoriesTest {
           s.write(s.leader(), "x", "together");
           s.join();
           s.settle(s.others());
-          assertThat(Moving.members(s, leader)).isEqualTo(new Configuration(s.others()));
+          assertThat(MembershipSteps.members(s, leader)).isEqualTo(new Configuration(s.others()));
         });
   }
 
   /** Known bug: learners counted toward the quorum that confirms a read. */
   @Test
   void b22LearnersConfirmNoRead() {
-    Moving.play(
+    MembershipSteps.play(
         3,
         5,
         s -> {
-          Moving.changed(s, now -> now.withLearner(4, "").withLearner(5, ""));
-          long leader = Moving.leader(s);
+          MembershipSteps.changed(s, now -> now.withLearner(4, "").withLearner(5, ""));
+          long leader = MembershipSteps.leader(s);
           s.write(leader, "x", "old");
           s.others(leader, 4L, 5L).forEach(voter -> s.cut(leader, voter));
           CompletableFuture<String> read = s.get(leader, "x");
@@ -222,11 +227,11 @@ class MembershipStoriesTest {
   /** Known bug: a deposed leader accepted a membership change, and other members then crashed. */
   @Test
   void b31ChangeOnDeposedLeaderDoesNotSplitCluster() {
-    Moving.play(
+    MembershipSteps.play(
         5,
         5,
         s -> {
-          long old = Moving.leader(s);
+          long old = MembershipSteps.leader(s);
           long friend = s.others(old).getFirst();
           List<Long> both = List.of(Math.min(old, friend), Math.max(old, friend));
           for (long other : s.others(old, friend)) {
@@ -234,9 +239,10 @@ class MembershipStoriesTest {
             s.cut(friend, other);
           }
           CompletableFuture<String> small =
-              Moving.change(s, old, now -> new MembershipTarget(both, List.of(), List.of()));
+              MembershipSteps.change(
+                  s, old, now -> new MembershipTarget(both, List.of(), List.of()));
           s.await("another leader", () -> s.leader() != old);
-          Moving.changed(s, now -> now.without(old));
+          MembershipSteps.changed(s, now -> now.without(old));
           long second = s.leader();
           s.write(second, "x", "kept");
           assertThat(s.failure(small)).isInstanceOf(RequestException.class);
@@ -247,7 +253,7 @@ class MembershipStoriesTest {
           assertThat(both).noneMatch(s::leads);
           s.start(second);
           s.join();
-          s.await("the removal notice", () -> Moving.hasLeft(s, old));
+          s.await("the removal notice", () -> MembershipSteps.hasLeft(s, old));
           assertThat(s.read(s.leader(), "x")).isEqualTo("kept");
         });
   }
@@ -255,12 +261,12 @@ class MembershipStoriesTest {
   /** Known bug: a snapshot included a pending change that was later rolled back. */
   @Test
   void b32SnapshotDuringChangeHasPreviousConfiguration() {
-    Moving.playWithSnapshots(
+    MembershipSteps.playWithSnapshots(
         3,
         4,
         s -> {
-          Moving.changed(s, now -> now.withLearner(4, ""));
-          long leader = Moving.leader(s);
+          MembershipSteps.changed(s, now -> now.withLearner(4, ""));
+          long leader = MembershipSteps.leader(s);
           List<Long> rest = s.others(leader);
           s.pauseApplier(leader, 6);
           for (int i = 0; i < 20; i++) {
@@ -272,39 +278,40 @@ class MembershipStoriesTest {
                   s.lastIndex(leader) > 20
                       && rest.stream().allMatch(m -> s.appliedIndex(m) == s.lastIndex(leader)));
           s.isolate(leader);
-          var _ = Moving.change(s, leader, now -> now.without(4));
-          s.await("the change to start", () -> !Moving.members(s, leader).isMember(4));
+          var _ = MembershipSteps.change(s, leader, now -> now.without(4));
+          s.await("the change to start", () -> !MembershipSteps.members(s, leader).isMember(4));
           s.run(8);
           s.kill(leader);
           s.start(leader);
-          assertThat(Moving.members(s, leader).isMember(4)).isFalse();
+          assertThat(MembershipSteps.members(s, leader).isMember(4)).isFalse();
           s.join();
           s.settle(s.others());
-          assertThat(Moving.members(s, leader).learners()).containsExactly(4L);
+          assertThat(MembershipSteps.members(s, leader).learners()).containsExactly(4L);
         });
   }
 
   /** Known bug: removing a candidate or a leader caused repeated elections. */
   @Test
   void b34RemovalInAnyRoleLeavesStableLeader() {
-    Moving.play(
+    MembershipSteps.play(
         5,
         5,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long away = s.others(leader).getFirst();
           s.isolate(away);
           s.run(3);
-          Moving.changed(s, now -> now.without(away));
+          MembershipSteps.changed(s, now -> now.without(away));
           long term = s.term(s.leader());
           s.join();
-          s.await("the removal notice to the candidate", () -> Moving.hasLeft(s, away));
+          s.await("the removal notice to the candidate", () -> MembershipSteps.hasLeft(s, away));
           assertThat(s.term(s.leader())).isEqualTo(term);
           s.others(leader, away).forEach(member -> s.cutOneWay(member, leader));
-          var _ = Moving.change(s, leader, now -> now.without(leader));
+          var _ = MembershipSteps.change(s, leader, now -> now.without(leader));
           s.await("another leader", () -> s.leader() != leader);
           s.join();
-          s.await("the removal notice to the former leader", () -> Moving.hasLeft(s, leader));
+          s.await(
+              "the removal notice to the former leader", () -> MembershipSteps.hasLeft(s, leader));
           s.write(s.leader(), "x", "1");
           s.settle(s.others(leader, away));
         });
@@ -313,21 +320,21 @@ class MembershipStoriesTest {
   /** Known bug: an address change promoted a learner, and a restart restored a removed member. */
   @Test
   void b36AddressChangeDoesNotPromoteAndRemovalPersists() {
-    Moving.playWithSnapshots(
+    MembershipSteps.playWithSnapshots(
         3,
         4,
         s -> {
-          Moving.changed(s, now -> now.withLearner(4, "here:1"));
-          Moving.changed(s, now -> now.at(4, "there:2"));
+          MembershipSteps.changed(s, now -> now.withLearner(4, "here:1"));
+          MembershipSteps.changed(s, now -> now.at(4, "there:2"));
           long gone = s.others(s.leader(), 4L).getFirst();
-          Moving.changed(s, now -> now.without(gone));
-          s.await("the removal notice", () -> Moving.hasLeft(s, gone));
+          MembershipSteps.changed(s, now -> now.without(gone));
+          s.await("the removal notice", () -> MembershipSteps.hasLeft(s, gone));
           s.propose(s.leader(), "x", 60);
           List<Long> rest = s.others(gone);
           s.settle(rest);
           rest.forEach(s::cutPower);
           rest.forEach(s::start);
-          Configuration members = Moving.members(s, s.leader());
+          Configuration members = MembershipSteps.members(s, s.leader());
           assertThat(members.voters()).isEqualTo(s.others(gone, 4L));
           assertThat(members.learners()).containsExactly(4L);
           assertThat(members.address(4)).isEqualTo("there:2");

@@ -35,19 +35,19 @@ class ReadStoriesTest {
         s -> {
           for (int i = 1; i <= 6; i++) {
             long old = s.leader();
-            s.ends(s.put(old, "x" + i, "old"));
+            s.awaitCompletion(s.put(old, "x" + i, "old"));
             s.pause(old, 6);
             s.await("another leader", () -> s.leader() != old);
             long next = s.leader();
             CompletableFuture<String> write = s.put(next, "x" + i, "new");
-            s.ends(write);
+            s.awaitCompletion(write);
             List<CompletableFuture<String>> reads = new ArrayList<>();
             for (int again = 0; again < 20; again++) {
               reads.add(s.get(old, "x" + i));
               s.run(0.4);
             }
             for (CompletableFuture<String> read : reads) {
-              s.ends(read);
+              s.awaitCompletion(read);
               if (!read.isCompletedExceptionally() && !write.isCompletedExceptionally()) {
                 assertThat(read.join()).isEqualTo("new");
               }
@@ -73,7 +73,7 @@ class ReadStoriesTest {
           s.run(1);
           assertThat(read).as("not confirmed by a majority").isNotDone();
           s.join();
-          s.ends(read);
+          s.awaitCompletion(read);
           assertThat(read.isCompletedExceptionally() || read.join().equals("new")).isTrue();
         });
   }
@@ -97,9 +97,9 @@ class ReadStoriesTest {
           CompletableFuture<String> read = s.get(old, "x");
           s.run(6);
           s.join();
-          s.ends(read);
+          s.awaitCompletion(read);
           assertThat(read.isCompletedExceptionally() || read.join().equals("new")).isTrue();
-          s.ends(asked);
+          s.awaitCompletion(asked);
         });
   }
 
@@ -137,7 +137,7 @@ class ReadStoriesTest {
               reads.add(s.get(1L + again % 3, "x"));
             }
             for (CompletableFuture<String> read : reads) {
-              s.ends(read);
+              s.awaitCompletion(read);
               if (!read.isCompletedExceptionally()) {
                 assertThat(read.join()).isEqualTo("" + i);
               }

@@ -3,8 +3,8 @@ package dev.balsa.simulator.stories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Configuration;
-import dev.balsa.simulator.Moving;
-import dev.balsa.simulator.Returning;
+import dev.balsa.simulator.MembershipSteps;
+import dev.balsa.simulator.RejoinSteps;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios in which members lose their data and rejoin automatically (docs/server/repair.md). */
@@ -17,23 +17,23 @@ class RejoinStoriesTest {
   /** Known bug: a wiped member continued under its old ID, and acknowledged writes were lost. */
   @Test
   void b24WipedMemberRejoinsUnderNewIdAndVotes() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long wiped = s.others(leader).getFirst();
           long third = s.others(leader, wiped).getFirst();
           s.kill(third);
           s.write(leader, "x", "on two of three");
           // The wiped member and the third would now form a majority that lacks the write.
           s.isolate(leader);
-          Returning.wipe(s, wiped);
+          RejoinSteps.wipe(s, wiped);
           s.start(third);
           s.run(20);
           assertThat(s.leads(wiped) || s.leads(third)).isFalse();
           s.join();
-          Returning.awaitVote(s, wiped);
-          assertThat(Returning.succeeds(s, wiped)).isTrue();
+          RejoinSteps.awaitVote(s, wiped);
+          assertThat(RejoinSteps.isReplaced(s, wiped)).isTrue();
           assertThat(s.read(s.leader(), "x")).isEqualTo("on two of three");
           s.kill(third);
           s.write(s.leader(), "y", "by the successor's vote");
@@ -43,17 +43,17 @@ class RejoinStoriesTest {
 
   @Test
   void corruptLogIsSetAsideAndReplicatedAgain() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           s.propose(leader, "x", 40);
           s.settle(s.others());
           long damaged = s.others(leader).getFirst();
           s.corrupt(damaged, "ZEROED_PAGE");
           s.kill(damaged);
           s.start(damaged);
-          Returning.awaitVote(s, damaged);
+          RejoinSteps.awaitVote(s, damaged);
           s.settle(s.others());
         });
   }
@@ -61,40 +61,40 @@ class RejoinStoriesTest {
   /** Known bug: the first change never completed, and the next replacement matched no member. */
   @Test
   void memberWipedAgainWhileCatchingUpRejoins() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long wiped = s.others(leader).getFirst();
           s.write(leader, "x", "1");
-          Returning.wipe(s, wiped);
-          s.await("the join request", () -> Returning.succeeds(s, wiped) && s.isUp(wiped));
+          RejoinSteps.wipe(s, wiped);
+          s.await("the join request", () -> RejoinSteps.isReplaced(s, wiped) && s.isUp(wiped));
           s.hangDisk(wiped, 30);
-          s.await("the admission", () -> Moving.members(s, s.leader()).isStaging());
+          s.await("the admission", () -> MembershipSteps.members(s, s.leader()).isStaging());
           s.run(5);
-          long first = Returning.member(s, wiped);
-          Returning.wipe(s, wiped);
-          s.await("the second join request", () -> Returning.member(s, wiped) != first);
+          long first = RejoinSteps.member(s, wiped);
+          RejoinSteps.wipe(s, wiped);
+          s.await("the second join request", () -> RejoinSteps.member(s, wiped) != first);
           s.run(CHANGE_TIMEOUTS);
-          Returning.awaitVote(s, wiped);
-          Configuration now = Moving.members(s, s.leader());
+          RejoinSteps.awaitVote(s, wiped);
+          Configuration now = MembershipSteps.members(s, s.leader());
           assertThat(now.voters()).hasSize(3).doesNotContain(first);
         });
   }
 
   @Test
   void runningMemberIsNeverReplaced() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
-          Configuration before = Moving.members(s, leader);
+          long leader = MembershipSteps.leader(s);
+          Configuration before = MembershipSteps.members(s, leader);
           for (int i = 0; i < 20; i++) {
-            s.others(leader).forEach(number -> Returning.knocksByMistake(s, number, leader));
+            s.others(leader).forEach(number -> RejoinSteps.joinByMistake(s, number, leader));
             s.run(1);
           }
-          assertThat(Returning.sentAway(s)).isEqualTo(40);
-          assertThat(Moving.members(s, leader)).isEqualTo(before);
+          assertThat(RejoinSteps.rejectedJoins(s)).isEqualTo(40);
+          assertThat(MembershipSteps.members(s, leader)).isEqualTo(before);
         });
   }
 
@@ -103,22 +103,22 @@ class RejoinStoriesTest {
    */
   @Test
   void detectsLostEntriesFromLeadersMatchIndex() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long old = s.others(leader).getFirst();
           s.write(leader, "x", "before");
           s.settle(s.others());
-          Returning.putBack(
+          RejoinSteps.putBack(
               s,
               old,
               () -> {
                 s.write(leader, "x", "after");
                 s.settle(s.others());
               });
-          s.await("the loss to be detected", () -> Returning.succeeds(s, old));
-          Returning.awaitVote(s, old);
+          s.await("the loss to be detected", () -> RejoinSteps.isReplaced(s, old));
+          RejoinSteps.awaitVote(s, old);
           assertThat(s.leader()).isEqualTo(leader);
           s.settle(s.others());
         });
@@ -129,16 +129,16 @@ class RejoinStoriesTest {
    */
   @Test
   void voteAfterRollbackLosesNoCommittedEntry() {
-    Returning.play(
+    RejoinSteps.play(
         3,
         s -> {
-          long leader = Moving.leader(s);
+          long leader = MembershipSteps.leader(s);
           long old = s.others(leader).getFirst();
           long behind = s.others(leader, old).getFirst();
           s.settle(s.others());
           s.hangDisk(behind, 20);
-          Returning.putBack(s, old, () -> s.write(leader, "x", "on two of three"));
-          s.await("the loss to be detected", () -> Returning.succeeds(s, old));
+          RejoinSteps.putBack(s, old, () -> s.write(leader, "x", "on two of three"));
+          s.await("the loss to be detected", () -> RejoinSteps.isReplaced(s, old));
           s.cutPower(leader, behind);
           s.start(behind);
           s.run(20);

@@ -71,7 +71,7 @@ class ReplicationStoriesTest {
             asked.add(s.put(s.leader(), "x", "" + i));
             s.run(0.05);
           }
-          asked.forEach(s::ends);
+          asked.forEach(s::awaitCompletion);
         });
   }
 
@@ -149,24 +149,24 @@ class ReplicationStoriesTest {
         3,
         s -> {
           long leader = s.leader();
-          int refused = 0;
+          int rejected = 0;
           for (int bytes = Scenario.COMMAND_BYTES_MAX - 60;
               bytes <= Scenario.COMMAND_BYTES_MAX;
               bytes += 4) {
-            CompletableFuture<String> answer = s.put(leader, "x", "v".repeat(bytes));
-            s.ends(answer);
-            if (answer.isCompletedExceptionally()) {
-              refused++;
-              assertThat(s.failure(answer))
+            CompletableFuture<String> response = s.put(leader, "x", "v".repeat(bytes));
+            s.awaitCompletion(response);
+            if (response.isCompletedExceptionally()) {
+              rejected++;
+              assertThat(s.failure(response))
                   .isInstanceOfSatisfying(
                       NotDone.class,
                       e -> assertThat(e.reason()).isEqualTo(NotDone.Reason.TOO_LARGE));
             } else {
-              assertThat(refused).isZero();
+              assertThat(rejected).isZero();
               assertThat(s.read(leader, "x")).hasSize(bytes);
             }
           }
-          assertThat(refused).isBetween(1, 15);
+          assertThat(rejected).isBetween(1, 15);
           s.propose(leader, "y", 200);
           s.write(leader, "x", "last");
           s.settle(s.others());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SafeByDefaultTest {
   @Test
   void acknowledgedWriteSurvivesPowerFailureOfAllMachines() {
-    Scenario.playAsShipped(
+    Scenario.playWithDefaults(
         3,
         s -> {
           for (int i = 0; i < 5; i++) {
@@ -27,7 +27,7 @@ class SafeByDefaultTest {
 
   @Test
   void acknowledgedWriteOfSoleMemberSurvivesPowerFailure() {
-    Scenario.playAsShipped(
+    Scenario.playWithDefaults(
         1,
         s -> {
           s.leader();
@@ -43,7 +43,7 @@ class SafeByDefaultTest {
   /** The invariant checker verifies that no server votes twice in a term, even across restarts. */
   @Test
   void voteSurvivesPowerFailureDuringElection() {
-    Scenario.playAsShipped(
+    Scenario.playWithDefaults(
         3,
         s -> {
           for (int i = 0; i < 10; i++) {
@@ -61,7 +61,7 @@ class SafeByDefaultTest {
 
   @Test
   void readsAreLinearizableByDefault() {
-    Scenario.playAsShipped(
+    Scenario.playWithDefaults(
         3,
         s -> {
           long old = s.leader();

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** Client sessions: each command is applied once (dissertation §6.3). */
 class SessionStoriesTest {
-  private static final SessionLimits LIMITS = SessionLimits.STANDARD.withTimeout(3000);
+  private static final SessionLimits LIMITS = SessionLimits.DEFAULT.withTimeout(3000);
 
   private static void append(Scenario s, ScenarioSession session, String value) {
-    CompletableFuture<String> answer = session.append(value);
-    s.ends(answer);
-    assertThat(answer).isCompletedWithValue(value);
+    CompletableFuture<String> response = session.append(value);
+    s.awaitCompletion(response);
+    assertThat(response).isCompletedWithValue(value);
   }
 
   /** Known bug: a leader failed before responding, and the client's retry was applied again. */
@@ -38,7 +38,7 @@ class SessionStoriesTest {
           s.isolate(old);
           s.await("another leader", () -> s.leader() != old);
           session.turnTo(s.leader());
-          s.ends(second);
+          s.awaitCompletion(second);
           assertThat(second).isCompletedWithValue("b");
           append(s, session, "c");
           assertThat(session.list()).containsExactly("a", "b", "c");
@@ -73,7 +73,7 @@ class SessionStoriesTest {
           away.silent(false);
           CompletableFuture<String> next = away.append("e");
           assertThat(s.failure(doubtful)).isInstanceOf(RequestException.Unknown.class);
-          s.ends(next);
+          s.awaitCompletion(next);
           assertThat(next).isCompletedWithValue("e");
           append(s, other, "f");
           assertThat(other.list()).containsExactly("a", "b", "c", "d", "e", "f");

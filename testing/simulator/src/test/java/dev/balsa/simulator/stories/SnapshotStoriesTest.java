@@ -133,8 +133,8 @@ class SnapshotStoriesTest {
         s -> {
           writeMuch(s, 20);
           for (int i = 0; i < 40; i++) {
-            CompletableFuture<String> answer = s.put(s.leader(), "x" + i % 5, "v".repeat(1800));
-            while (!answer.isDone()) {
+            CompletableFuture<String> response = s.put(s.leader(), "x" + i % 5, "v".repeat(1800));
+            while (!response.isDone()) {
               // Use small steps, or the snapshot triggered by the write completes before the crash.
               s.run(0.0002);
             }

@@ -1,10 +1,10 @@
 package dev.balsa.simulator.stories;
 
-import static dev.balsa.simulator.Witnessing.WITNESS;
+import static dev.balsa.simulator.WitnessSteps.WITNESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.RequestException;
-import dev.balsa.simulator.Witnessing;
+import dev.balsa.simulator.WitnessSteps;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for two full members and a witness. */
@@ -12,8 +12,8 @@ class WitnessStoriesTest {
   /** Known bug: an acknowledged write was lost because the witness stored no entries. */
   @Test
   void writeCommittedWithWitnessSurvivesLeaderLoss() {
-    Witnessing.play(s -> {
-      long first = Witnessing.leader(s);
+    WitnessSteps.play(s -> {
+      long first = WitnessSteps.leader(s);
       long second = s.others(first, WITNESS).getFirst();
       s.kill(second);
       s.write(first, "x", "two of three");
@@ -21,7 +21,7 @@ class WitnessStoriesTest {
       s.start(second);
       assertThat(s.leader()).isEqualTo(WITNESS);
       assertThat(s.read(second, "x")).isEqualTo("two of three");
-      assertThat(Witnessing.leader(s)).isEqualTo(second);
+      assertThat(WitnessSteps.leader(s)).isEqualTo(second);
       s.write(second, "x", "and on");
     });
   }
@@ -29,8 +29,8 @@ class WitnessStoriesTest {
   /** Known bug: a witness served reads although it has no state. */
   @Test
   void witnessRejectsReadsAndWrites() {
-    Witnessing.play(s -> {
-      s.write(Witnessing.leader(s), "x", "there");
+    WitnessSteps.play(s -> {
+      s.write(WitnessSteps.leader(s), "x", "there");
       assertThat(s.failure(s.get(WITNESS, "x")))
           .isInstanceOf(RequestException.NotDone.class)
           .hasMessageContaining("is a witness");
@@ -41,12 +41,12 @@ class WitnessStoriesTest {
   /** Known bug: the log of a member that takes no snapshots grew until the disk was full. */
   @Test
   void witnessCompactsLogWithSnapshotsFromPeers() {
-    Witnessing.play(s -> {
-      long leader = Witnessing.leader(s);
+    WitnessSteps.play(s -> {
+      long leader = WitnessSteps.leader(s);
       long other = s.others(leader, WITNESS).getFirst();
       s.kill(other);
       s.propose(leader, "x", 100);
-      s.await("a snapshot", () -> Witnessing.snapshotIndex(s) > 0);
+      s.await("a snapshot", () -> WitnessSteps.snapshotIndex(s) > 0);
       s.cutPower(WITNESS);
       s.start(WITNESS);
       s.write(leader, "x", "after its restart");
@@ -60,12 +60,12 @@ class WitnessStoriesTest {
   /** Known bug: a restarted member received a missing or empty snapshot from the witness. */
   @Test
   void witnessForwardsReceivedSnapshot() {
-    Witnessing.play(s -> {
-      long first = Witnessing.leader(s);
+    WitnessSteps.play(s -> {
+      long first = WitnessSteps.leader(s);
       long second = s.others(first, WITNESS).getFirst();
       s.kill(second);
       s.propose(first, "x", 100);
-      s.await("a snapshot", () -> Witnessing.snapshotIndex(s) > 0);
+      s.await("a snapshot", () -> WitnessSteps.snapshotIndex(s) > 0);
       s.write(first, "x", "last");
       s.cutPower(first);
       s.start(second);

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @QuickTest
 class DataSeedsTest {
   /** Checks that calls receive consecutive sequence numbers, starting at 1. */
-  private static final class Places {
+  private static final class Sequence {
     private final TreeSet<Long> answered = new TreeSet<>(Set.of(0L));
     private long begun;
 
@@ -70,8 +70,8 @@ class DataSeedsTest {
   @MethodSource(RecipeRun.SEEDS)
   void counterLatchAndIds(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Places sums = new Places();
-      Places counts = new Places();
+      Sequence sums = new Sequence();
+      Sequence counts = new Sequence();
       Set<Long> ids = new HashSet<>();
       run.play(program -> {
         switch (run.random.nextInt(3)) {
@@ -89,7 +89,7 @@ class DataSeedsTest {
   @MethodSource(RecipeRun.SEEDS)
   void transactions(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Places places = new Places();
+      Sequence places = new Sequence();
       AtomicLong names = new AtomicLong();
       run.play(program ->
           places.take(() -> {

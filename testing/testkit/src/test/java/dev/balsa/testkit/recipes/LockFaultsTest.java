@@ -52,13 +52,13 @@ class LockFaultsTest {
 
   /** Writes directly to the store, as an external client would. */
   static void write(TestCluster cluster, Request request) {
-    var answer =
+    var response =
         cluster
             .member(cluster.leader())
             .raftNode()
-            .propose(Commands.encode(request, StoreLimits.STANDARD));
+            .propose(Commands.encode(request, StoreLimits.DEFAULT));
     cluster.advance(ofMillis(200));
-    assertThat(Commands.decodeResponse(answer.resultNow())).isNotInstanceOf(ErrorResponse.class);
+    assertThat(Commands.decodeResponse(response.resultNow())).isNotInstanceOf(ErrorResponse.class);
   }
 
   @Test
@@ -191,7 +191,7 @@ class LockFaultsTest {
   /** Creates a cluster whose leases outlast the test's outages, so expiry cannot cause cleanup. */
   static TestCluster withLongLeases() {
     return new TestCluster(
-        3, 1, cluster -> cluster.settings(MemberSettings.STANDARD.withLeaseSeconds(600)));
+        3, 1, cluster -> cluster.settings(MemberSettings.DEFAULT.withLeaseSeconds(600)));
   }
 
   @Test
@@ -245,7 +245,7 @@ class LockFaultsTest {
 
   @Test
   void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
-    MemberSettings small = MemberSettings.STANDARD.with(StoreLimits.STANDARD.withStoreBytes(8192));
+    MemberSettings small = MemberSettings.DEFAULT.with(StoreLimits.DEFAULT.withStoreBytes(8192));
     try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
       Balsa member = cluster.member(1);
       Hold hold = member.lock("l").acquire();

@@ -136,8 +136,8 @@ public final class BboltReader {
         .order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private DamagedBackupException damaged(String why) {
-    return new DamagedBackupException(path, why);
+  private DamagedBackupException damaged(String reason) {
+    return new DamagedBackupException(path, reason);
   }
 
   /** One traversal of a bucket's tree. */

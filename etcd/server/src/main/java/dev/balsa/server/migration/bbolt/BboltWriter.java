@@ -50,7 +50,7 @@ public final class BboltWriter {
     }
   }
 
-  private interface NodeMaker {
+  private interface NodeFactory {
     Node make(long page, int pages, int from, int to);
   }
 
@@ -114,7 +114,7 @@ public final class BboltWriter {
   /**
    * Splits elements into nodes. A new node starts when the next element would need another page.
    */
-  private List<Node> planLevel(int count, IntUnaryOperator dataBytes, NodeMaker maker) {
+  private List<Node> planLevel(int count, IntUnaryOperator dataBytes, NodeFactory maker) {
     List<Node> level = new ArrayList<>();
     int to = 0;
     do {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BboltTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static Map<Bytes, Bytes> pairs(int count, int keyBytes, int valueBytesMax) {
     Random random = new Random(count);
@@ -46,7 +46,7 @@ class BboltTest {
   }
 
   private Map<Bytes, Bytes> read(byte[] bytes) throws IOException {
-    Path path = Files.write(folder.resolve("db"), bytes);
+    Path path = Files.write(directory.resolve("db"), bytes);
     Map<Bytes, Bytes> pairs = new TreeMap<>();
     try (FileChannel file = FileChannel.open(path)) {
       new BboltReader(path, file).forEach("key", pairs::put);
@@ -82,7 +82,7 @@ class BboltTest {
   @Test
   void corruptNodesThrowOnlyDamagedBackupException() throws IOException {
     byte[] whole = write(pairs(80, 8, 100));
-    int refused = 0;
+    int rejected = 0;
     for (int page = 3 * 4096; page < whole.length; page += 4096) {
       for (int at = page; at < page + 48; at++) {
         for (int bits : new int[] {2, 0x80}) {
@@ -91,11 +91,11 @@ class BboltTest {
           try {
             read(file);
           } catch (DamagedBackupException e) {
-            refused++;
+            rejected++;
           }
         }
       }
     }
-    assertThat(refused).isGreaterThan(200);
+    assertThat(rejected).isGreaterThan(200);
   }
 }

@@ -1,0 +1,103 @@
+package dev.balsa.cli.files;
+
+import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.output.Faq;
+import dev.balsa.lab.LabNodeArguments;
+import dev.balsa.lab.mirror.DirectorySettings;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.log.directory.FileFormats;
+import dev.balsa.log.listing.LogItem;
+import dev.balsa.log.listing.LogScanner;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Options that select a log. */
+@SuppressWarnings("NullAway.Init")
+final class LogDirectory {
+  @ArgGroup(multiplicity = "1")
+  private Selection selection;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "FOLDER",
+      description = "With --node, the lab's working directory (default: as for 'balsa node').")
+  private @Nullable Path directory;
+
+  /** Mutually exclusive ways to select the directory. */
+  @SuppressWarnings("NullAway.Init")
+  private static final class Selection {
+    @Parameters(paramLabel = "DIR", description = "Data directory of a member.")
+    private @Nullable Path directory;
+
+    @Option(
+        names = "--node",
+        paramLabel = "K",
+        description = "Number of a lab node, instead of DIR.")
+    private int node;
+  }
+
+  Path directory() {
+    Path named = selection.directory;
+    if (named != null) {
+      return named;
+    }
+    if (selection.node < 1 || selection.node > Layout.SIZE_MAX) {
+      throw new IllegalArgumentException(
+          "there is no node "
+              + selection.node
+              + "; node numbers range from 1 to "
+              + Layout.SIZE_MAX);
+    }
+    return DirectorySettings.DEFAULT
+        .layout(LabNodeArguments.chosenDirectory(directory))
+        .store(selection.node);
+  }
+
+  /** Returns a scanner for the log, or fails if the directory contains no log. */
+  LogScanner scanner() throws IOException {
+    Path directory = directory();
+    if (!Files.isDirectory(directory)) {
+      throw new Failure(
+          ExitCode.USAGE,
+          Faq.NO_LOG,
+          "There is no directory "
+              + directory
+              + ". Specify a member's data directory, or --node K.",
+          null);
+    }
+    FileFormats.check(directory);
+    LogScanner scanner = LogScanner.of(directory);
+    if (scanner.verify().segments() == 0) {
+      throw new Failure(
+          ExitCode.USAGE,
+          Faq.NO_LOG,
+          "There is no log in " + directory + ". Specify a member's data directory, or --node K.",
+          null);
+    }
+    return scanner;
+  }
+
+  Failure damaged(LogItem.Damage damage) {
+    return new Failure(
+        ExitCode.DAMAGED,
+        "The log in "
+            + directory()
+            + " is corrupt: "
+            + damage.file()
+            + " at byte "
+            + damage.offset()
+            + ", starting at entry "
+            + damage.index()
+            + ": "
+            + damage.reason()
+            + ". Do not modify the directory. If other members are healthy, move it "
+            + "aside and rejoin as a new member; if this is the only member, restore a "
+            + "backup.");
+  }
+}

@@ -1,0 +1,36 @@
+package dev.balsa.core;
+
+/** The reason why a server rejected a request. A rejected request has no effect. */
+public enum Rejection {
+  /** This server is not the leader. */
+  NOT_LEADER,
+  /** The server lost leadership before a majority confirmed the read. */
+  LEADERSHIP_LOST,
+  /** A command or configuration is larger than {@link Settings#commandBytesMax()}. */
+  TOO_LARGE,
+  /** There are too many uncommitted bytes or pending reads. Retry later. */
+  OVERLOADED,
+  /** The disk is full on this server or on a majority. Retry when space is available. */
+  NO_SPACE,
+  /** The leader cannot change the membership until it has committed an entry from its term. */
+  NOT_READY,
+  /** Another membership change is in progress. Retry later. */
+  CHANGE_IN_PROGRESS,
+  /** The cluster already has the requested membership. */
+  NO_CHANGE,
+  /** Fewer than a majority of the new voters have responded within an election timeout. */
+  WOULD_LOSE_QUORUM,
+  /**
+   * A leadership transfer is in progress. Retry on the new leader, or on this one if the transfer
+   * fails.
+   */
+  HANDING_OVER,
+  /** The transfer target is not a voter, or is already the leader. */
+  NO_SUCH_TARGET,
+  /** The transfer target has not responded within an election timeout. */
+  TARGET_SILENT,
+  /** Leases are disabled: {@link Settings#leaseDriftPermille()} is 0. */
+  LEASES_OFF,
+  /** This server's state machine could not decode the command. */
+  UNREADABLE
+}

@@ -1,0 +1,187 @@
+package dev.balsa.log.directory;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.ConfigurationAt;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.LogId;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.directory.DataDirectoryException.Problem;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.listing.LogItem;
+import dev.balsa.log.listing.LogScanner;
+import dev.balsa.log.segments.LogWalk;
+import dev.balsa.log.segments.SegmentHeader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only summary of the data directory of a stopped member.
+ *
+ * @param identity the member's identity as of its last start
+ * @param members the latest configuration; has no voters if the member never joined a cluster
+ * @param startedWith the members and addresses configured at the last start
+ * @param lastIndex the last index of the log, or 0 if it is empty
+ * @param lastTerm the term of the last entry
+ * @param hardState the term and vote
+ * @param snapshot the latest snapshot, or null if there is none
+ * @param lastWrite the modification time of the latest segment
+ */
+public record DirectorySummary(
+    Identity identity,
+    Configuration members,
+    List<Address> startedWith,
+    long lastIndex,
+    long lastTerm,
+    HardState hardState,
+    @Nullable SnapshotMeta snapshot,
+    Instant lastWrite) {
+  /** Makes a defensive copy of the list. */
+  public DirectorySummary {
+    startedWith = List.copyOf(startedWith);
+  }
+
+  /**
+   * Reads a data directory.
+   *
+   * @param memberId the member number
+   * @throws DataDirectoryException if the directory contains no member data, or for the same
+   *     reasons as {@link DataDirectory#open}
+   * @throws DamagedLogException if the log is corrupt
+   * @throws IOException if a file cannot be read
+   */
+  public static DirectorySummary at(Path directory, long clusterId, long memberId)
+      throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw new DataDirectoryException(directory, new Problem.Empty());
+    }
+    FileFormats.check(directory);
+    DirectoryLock.rejectIfHeld(directory);
+    FileDisk disk = FileDisk.at(directory.toRealPath());
+    IdentitySlot slot = IdentityFile.peek(disk, directory, clusterId, memberId);
+    List<Long> segments = LogWalk.ids(disk.list());
+    if (slot == null || segments.isEmpty()) {
+      throw new DataDirectoryException(directory, new Problem.Empty());
+    }
+    return read(directory, slot, segments.getLast());
+  }
+
+  /**
+   * Returns the addresses of the voters according to a copy of a member's log, or an empty list if
+   * the member's identity is lost.
+   *
+   * @param directory the member's data directory; the member may be running
+   */
+  public static List<String> voterAddresses(Path directory, Path copy) throws IOException {
+    IdentitySlot slot;
+    try {
+      slot = IdentityFile.peek(FileDisk.at(directory), directory);
+    } catch (DataDirectoryException lost) {
+      return List.of();
+    }
+    if (slot == null) {
+      return List.of();
+    }
+    DirectorySummary look = read(copy, slot, LogWalk.ids(FileDisk.at(copy).list()).getLast());
+    return look.members().voters().stream().map(look::address).filter(a -> !a.isEmpty()).toList();
+  }
+
+  private static DirectorySummary read(Path directory, IdentitySlot slot, long lastSegment)
+      throws IOException {
+    Listing log = new Listing(slot.initialVoters());
+    LogScanner.of(directory).cat(log::add);
+    LogItem.Damage damage = log.damage;
+    if (damage != null) {
+      throw new DamagedLogException(
+          damage.file(), damage.offset(), damage.index(), damage.reason());
+    }
+    Path newest = directory.resolve(SegmentHeader.fileName(lastSegment));
+    return new DirectorySummary(
+        slot.identity(),
+        log.configurations.getLast().configuration(),
+        slot.startedWith(),
+        log.last.index(),
+        log.last.term(),
+        log.hardState,
+        log.snapshot,
+        Files.getLastModifiedTime(newest).toInstant());
+  }
+
+  /**
+   * Returns a member's address from the log, falling back to the settings of the last start.
+   * Returns an empty string if it is unknown.
+   */
+  public String address(long member) {
+    String written = members.address(member);
+    if (!written.isEmpty()) {
+      return written;
+    }
+    return startedWith.stream()
+        .filter(each -> MemberId.isSameNumber(each.member(), member))
+        .map(Address::address)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Accumulates the state that results from replaying the log items. */
+  private static final class Listing {
+    private final List<ConfigurationAt> configurations = new ArrayList<>();
+    private LogId last = LogId.ORIGIN;
+    private HardState hardState = HardState.INITIAL;
+    private @Nullable SnapshotMeta snapshot;
+    private LogItem.@Nullable Damage damage;
+
+    Listing(List<Long> initialVoters) {
+      configurations.add(
+          new ConfigurationAt(
+              0, new Configuration(initialVoters, List.of(), List.of(), List.of(), List.of())));
+    }
+
+    void add(LogItem item) {
+      switch (item) {
+        case LogItem.SegmentStart segment -> {
+          hardState = segment.hardState();
+          begin(segment.start(), false);
+        }
+        case LogItem.HardStateChanged changed -> hardState = changed.hardState();
+        case LogItem.StartMoved moved -> begin(moved.start(), moved.resets());
+        case LogItem.EntryAppended appended -> {
+          long index = appended.entry().index();
+          configurations.removeIf(each -> each.index() >= index);
+          if (appended.entry().kind() == EntryKind.CONFIGURATION) {
+            configurations.add(new ConfigurationAt(index, appended.entry().configuration()));
+          }
+          last = new LogId(index, appended.entry().term());
+        }
+        case LogItem.SnapshotFound found -> {
+          snapshot = found.meta();
+          if (found.meta().index() >= configurations.getLast().index()) {
+            configurations.add(
+                new ConfigurationAt(found.meta().index(), found.meta().configuration()));
+          }
+        }
+        case LogItem.Damage found -> damage = damage == null ? found : damage;
+        case LogItem.UnusableSnapshot useless -> {}
+        case LogItem.SegmentEnd end -> {}
+        case LogItem.TornTail torn -> {}
+      }
+    }
+
+    /** Moves the start of the log past the given entry. */
+    private void begin(LogId start, boolean resets) {
+      if (resets) {
+        configurations.removeIf(each -> each.index() > start.index());
+      }
+      if (resets || start.index() > last.index()) {
+        last = start;
+      }
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package dev.balsa.node.snapshots;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.disk.ByteRange;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.Transport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a snapshot to one follower (§7): first the list of its parts, then the chunks that the
+ * follower lacks, in order. Several chunks may be in flight.
+ *
+ * <p>A missing response does not mean that chunks were lost, since they may be queued on a slow
+ * link. A timeout therefore only triggers a one-byte probe, which queues behind them. Chunks are
+ * resent when the response to the last message shows that they are missing.
+ */
+final class OutgoingSnapshot {
+  private final long to;
+  private final long term;
+  private final SnapshotReader reader;
+  private final SnapshotMeta meta;
+  private final long sizeBytes;
+  private final SnapshotLimits.Sending limits;
+  private final Transport transport;
+  private final long outlineBytes;
+  private List<ByteRange> wanted;
+  private boolean hasResponded;
+  private boolean awaiting;
+  private boolean probeDue;
+  private long present;
+  private long next;
+  private long progressNanos;
+  private long sentNanos;
+
+  /** Starts a transfer. */
+  OutgoingSnapshot(
+      long to,
+      long term,
+      SnapshotReader reader,
+      SnapshotLimits.Sending limits,
+      Transport transport,
+      long nowNanos)
+      throws IOException {
+    this.to = to;
+    this.term = term;
+    this.reader = reader;
+    this.meta = reader.meta();
+    this.sizeBytes = reader.sizeBytes();
+    this.outlineBytes = reader.outlineBytes();
+    this.wanted = List.of(new ByteRange(0, outlineBytes));
+    this.limits = limits;
+    this.transport = transport;
+    this.progressNanos = nowNanos;
+    this.sentNanos = nowNanos;
+  }
+
+  long to() {
+    return to;
+  }
+
+  SnapshotMeta meta() {
+    return meta;
+  }
+
+  /**
+   * Handles the follower's response. Chunks that the follower has from an earlier attempt or
+   * another snapshot are skipped.
+   */
+  void handleResponse(PeerMessage.SnapshotChunkResponse response, long nowNanos) {
+    List<ByteRange> ranges = response.wanted();
+    boolean fits = ranges.isEmpty() || ranges.getLast().to() <= sizeBytes;
+    if (!fits || response.presentBytes() > sizeBytes) {
+      return;
+    }
+    hasResponded = true;
+    awaiting = false;
+    probeDue = false;
+    sentNanos = nowNanos;
+    if (response.presentBytes() < present) {
+      return;
+    }
+    // Until the follower has the complete outline, it cannot determine which chunks it needs.
+    boolean begins = !ranges.isEmpty() && ranges.getFirst().from() < outlineBytes;
+    wanted = begins ? List.of(new ByteRange(ranges.getFirst().from(), outlineBytes)) : ranges;
+    if (response.presentBytes() > present) {
+      present = response.presentBytes();
+      progressNanos = nowNanos;
+    }
+    if (response.chunkEnd() == next && !wanted.isEmpty()) {
+      next = Math.min(next, wanted.getFirst().from());
+    }
+  }
+
+  /** Probes the follower if its response is overdue. */
+  void probeIfOverdue(long nowNanos) {
+    if (nowNanos - sentNanos >= resendNanos()) {
+      if (wanted.isEmpty()) {
+        // The response to any chunk lists the chunks that are still missing.
+        wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
+        next = 0;
+      }
+      probeDue = unacknowledgedBytes() > 0;
+      sentNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Returns whether a chunk may be sent now. Only one chunk is sent before the first response,
+   * which reports what the follower already has.
+   */
+  boolean canSend() {
+    long chunks = hasResponded ? limits.chunksInFlight() : 1;
+    return probeDue
+        || (nextRange() != null && unacknowledgedBytes() < limits.chunkBytes() * chunks);
+  }
+
+  private @Nullable ByteRange nextRange() {
+    for (ByteRange range : wanted) {
+      if (next < range.to()) {
+        long from = Math.max(next, range.from());
+        return new ByteRange(from, Math.min(range.to(), from + limits.chunkBytes()));
+      }
+    }
+    return null;
+  }
+
+  /** Returns the number of unacknowledged bytes. */
+  private long unacknowledgedBytes() {
+    long bytes = 0;
+    for (ByteRange range : wanted) {
+      bytes += Math.max(0, Math.min(next, range.to()) - range.from());
+    }
+    return bytes;
+  }
+
+  /**
+   * Sends the next chunk. Requires {@link #canSend}.
+   *
+   * @return the length of the chunk in bytes
+   * @throws IOException if the snapshot cannot be read or is corrupt
+   */
+  int send(long nowNanos) throws IOException {
+    ByteRange range =
+        probeDue ? new ByteRange(next - 1, next) : Objects.requireNonNull(nextRange());
+    probeDue = false;
+    ByteBuffer chunk = ByteBuffer.allocate((int) (range.to() - range.from()));
+    if (reader.read(range.from(), chunk) < chunk.capacity()) {
+      throw new IOException("the snapshot of entry " + meta.index() + " has been truncated");
+    }
+    transport.send(
+        to,
+        new PeerMessage.SnapshotChunk(
+            term, meta, sizeBytes, range.from(), Bytes.wrap(chunk.array())));
+    next = range.to();
+    awaiting = true;
+    sentNanos = nowNanos;
+    return chunk.capacity();
+  }
+
+  /**
+   * Called when the rate limit delays this transfer, so that the delay does not count as a stall.
+   */
+  void throttled(long nowNanos) {
+    if (canSend() && !awaiting) {
+      progressNanos = nowNanos;
+      sentNanos = nowNanos;
+    }
+  }
+
+  /** Returns whether the transfer has made no progress within the stall timeout. */
+  boolean hasStalled(long nowNanos) {
+    return nowNanos - progressNanos >= stallNanos();
+  }
+
+  long deadlineNanos() {
+    return Math.min(sentNanos + resendNanos(), progressNanos + stallNanos());
+  }
+
+  private long resendNanos() {
+    return limits.resendMillis() * 1_000_000L;
+  }
+
+  private long stallNanos() {
+    return limits.stallMillis() * 1_000_000L;
+  }
+
+  void close() throws IOException {
+    reader.close();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.balsa.node.turns;
+
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.node.RequestException;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.node.turns.Request.Proposal;
+import dev.balsa.node.turns.Request.Query;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message for the applier. A {@link Query} is sent directly if the applier may be able to serve
+ * it locally.
+ */
+public sealed interface ApplierMessage
+    permits ApplierMessage.Appended,
+        ApplierMessage.Committed,
+        ApplierMessage.Restore,
+        ApplierMessage.Ready,
+        ApplierMessage.Failed,
+        ApplierMessage.Succeeded,
+        Request {
+  /** Completes the requests in this message, because the applier has stopped. */
+  void drop(String reason);
+
+  /**
+   * Proposals were appended, locally or by the leader that they were forwarded to.
+   *
+   * @param firstIndex the index of the first proposal; the others follow consecutively
+   * @param proposals the proposals, with null for each that has already completed
+   */
+  record Appended(long firstIndex, long term, List<@Nullable Proposal> proposals)
+      implements ApplierMessage {
+    @Override
+    public void drop(String reason) {
+      Unknown cause = RequestErrors.stoppedAfterAppend(reason);
+      proposals.stream().filter(Objects::nonNull).forEach(proposal -> proposal.fail(cause));
+    }
+  }
+
+  /** The entries up to an index are committed. */
+  record Committed(long index) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /** A durable snapshot must replace the state before the next entry is applied. */
+  record Restore(SnapshotMeta meta) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /** The read index of a batch of reads was confirmed. They may run once it is applied. */
+  record Ready(long readIndex, List<Query<?>> queries) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {
+      NotDone cause = RequestErrors.stopped(reason);
+      queries.forEach(query -> query.fail(cause));
+    }
+  }
+
+  /** A request succeeded without involving the state machine. */
+  record Succeeded<T>(Request<T> request, T result) implements ApplierMessage {
+    /** Completes the request with its result. */
+    public void complete() {
+      request.succeed(result);
+    }
+
+    @Override
+    public void drop(String reason) {
+      complete();
+    }
+  }
+
+  /** Requests failed before they reached the state machine. */
+  record Failed(List<? extends Request<?>> requests, RequestException cause)
+      implements ApplierMessage {
+    @Override
+    public void drop(String reason) {
+      requests.forEach(request -> request.fail(cause));
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package dev.balsa.node.turns;
+
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.node.FrozenState;
+import dev.balsa.node.PeerMessage;
+
+/** A message for the snapshotter. */
+public sealed interface SnapshotterMessage {
+  /**
+   * Requests that a frozen state be written.
+   *
+   * @param keptBytes the number of log bytes to retain before the snapshot
+   */
+  record Take(SnapshotMeta meta, FrozenState state, long keptBytes) implements SnapshotterMessage {}
+
+  /** A snapshot write has finished. */
+  enum Written implements SnapshotterMessage {
+    INSTANCE
+  }
+
+  /**
+   * Requests deletion of all log entries that the latest snapshot covers, because space is low.
+   *
+   * @param appliedIndex the last applied index; a newer snapshot that is just arriving is ignored
+   */
+  record Discard(long appliedIndex) implements SnapshotterMessage {}
+
+  /**
+   * Requests that a snapshot be fetched from another member.
+   *
+   * @param afterIndex the last index of this member's snapshot
+   */
+  record Fetch(long from, long afterIndex) implements SnapshotterMessage {}
+
+  /** Another member requested a snapshot. */
+  record Requested(long from, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}
+
+  /** Requests that the latest snapshot be sent to a follower. */
+  record Send(long to) implements SnapshotterMessage {}
+
+  /** This member is no longer the leader, so it must stop sending snapshots to followers. */
+  enum Deposed implements SnapshotterMessage {
+    DEPOSED
+  }
+
+  /** A chunk of a snapshot arrived from another member. */
+  record Chunk(long from, PeerMessage.SnapshotChunk chunk) implements SnapshotterMessage {}
+
+  /** Another member acknowledged chunks of a snapshot. */
+  record Response(long from, PeerMessage.SnapshotChunkResponse response)
+      implements SnapshotterMessage {}
+
+  /** The connection to a member was lost. */
+  record Lost(long member) implements SnapshotterMessage {}
+}

@@ -1,0 +1,278 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.TestSettings.LONG_MILLIS;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Effect;
+import dev.balsa.core.HardState;
+import dev.balsa.core.MemberState;
+import dev.balsa.core.RoleName;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.Security;
+import dev.balsa.net.tcp.PeerCalls;
+import dev.balsa.node.NodeEvent;
+import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServerSettings.ConnectionLimits;
+import dev.balsa.server.config.ServerSettings.ReplyLimits;
+import dev.balsa.server.config.ServerSettings.RequestLimits;
+import dev.balsa.server.config.ServerSettings.Timeouts;
+import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember;
+import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.testing.Await;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server on a free port for member 1 of a {@link SteppedCluster}. By default, that member is the
+ * leader.
+ */
+public final class TestServer implements AutoCloseable {
+
+  private static final int SEGMENT_BYTES = 2 << 20;
+  private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
+
+  /** The host name that {@link RawHttp} sends. */
+  private static final Set<String> HOSTS = Set.of("h");
+
+  public final SteppedCluster cluster;
+  public final SteppedMember local;
+  public final EventHub events;
+  private final ServedMember member;
+  private final ApiServer server;
+
+  private volatile long clusterId = -2;
+
+  public TestServer() {
+    this(TestSettings.SERVER);
+  }
+
+  /** Publishes an event in which the node becomes the leader. */
+  public static void lead(EventHub hub, long term) {
+    hub.on(
+        new NodeEvent.TurnEnded(
+            0,
+            MemberState.stopped(1, HardState.INITIAL, 0),
+            List.of(),
+            List.of(new Effect.RoleChanged(RoleName.LEADER, term))));
+  }
+
+  /** Creates a server with the given cluster ID. */
+  public TestServer(long clusterId) {
+    this();
+    this.clusterId = clusterId;
+  }
+
+  public TestServer(ServerSettings settings) {
+    this(settings, System::nanoTime);
+  }
+
+  public TestServer(ServerSettings settings, LongSupplier nanoClock) {
+    this(ledByMember1(), settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), nanoClock);
+  }
+
+  public TestServer(ServerSettings settings, StoreLimits limits, EventHub events) {
+    this(ledByMember1(), settings, limits, events, System::nanoTime);
+  }
+
+  public TestServer(SteppedCluster cluster) {
+    this(
+        cluster,
+        TestSettings.SERVER,
+        StoreLimits.DEFAULT,
+        new EventHub(1, Bytes::utf8),
+        System::nanoTime);
+  }
+
+  private TestServer(
+      SteppedCluster cluster,
+      ServerSettings settings,
+      StoreLimits limits,
+      EventHub events,
+      LongSupplier nanoClock) {
+    this.cluster = cluster;
+    this.local = cluster.member(1);
+    this.events = events;
+    PeerConnectionStatus link =
+        new PeerConnectionStatus(
+            2,
+            InetSocketAddress.createUnresolved("localhost", 8001),
+            PeerConnectionStatus.State.REFUSED,
+            null,
+            false,
+            "the \"other\" cluster",
+            null,
+            1,
+            2,
+            3,
+            4,
+            5,
+            6,
+            7,
+            new DurationHistogram());
+    this.member =
+        new ServedMember(
+            () -> new Identity(7, 1, 0xabc, 4, List.of(), clusterId),
+            local.node(),
+            local.store(),
+            limits,
+            () -> List.of(link),
+            events,
+            handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+            Optional::empty);
+    this.server =
+        ApiServers.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            member,
+            settings.withHosts(HOSTS),
+            new Security.LoopbackOnly(),
+            nanoClock);
+  }
+
+  /** The term is 3, so that tests can distinguish it from the member ID and the first revisions. */
+  private static SteppedCluster ledByMember1() {
+    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1, 2);
+    SteppedMember leader = cluster.start(1, Kind.HIGH_PRIORITY);
+    cluster.start(2, Kind.LOW_PRIORITY);
+    cluster.elect(1);
+    while (leader.node().coreStatus().term() < 3) {
+      cluster.isolate(1);
+      leader.heal();
+      cluster.elect(1);
+    }
+    return cluster;
+  }
+
+  /** Returns a cluster of members 1 and 2. Unless it is a voter, member 1 waits to be added. */
+  public static SteppedCluster ledByMember2(Kind member1, long... voters) {
+    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, voters);
+    cluster.start(1, member1);
+    cluster.start(2, Kind.HIGH_PRIORITY);
+    cluster.elect(2);
+    return cluster;
+  }
+
+  /** Leaves the member without a leader, so that it rejects reads and writes as not done. */
+  public void loseQuorum() {
+    cluster.isolate(1);
+    local.inject(Fault.INSTANT_TIMEOUTS);
+  }
+
+  /** Isolates the leader before it notices, so that the next write has an unknown outcome. */
+  public void loseQuorumUnnoticed() {
+    local.inject(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
+  }
+
+  /** Returns test settings with the given request body limits. */
+  public static ServerSettings bodies(int bodyBytesMax, long bodiesBytesMax) {
+    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
+  }
+
+  /** Returns test settings with the given response limits. */
+  public static ServerSettings replies(long replyBytesMax, long repliesBytesMax) {
+    return settings(
+        new ReplyLimits(replyBytesMax, repliesBytesMax),
+        TestSettings.SERVER.connections(),
+        TestSettings.SERVER.timeouts());
+  }
+
+  /** Returns test settings with the given connection limits. */
+  public static ServerSettings connections(
+      int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
+    return settings(
+        TestSettings.SERVER.replies(),
+        new ConnectionLimits(connectionsMax, connectionsPerAddressMax, eventStreamsMax),
+        TestSettings.SERVER.timeouts());
+  }
+
+  public static ServerSettings idleTimeout(int millis) {
+    return timeouts(new Timeouts(millis, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
+  }
+
+  static ServerSettings requestTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, millis, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
+  }
+
+  public static ServerSettings writeTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, millis, LONG_MILLIS, HEALTH_MILLIS));
+  }
+
+  static ServerSettings responseTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis, HEALTH_MILLIS));
+  }
+
+  static ServerSettings healthTimeout(int millis) {
+    return timeouts(new Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, millis));
+  }
+
+  private static ServerSettings timeouts(Timeouts timeouts) {
+    return settings(TestSettings.SERVER.replies(), TestSettings.SERVER.connections(), timeouts);
+  }
+
+  static ServerSettings settings(
+      ReplyLimits replies, ConnectionLimits connections, Timeouts timeouts) {
+    return new ServerSettings(
+        TestSettings.SERVER.threads(),
+        TestSettings.SERVER.requests(),
+        replies,
+        connections,
+        timeouts,
+        TestSettings.SERVER.rates(),
+        TestSettings.SERVER.grpc(),
+        TestSettings.SERVER.services());
+  }
+
+  ApiServer server() {
+    return server;
+  }
+
+  public ServedMember member() {
+    return member;
+  }
+
+  public InetSocketAddress address() {
+    return server.boundAddress();
+  }
+
+  public RawHttp connect() {
+    return new RawHttp(address());
+  }
+
+  public RawHttp.Reply post(String path, String body) {
+    try (RawHttp http = connect()) {
+      return http.post(path, body);
+    }
+  }
+
+  public RawHttp.@Nullable Reply get(String path) {
+    try (RawHttp http = connect()) {
+      http.send("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n");
+      return http.receive();
+    }
+  }
+
+  public int connectionCount() {
+    return server.connectionCount();
+  }
+
+  /** Waits until the server has the given number of connections. */
+  public void awaitConnections(int count) {
+    Await.until("the server has " + count + " connections", () -> connectionCount() == count);
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

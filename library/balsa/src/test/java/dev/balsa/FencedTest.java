@@ -1,0 +1,109 @@
+package dev.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts a member from an outdated copy of its directory, using real files. */
+@SystemTest
+class FencedTest {
+  @TempDir Path directory;
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      files.forEach(file -> {
+        try {
+          Files.copy(file, to.resolve(from.relativize(file).toString()));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+    }
+  }
+
+  @Test
+  void outdatedCopyIsFencedPermanently() throws Exception {
+    Cluster cluster = Clusters.of(2);
+    Path data = directory.resolve("2");
+    Path copy = directory.resolve("copy");
+    try (Balsa one = cluster.directory(directory.resolve("1")).start(1)) {
+      try (Balsa two = cluster.directory(data).start(2)) {
+        two.map("m", String.class).put("a", "1");
+      }
+      copy(data, copy);
+      try (Balsa two = cluster.directory(data).start(2)) {
+        two.map("m", String.class).put("a", "2");
+      }
+      try (Balsa old = cluster.directory(copy).start(2)) {
+        assertThatThrownBy(() -> Await.result(old.terminated()))
+            .hasCauseInstanceOf(BalsaStartException.class)
+            .hasMessageContaining("was permanently fenced by member 1");
+      }
+      for (int start = 0; start < 3; start++) {
+        assertThatExceptionOfType(BalsaStartException.class)
+            .isThrownBy(() -> cluster.directory(copy).start(2))
+            .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED))
+            .withMessageContaining("rejoin as a new member");
+      }
+      try (Balsa two = cluster.directory(data).start(2)) {
+        assertThat(one.map("m", String.class).get("a")).isEqualTo("2");
+        assertThat(two.self().id()).isEqualTo(2);
+        assertThat(List.of(one.terminated().isDone(), two.terminated().isDone()))
+            .containsOnly(false);
+      }
+    }
+  }
+
+  /**
+   * The copy was made after the last start, so the boot counter and incarnations do not reveal it.
+   * The leader detects it from the entries that the member had acknowledged.
+   */
+  @Test
+  void copyFromCurrentRunIsAlsoFenced() throws Exception {
+    Cluster cluster = Clusters.of(3).observing(new StableLeader());
+    Path copy = directory.resolve("copy");
+    List<Balsa> members = new ArrayList<>();
+    try {
+      for (int member = 1; member <= 3; member++) {
+        members.add(cluster.directory(directory.resolve("" + member)).start(member));
+      }
+      members.get(0).map("m", String.class).put("a", "1");
+      Await.until("a member leads", () -> members.stream().anyMatch(Balsa::isLeader));
+      Balsa leader = members.stream().filter(Balsa::isLeader).findAny().orElseThrow();
+      int follower = leader.self().id() == 2 ? 3 : 2;
+      members.get(follower - 1).map("m", String.class).get("a");
+      copy(directory.resolve("" + follower), copy);
+      members.get(follower - 1).map("m", String.class).put("a", "2");
+      long written = leader.status().commitIndex();
+      Await.until(
+          "the follower has acknowledged the write",
+          () ->
+              leader.status().followers().stream().allMatch(each -> each.matchIndex() >= written));
+      members.get(follower - 1).close();
+      try (Balsa old = cluster.directory(copy).start(follower)) {
+        assertThatThrownBy(() -> Await.result(old.terminated()))
+            .hasCauseInstanceOf(BalsaStartException.class)
+            .hasMessageContaining("it is missing entries that the member had acknowledged");
+      }
+      assertThatExceptionOfType(BalsaStartException.class)
+          .isThrownBy(() -> cluster.directory(copy).start(follower))
+          .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED));
+      assertThat(leader.map("m", String.class).get("a")).isEqualTo("2");
+    } finally {
+      members.forEach(Balsa::close);
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package dev.balsa.lab;
+
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.lab.check.NodeView;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.process.ProcessRecord;
+import dev.balsa.lab.process.ProcessRegistry;
+import dev.balsa.lab.script.Directory;
+import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The commands that manage working directories and their processes. */
+final class DirectoryCommands {
+  private DirectoryCommands() {}
+
+  /** An action whose failure message is shown to the user. */
+  interface Work {
+    int run() throws IOException;
+  }
+
+  static int runReportingErrors(Work work) {
+    try {
+      return work.run();
+    } catch (IOException failed) {
+      System.err.println(failed.getMessage());
+      return ExitCode.FAILED.number();
+    }
+  }
+
+  @Command(
+      name = "reset",
+      mixinStandardHelpOptions = true,
+      description = "Deletes the nodes' files from the lab directory. Stop all nodes first.")
+  static final class Reset implements Callable<Integer> {
+    @Mixin private LabOptions options = new LabOptions();
+
+    @Override
+    public Integer call() {
+      if (!Files.isDirectory(options.chosenDirectory().resolve(Layout.HIDDEN))) {
+        System.err.println(options.chosenDirectory() + " is not a lab directory.");
+        return ExitCode.USAGE.number();
+      }
+      return runReportingErrors(() -> {
+        List<ProcessRecord> alive = new ProcessRegistry(options.chosenDirectory()).alive();
+        if (!alive.isEmpty()) {
+          System.err.println(running(alive.getFirst()));
+          return ExitCode.SECOND_COPY.number();
+        }
+        List<String> deleted =
+            Directory.clear(options.settings(null).layout(options.chosenDirectory()));
+        System.out.println("Deleted " + deleted.size() + " files and directories: " + deleted);
+        return ExitCode.DONE.number();
+      });
+    }
+  }
+
+  private static String running(ProcessRecord record) {
+    return "Node "
+        + record.node()
+        + " is running (pid "
+        + record.pid()
+        + "). Stop it first: balsa lab stop --all";
+  }
+
+  private static Path shown(Path directory) {
+    return directory.toAbsolutePath().normalize();
+  }
+
+  /** Returns the given directory and those of its subdirectories that are working directories. */
+  private static List<Path> directories(Path directory) throws IOException {
+    List<Path> directories = new ArrayList<>(List.of(directory));
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> inside = Files.newDirectoryStream(directory, Files::isDirectory)) {
+        for (Path each : inside) {
+          if (Files.isDirectory(each.resolve(Layout.HIDDEN))) {
+            directories.add(each);
+          }
+        }
+      }
+    }
+    return directories;
+  }
+
+  @Command(
+      name = "ps",
+      mixinStandardHelpOptions = true,
+      description = "Lists the running nodes of the lab directory.")
+  static final class Ps implements Callable<Integer> {
+    @Mixin private LabOptions options = new LabOptions();
+
+    @Override
+    public Integer call() {
+      return runReportingErrors(() -> {
+        int count = 0;
+        for (Path directory : directories(options.chosenDirectory())) {
+          for (ProcessRecord record : new ProcessRegistry(directory).alive()) {
+            System.out.println(
+                "node " + record.node() + "  pid " + record.pid() + "  " + shown(directory));
+            count++;
+          }
+        }
+        if (count == 0) {
+          System.out.println("No node of " + shown(options.chosenDirectory()) + " is running.");
+        }
+        return ExitCode.DONE.number();
+      });
+    }
+  }
+
+  @Command(
+      name = "stop",
+      mixinStandardHelpOptions = true,
+      description = "Stops the nodes of the lab directory, and no other process.")
+  static final class Stop implements Callable<Integer> {
+    @Mixin private LabOptions options = new LabOptions();
+
+    @Option(names = "--all", description = "Stop all nodes (required).")
+    private boolean all;
+
+    @Override
+    public Integer call() {
+      if (!all) {
+        System.err.println("Pass --all to stop all nodes.");
+        return ExitCode.USAGE.number();
+      }
+      return runReportingErrors(() -> {
+        int count = 0;
+        for (Path directory : directories(options.chosenDirectory())) {
+          for (ProcessRecord record : new ProcessRegistry(directory).stopAll()) {
+            System.out.println("Stopped node " + record.node() + ", pid " + record.pid() + ".");
+            count++;
+          }
+        }
+        System.out.println(count == 0 ? "No nodes were running." : count + " stopped.");
+        return ExitCode.DONE.number();
+      });
+    }
+  }
+
+  @Command(
+      name = "explain",
+      mixinStandardHelpOptions = true,
+      description = "Reports how far a node lags behind the leader, and why.",
+      footer = {
+        "",
+        "Examples:",
+        "  balsa lab explain --node 2",
+        "  balsa lab explain --node 2 --dir my-lab"
+      })
+  static final class Explain implements Callable<Integer> {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    @Mixin private LabOptions options = new LabOptions();
+
+    @Option(
+        names = "--node",
+        required = true,
+        paramLabel = "K",
+        description = "The number of the node.")
+    private long node;
+
+    @Option(
+        names = "--size",
+        description = "Number of nodes (default: as set by 'lab init', otherwise 3).")
+    private @Nullable Integer size;
+
+    @Override
+    public Integer call() {
+      Layout layout = options.settings(size).layout(options.chosenDirectory());
+      if (!layout.nodes().contains(node)) {
+        System.err.println(
+            "There is no node " + node + ": this lab has nodes 1 to " + layout.size() + ".");
+        return ExitCode.USAGE.number();
+      }
+      TreeMap<Long, NodeView> views = new TreeMap<>();
+      for (long each : layout.nodes()) {
+        try (EtcdClient client = new EtcdClient(layout.client(each))) {
+          views.put(each, NodeView.request(client, each, STATUS_TIMEOUT));
+        } catch (IOException silent) {
+          System.out.println("node " + each + " is not responding");
+        }
+      }
+      NodeProgress.of(node, views).forEach(System.out::println);
+      return views.containsKey(node) ? ExitCode.DONE.number() : ExitCode.FAILED.number();
+    }
+  }
+}

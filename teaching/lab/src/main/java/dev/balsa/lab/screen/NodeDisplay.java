@@ -1,0 +1,88 @@
+package dev.balsa.lab.screen;
+
+import dev.balsa.lab.check.NodeFiles;
+import dev.balsa.lab.check.NodeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The displayed state of one node.
+ *
+ * @param node the node number
+ * @param address its peer address
+ * @param processState the state of its process, such as "not started"
+ * @param view its status, or null if it is not responding
+ * @param files its mirror files and console log
+ */
+public record NodeDisplay(
+    long node, String address, String processState, @Nullable NodeView view, NodeFiles files) {
+  String title() {
+    String role = view == null ? "" : " " + view.role().toUpperCase(Locale.ROOT);
+    return "node " + node + " " + address + role;
+  }
+
+  /** Returns lines that describe the node, most important first. */
+  List<String> facts() {
+    List<String> lines = new ArrayList<>();
+    lines.add(processState);
+    lines.add(storage());
+    if (view != null) {
+      lines.add(
+          "last index "
+              + view.lastIndex()
+              + ", commit "
+              + view.commitIndex()
+              + ", applied "
+              + view.appliedIndex());
+    }
+    if (!files.state().isBlank()) {
+      lines.add(files.state().strip());
+    }
+    if (view != null) {
+      lines.add(contact(view));
+    }
+    return lines;
+  }
+
+  /** Summarizes the term and vote. Returns the raw text if the file is malformed. */
+  private String storage() {
+    if (files.storage().isBlank()) {
+      return "no term yet";
+    }
+    try {
+      String vote = files.votedFor();
+      return "term " + files.term() + (vote.isEmpty() ? ", no vote" : ", voted for " + vote);
+    } catch (IllegalArgumentException damaged) {
+      return files.storage().strip();
+    }
+  }
+
+  private static String contact(NodeView view) {
+    if (view.isLeader()) {
+      return "sending heartbeats";
+    }
+    if (view.leader() == 0) {
+      return "no known leader";
+    }
+    return "leader: node " + view.leader() + ", heard " + view.lastContactMillis() + " ms ago";
+  }
+
+  /** Returns the mirror files, with as many of the latest log entries as fit. */
+  List<String> fileLines(int width, int height) {
+    List<String> lines = new ArrayList<>();
+    lines.addAll(Text.wrap(".storage " + files.storage().strip(), width));
+    lines.addAll(Text.wrap(".state_machine " + files.state().strip(), width));
+    int logStart = lines.size();
+    for (String entry : files.log().lines().toList().reversed()) {
+      List<String> wrapped = Text.wrap(entry, width);
+      // The tail of a wrapped entry would be unreadable without its start.
+      if (lines.size() > logStart && lines.size() + wrapped.size() > height) {
+        break;
+      }
+      lines.addAll(logStart, wrapped);
+    }
+    return lines.subList(0, Math.min(lines.size(), height));
+  }
+}

@@ -1,0 +1,72 @@
+package dev.balsa.lab.script;
+
+import dev.balsa.faults.FileTrees;
+import dev.balsa.lab.mirror.ConsoleWording;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.lab.page.Recording;
+import dev.balsa.lab.process.ProcessRecord;
+import dev.balsa.lab.process.ProcessRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates and clears working directories. Only files with names that the lab uses are deleted. */
+public final class Directory {
+  private Directory() {}
+
+  /**
+   * Deletes the nodes' files from a directory and creates empty console logs.
+   *
+   * @return the names of the deleted files
+   * @throws IOException if a node of the directory is running, in which case nothing is deleted
+   */
+  public static List<String> clear(Layout layout) throws IOException {
+    List<ProcessRecord> alive = new ProcessRegistry(layout.directory()).alive();
+    if (!alive.isEmpty()) {
+      throw new IOException(
+          "node "
+              + alive.getFirst().node()
+              + " is running (pid "
+              + alive.getFirst().pid()
+              + "); stop it first: balsa lab stop --all --dir "
+              + layout.directory());
+    }
+    Files.createDirectories(layout.hidden("."));
+    List<String> deleted = new ArrayList<>();
+    if (Files.deleteIfExists(layout.directory().resolve(Recording.FILE))) {
+      deleted.add(Recording.FILE);
+    }
+    Layout all = new Layout(layout.directory(), Layout.SIZE_MAX, layout.basePort());
+    for (long node : all.nodes()) {
+      for (Path path : made(all, node)) {
+        if (Files.exists(path)) {
+          FileTrees.delete(path);
+          deleted.add(layout.directory().relativize(path).toString());
+        }
+      }
+    }
+    for (long node : layout.nodes()) {
+      Files.createFile(layout.customLog(node));
+    }
+    return deleted;
+  }
+
+  private static List<Path> made(Layout layout, long node) {
+    List<Path> made = new ArrayList<>();
+    for (ConsoleWording wording : ConsoleWording.values()) {
+      made.addAll(wording.files(layout, node));
+    }
+    made.add(layout.mirrors(node).log());
+    made.add(layout.mirrors(node).storage());
+    made.add(layout.mirrors(node).state());
+    made.add(layout.mirrors(node).shown());
+    made.add(layout.hidden("node" + node + ".out"));
+    made.add(layout.hidden("node" + node + ".err"));
+    made.add(layout.hidden("node" + node + ".process"));
+    made.add(layout.transcript(node));
+    made.add(layout.store(node));
+    return made;
+  }
+}

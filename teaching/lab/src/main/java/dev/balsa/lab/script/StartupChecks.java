@@ -1,0 +1,133 @@
+package dev.balsa.lab.script;
+
+import dev.balsa.faults.ChildProcess;
+import dev.balsa.faults.LocalMember;
+import dev.balsa.lab.check.Fact;
+import dev.balsa.lab.check.Leadership;
+import dev.balsa.lab.check.Requirement;
+import dev.balsa.lab.process.LabNodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
+
+/** Checks valid and invalid ways of starting nodes. Not thread-safe. */
+public final class StartupChecks {
+  private static final long EXIT_MILLIS = 10_000;
+  private static final long LEADER_MILLIS_MAX = 2_000;
+  private static final int WRONG_USAGE = 2;
+  private static final int RUNNING_ALREADY = 3;
+
+  private final LabCluster labCluster;
+  private final Report report;
+
+  public StartupChecks(LabCluster labCluster, Report report) {
+    this.labCluster = labCluster;
+    this.report = report;
+  }
+
+  /** Runs all startup checks and leaves all nodes running. */
+  public void run() throws IOException, InterruptedException {
+    unknownNode();
+    oneAlone();
+    majority();
+    secondCopy(labCluster.layout().nodes().getLast());
+    startLines();
+  }
+
+  /** Starts the last node and checks that it cannot become the leader alone. */
+  public void oneAlone() throws IOException, InterruptedException {
+    labCluster.startAndAwait(labCluster.layout().nodes().getLast());
+    long window = labCluster.plan().thorough() ? 10_000 : 1_500;
+    Poll.watch(window);
+    report.check(new Leadership.NoLeader(Requirement.LC_09, labCluster.views(), window));
+  }
+
+  /** Starts a second node to form a majority, and then the remaining nodes. */
+  public void majority() throws IOException, InterruptedException {
+    labCluster.startAndAwait(labCluster.layout().nodes().getFirst());
+    long millis =
+        Poll.millisUntil(
+            "an election by two nodes",
+            LabCluster.TIMEOUT_MILLIS,
+            () -> labCluster.views().stream().anyMatch(view -> view.isLeader()));
+    report.check(
+        Fact.atMost(
+            Requirement.LC_09,
+            LEADER_MILLIS_MAX,
+            millis,
+            "ms from the start of a second node to a leader"));
+    labCluster.startAll();
+  }
+
+  private void unknownNode() throws IOException, InterruptedException {
+    long unknown = labCluster.layout().size() + 1L;
+    List<String> before = LabCluster.listing(labCluster.layout().directory());
+    ChildProcess wrong = labCluster.spawn(unknown);
+    int code = wrong.awaitExit(EXIT_MILLIS);
+    String errors = labCluster.errors(unknown);
+    LocalMember files = LabNodes.member(labCluster.layout(), unknown);
+    Files.delete(files.output());
+    Files.delete(files.errors());
+    List<String> after = LabCluster.listing(labCluster.layout().directory());
+    boolean good = code == WRONG_USAGE && !errors.isBlank() && before.equals(after);
+    report.check(
+        new Fact(
+            Requirement.LC_08,
+            good,
+            "exit code 2, a reason, no new file",
+            "node " + unknown + " of 3: exit code " + code + ", '" + firstLine(errors) + "'"));
+  }
+
+  private void secondCopy(long node) throws IOException, InterruptedException {
+    String pid = Long.toString(labCluster.cluster().process(node).pid());
+    int length = labCluster.errors(node).length();
+    ChildProcess copy = labCluster.spawn(node);
+    int code = copy.awaitExit(EXIT_MILLIS);
+    String errors = labCluster.errors(node).substring(length);
+    report.check(
+        new Fact(
+            Requirement.LC_08,
+            code == RUNNING_ALREADY && errors.contains(pid),
+            "exit code 3 and process id " + pid,
+            "second copy of node "
+                + node
+                + ": exit code "
+                + code
+                + ", '"
+                + firstLine(errors)
+                + "'"));
+  }
+
+  private void startLines() throws IOException {
+    for (long node : labCluster.layout().nodes()) {
+      String printed = labCluster.printed(node);
+      boolean good =
+          printed.lines().count() == 1 && printed.contains(labCluster.layout().address(node));
+      if (!good) {
+        report.check(
+            new Fact(
+                Requirement.LC_07,
+                false,
+                "one line with " + labCluster.layout().address(node),
+                "'" + printed + "'"));
+        return;
+      }
+    }
+    String example = labCluster.printed(1).strip();
+    report.check(
+        new Fact(
+            Requirement.LC_06,
+            true,
+            "",
+            labCluster.layout().address(1)
+                + " to "
+                + labCluster.layout().address(labCluster.layout().size())));
+    report.check(
+        new Fact(Requirement.LC_07, true, "", String.format(Locale.ROOT, "'%s'", example)));
+  }
+
+  private static String firstLine(String text) {
+    return text.lines().findFirst().orElse("");
+  }
+}

@@ -1,0 +1,306 @@
+package dev.balsa.playground;
+
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.LogId;
+import dev.balsa.core.Message;
+import dev.balsa.core.RoleName;
+import dev.balsa.playground.Violation.Property;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Checks the safety properties of Figure 3 and the guarantees to clients after every turn. Each
+ * violation is reported to a listener, which may throw.
+ *
+ * <p>The checked log of a member includes all entries that its core has submitted to the disk,
+ * synced or not. Log Matching is checked by induction: all entries with the same index and term
+ * must be equal and must follow an entry of the same term.
+ */
+final class SafetyChecker {
+  private static final int MEMBERS = 16;
+
+  private static final class View {
+    private List<Entry> log = new ArrayList<>();
+    private final Configuration began;
+    private Configuration inForce;
+    private HardState promised = HardState.INITIAL;
+    private boolean leads;
+    private long commitIndex;
+
+    View(Configuration initial) {
+      this.began = initial;
+      this.inForce = initial;
+    }
+  }
+
+  private record Place(long index, long term) implements Comparable<Place> {
+    @Override
+    public int compareTo(Place other) {
+      return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);
+    }
+  }
+
+  private record Known(Entry entry, long termBefore) {}
+
+  /** Provides the synced entries of each member; entry i is at position i - 1. */
+  interface Disks {
+    List<Entry> log(long member);
+  }
+
+  private final Disks disks;
+  private final Consumer<Violation> listener;
+  private final Map<Long, View> views = new TreeMap<>();
+  private final Map<Long, Long> leaders = new TreeMap<>();
+  private final Map<Long, Long> votes = new TreeMap<>();
+  private final Map<Place, Known> entries = new TreeMap<>();
+  private final Map<Long, Long> reads = new TreeMap<>();
+  private final List<Entry> committed = new ArrayList<>();
+
+  SafetyChecker(Configuration initial, Disks disks, Consumer<Violation> listener) {
+    this.listener = listener;
+    this.disks = disks;
+    for (long member : initial.voters()) {
+      views.put(member, new View(initial));
+    }
+  }
+
+  /** Called when a machine starts in join mode. */
+  void joined(long member) {
+    views.put(member, new View(Configuration.NONE));
+  }
+
+  /** Returns the entries that any member has committed; entry i is at position i - 1. */
+  List<Entry> committed() {
+    return committed;
+  }
+
+  /** Called when a member starts, with the contents of its disk. */
+  void started(long member, HardState state, List<Entry> log) {
+    View view = view(member);
+    view.log = new ArrayList<>(log);
+    view.inForce = Logs.configuration(log, log.size(), view.began);
+    view.leads = false;
+    view.commitIndex = 0;
+    view.promised = state;
+  }
+
+  /** Called when a member stops and loses its unsynced writes. */
+  void stopped(long member) {
+    view(member).leads = false;
+    for (Entry entry : committed) {
+      checkOnMajority(entry);
+    }
+  }
+
+  /** Called when a client requests a read. */
+  void reading(long request) {
+    reads.put(request, (long) committed.size());
+  }
+
+  /** Called after each turn of a member's core. */
+  void turned(long member, List<Effect> effects) {
+    View view = view(member);
+    for (Effect effect : effects) {
+      switch (effect) {
+        case Effect.RoleChanged changed -> roleChanged(member, view, changed);
+        case Effect.Persist write -> checkPersist(member, view, write);
+        case Effect.Commit commit -> committed(member, view, commit.index());
+        case Effect.ReadReady ready -> readReady(member, ready);
+        case Effect.Send ignored -> {}
+        case Effect.SendSnapshot ignored -> {}
+        case Effect.RestoreSnapshot restored -> view.commitIndex = restored.meta().index();
+        case Effect.ReadLog ignored -> {}
+        case Effect.ToClient ignored -> {}
+        case Effect.LeaderChanged ignored -> {}
+        case Effect.ConfigurationChanged ignored -> {}
+        case Effect.Removed ignored -> {}
+        case Effect.EntriesLost lost ->
+            report(
+                Property.ACKNOWLEDGED_ENTRIES_KEPT,
+                lost.matchIndex(),
+                "node " + member + " lost entries");
+        case Effect.Noted ignored -> {}
+      }
+    }
+  }
+
+  private void roleChanged(long member, View view, Effect.RoleChanged changed) {
+    view.leads = changed.role() == RoleName.LEADER;
+    if (!view.leads) {
+      return;
+    }
+    Long other = leaders.put(changed.term(), member);
+    if (other != null && other != member) {
+      report(
+          Property.ELECTION_SAFETY,
+          0,
+          "nodes " + other + " and " + member + " were both elected in term " + changed.term());
+    }
+    for (Entry entry : committed) {
+      if (!Logs.holds(view.log, entry)) {
+        report(
+            Property.LEADER_COMPLETENESS,
+            entry.index(),
+            "node "
+                + member
+                + " leads term "
+                + changed.term()
+                + " without the committed entry "
+                + entry.index()
+                + " of term "
+                + entry.term());
+      }
+    }
+  }
+
+  private void checkPersist(long member, View view, Effect.Persist write) {
+    HardState state = write.hardState();
+    if (state != null) {
+      boolean forward =
+          state.term() > view.promised.term()
+              || (state.term() == view.promised.term()
+                  && view.promised.votedFor() == HardState.NONE);
+      if (!forward) {
+        report(Property.MONOTONIC_TERM_AND_VOTE, 0, "node " + member + " wrote " + state);
+      }
+      view.promised = state;
+    }
+    if (write.start() != null) {
+      checkSnapshot(view, write.start());
+    }
+    for (Entry entry : write.entries()) {
+      if (view.leads && entry.index() <= view.log.size()) {
+        report(
+            Property.LEADER_APPEND_ONLY, entry.index(), "leader " + member + " truncated its log");
+      }
+      boolean cuts = entry.index() <= view.log.size();
+      Logs.put(view.log, entry);
+      if (cuts || entry.kind() == EntryKind.CONFIGURATION) {
+        view.inForce = Logs.configuration(view.log, view.log.size(), view.began);
+      }
+      checkLogMatching(view.log, entry);
+    }
+  }
+
+  /** Checks that a snapshot replaces only committed entries (§7). */
+  private void checkSnapshot(View view, LogId start) {
+    if (start.index() > committed.size()
+        || Logs.at(committed, start.index()).term() != start.term()) {
+      report(Property.COMMITTED_SNAPSHOT, start.index(), "a log begins after " + start);
+      return;
+    }
+    if (!Logs.holds(view.log, Logs.at(committed, start.index()))) {
+      view.log = new ArrayList<>(committed.subList(0, (int) start.index()));
+      view.inForce = Logs.configuration(view.log, view.log.size(), view.began);
+    }
+  }
+
+  private void checkLogMatching(List<Entry> log, Entry entry) {
+    long termBefore = entry.index() == 1 ? 0 : Logs.at(log, entry.index() - 1).term();
+    Place place = new Place(entry.index(), entry.term());
+    Known known = entries.get(place);
+    if (known == null) {
+      entries.put(place, new Known(entry, termBefore));
+    } else if (known.termBefore() != termBefore || !Logs.same(known.entry(), entry)) {
+      report(
+          Property.LOG_MATCHING,
+          entry.index(),
+          "two logs differ up to entry " + entry.index() + " of term " + entry.term());
+    }
+  }
+
+  /** Called when a message is sent. A vote counts only once it has been sent. */
+  void sent(Message message) {
+    if (message instanceof Message.RequestVoteResponse response && response.granted()) {
+      voted(response.from(), response.term(), response.to());
+    } else if (message instanceof Message.RequestVote request) {
+      voted(request.from(), request.term(), request.from());
+    }
+  }
+
+  private void voted(long member, long term, long candidate) {
+    Long before = votes.put(term * MEMBERS + member, candidate);
+    if (before != null && before != candidate) {
+      report(Property.ONE_VOTE_PER_TERM, 0, "node " + member + " voted twice in term " + term);
+    }
+  }
+
+  private void committed(long member, View view, long index) {
+    List<Entry> disk = disks.log(member);
+    for (long i = view.commitIndex + 1; i <= index; i++) {
+      Entry entry = Logs.at(view.log, i);
+      if (!Logs.holds(disk, entry)) {
+        report(Property.DURABLE_COMMIT, i, "node " + member + " committed entry " + i);
+      }
+      if (i > committed.size()) {
+        checkOnMajority(entry);
+        committed.add(entry);
+      } else if (!Logs.same(Logs.at(committed, i), entry)) {
+        report(
+            Property.STATE_MACHINE_SAFETY,
+            i,
+            "node "
+                + member
+                + " applied an entry of term "
+                + entry.term()
+                + " at index "
+                + i
+                + ", where another node applied an entry of term "
+                + Logs.at(committed, i).term());
+      }
+    }
+    view.commitIndex = index;
+  }
+
+  /**
+   * During a membership change, the leader may use a newer configuration than the other members.
+   */
+  private void checkOnMajority(Entry entry) {
+    Configuration counted = Configuration.NONE;
+    for (View view : views.values()) {
+      if (!view.inForce.isNone() && !view.inForce.equals(counted)) {
+        counted = view.inForce;
+        if (counted.isQuorum(member -> Logs.holds(disks.log(member), entry))) {
+          return;
+        }
+      }
+    }
+    report(
+        Property.MAJORITY_COMMIT, entry.index(), "entry " + entry.index() + " is on too few disks");
+  }
+
+  private void readReady(long member, Effect.ReadReady ready) {
+    Long least = reads.remove(ready.id());
+    if (least != null && ready.readIndex() < least) {
+      report(
+          Property.LINEARIZABILITY,
+          ready.readIndex(),
+          "node "
+              + member
+              + " served a read from its state after entry "
+              + ready.readIndex()
+              + ", although entry "
+              + least
+              + " was already committed");
+    }
+  }
+
+  private View view(long member) {
+    View view = views.get(member);
+    if (view == null) {
+      throw new IllegalStateException("there is no member " + member);
+    }
+    return view;
+  }
+
+  private void report(Property property, long index, String detail) {
+    listener.accept(new Violation(property, index, detail));
+  }
+}

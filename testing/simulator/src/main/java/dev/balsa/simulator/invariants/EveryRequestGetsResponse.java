@@ -1,0 +1,86 @@
+package dev.balsa.simulator.invariants;
+
+import dev.balsa.core.Effect;
+import dev.balsa.core.Mark;
+import dev.balsa.core.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A server responds to each RequestVote and AppendEntries in the same turn (Figure 2, receivers).
+ * It may omit the response only to a candidate that would disrupt an active leader (dissertation
+ * §4.2.3), or while its vote is being persisted, and it must record a mark when it does.
+ */
+final class EveryRequestGetsResponse implements Property {
+  private final List<Message> requests = new ArrayList<>();
+
+  @Override
+  public void hearing(Member member, Message message, long nowNanos) {
+    if (message instanceof Message.RequestVote
+        || message instanceof Message.PreVote
+        || message instanceof Message.AppendEntries) {
+      requests.add(message);
+    }
+  }
+
+  @Override
+  public void turned(Member member, long nowNanos, List<Effect> effects) {
+    for (int i = 0; i < requests.size(); i++) {
+      Message request = requests.get(i);
+      if (isDue(member, request) && !isAnswered(request, effects)) {
+        throw new InvariantViolation(
+            "a server responds to every request", member + " does not respond to " + request);
+      }
+    }
+    requests.clear();
+  }
+
+  /** Requests from a term that was superseded during the turn need no response. */
+  private static boolean isDue(Member member, Message request) {
+    return request instanceof Message.PreVote
+        || request.term() < member.termBefore
+        || request.term() == member.term;
+  }
+
+  private static boolean isAnswered(Message request, List<Effect> effects) {
+    for (int i = 0; i < effects.size(); i++) {
+      boolean answered =
+          switch (effects.get(i)) {
+            case Effect.Send send -> answers(request, send.message());
+            case Effect.Persist write -> answers(request, write.thenSend());
+            case Effect.Noted note ->
+                note.mark() == Mark.VOTE_IGNORED
+                    || note.mark() == Mark.VOTE_REPEATED
+                    || note.mark() == Mark.PRE_VOTE_IGNORED
+                    || note.mark() == Mark.VOTE_IGNORED_BY_PROMISE
+                    || note.mark() == Mark.PRE_VOTE_IGNORED_BY_PROMISE;
+            case Effect.EntriesLost lost -> true;
+            default -> false;
+          };
+      if (answered) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean answers(Message request, List<Message> messages) {
+    for (int i = 0; i < messages.size(); i++) {
+      if (answers(request, messages.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean answers(Message request, Message response) {
+    boolean sameKind =
+        switch (request) {
+          case Message.RequestVote vote -> response instanceof Message.RequestVoteResponse;
+          case Message.PreVote vote -> response instanceof Message.PreVoteResponse;
+          case Message.AppendEntries append -> response instanceof Message.AppendEntriesResponse;
+          default -> false;
+        };
+    return sameKind && response.to() == request.from();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.balsa.simulator.machine;
+
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.disk.SimDisk;
+import dev.balsa.simulator.plan.Plan;
+import java.util.function.Supplier;
+
+/** The disk latency model of one machine. */
+public final class DiskLatency {
+  private final World world;
+  private final Supplier<SimDisk> disks;
+  private final SeededRandom random;
+  private long hungUntilNanos;
+  private long slowUntilNanos;
+  private long syncDelayNanos;
+
+  public DiskLatency(World world, Supplier<SimDisk> disks, SeededRandom random) {
+    this.world = world;
+    this.disks = disks;
+    this.random = random;
+  }
+
+  /** Stalls the disk until the given time. */
+  public void hang(long untilNanos) {
+    hungUntilNanos = Math.max(hungUntilNanos, untilNanos);
+  }
+
+  /** Slows the disk down until the given time. */
+  public void slow(long untilNanos) {
+    slowUntilNanos = Math.max(slowUntilNanos, untilNanos);
+  }
+
+  /** Adds the given delay to each sync. */
+  public void delaySyncs(long nanos) {
+    syncDelayNanos = nanos;
+  }
+
+  /** Restores normal latency. */
+  public void heal() {
+    syncDelayNanos = 0;
+    hungUntilNanos = world.nowNanos();
+    slowUntilNanos = world.nowNanos();
+  }
+
+  /** Returns the time needed to complete the steps in flight. */
+  public long nanos() {
+    Plan.Disk behavior = world.diskBehavior();
+    SimDisk disk = disks.get();
+    int syncs = disk.syncsInFlight();
+    long nanos = 1_000L * disk.stepsInFlight() + syncs * syncDelayNanos;
+    for (int i = 0; i < syncs; i++) {
+      nanos += behavior.syncNanos() / 2 + random.below(behavior.syncNanos() + 1);
+    }
+    if (disk.stepsInFlight() == 0) {
+      nanos += random.below(behavior.syncNanos() + 1);
+    }
+    if (world.nowNanos() < slowUntilNanos || random.happens(behavior.slow())) {
+      nanos += random.below(Math.max(behavior.slowNanos(), world.plan().electionNanos() / 2) + 1);
+    }
+    return nanos + Math.max(0, hungUntilNanos - world.nowNanos());
+  }
+}
