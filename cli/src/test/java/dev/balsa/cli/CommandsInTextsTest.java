@@ -216,10 +216,8 @@ class CommandsInTextsTest {
   private static List<Path> pages() throws IOException {
     Path root = Sources.root();
     List<Path> pages = new ArrayList<>();
-    for (Path directory : List.of(root, root.resolve("docs"), root.resolve("docs/decisions"))) {
-      try (Stream<Path> files = Files.list(directory)) {
-        files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-      }
+    try (Stream<Path> files = Stream.concat(Files.list(root), Files.walk(root.resolve("docs")))) {
+      files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
     }
     return pages;
   }

@@ -43,6 +43,7 @@ final class FiveNodes {
   private static final int CUTS_MAX = 3;
   private static final long CUT_MILLIS = 5_000;
   private static final int READS = 1_000;
+  private static final long RECONNECT_MILLIS = 20;
   private static final long REQUEST_MILLIS = 5_000;
   private static final int DAMAGED = 5;
 
@@ -95,13 +96,13 @@ final class FiveNodes {
   private void readAtReturn(long node) throws IOException, InterruptedException {
     EtcdClient client = labCluster.cluster().client(node);
     Duration timeout = Duration.ofMillis(REQUEST_MILLIS);
-    long answered = System.nanoTime();
+    long lastResponse = System.nanoTime();
     int fresh = 0;
     int rejected = 0;
     int old = 0;
     EtcdClient.SerializableRead oldest = null;
     while (fresh + rejected + old < READS
-        && System.nanoTime() - answered < LabCluster.TIMEOUT_MILLIS * 1_000_000) {
+        && System.nanoTime() - lastResponse < LabCluster.TIMEOUT_MILLIS * 1_000_000) {
       try {
         if (oldest == null) {
           oldest = client.serializableRange(Requests.get(VARIABLE), timeout);
@@ -112,11 +113,14 @@ final class FiveNodes {
         } else {
           old++;
         }
-        answered = System.nanoTime();
+        lastResponse = System.nanoTime();
       } catch (ClientException e) {
         if (e.responded()) {
           rejected++;
-          answered = System.nanoTime();
+          lastResponse = System.nanoTime();
+        } else {
+          // Each attempt opens a connection, and a tight loop would starve the starting node.
+          Thread.sleep(RECONNECT_MILLIS);
         }
       }
     }
