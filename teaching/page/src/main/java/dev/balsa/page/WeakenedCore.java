@@ -105,8 +105,8 @@ final class WeakenedCore {
           new Substitution(
               Challenge.PRE_VOTE,
               "Candidate",
-              "if (state.membership().isAlone()) {",
-              "if (REMOVED || state.membership().isAlone()) {"));
+              "if (state.membership().isSoleVoter()) {",
+              "if (REMOVED || state.membership().isSoleVoter()) {"));
 
   private final Path sources;
 
