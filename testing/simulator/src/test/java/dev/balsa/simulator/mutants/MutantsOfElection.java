@@ -26,14 +26,14 @@ final class MutantsOfElection {
               "M02",
               "vote sent before it is synced",
               CORE + "Voting.java",
-              "state.effects().attest(answer);",
-              "state.effects().send(answer);"),
+              "state.effects().sendWhenDurable(response);",
+              "state.effects().send(response);"),
           usual(
               "M03",
               "votes requested before the candidate's term and vote are persisted",
               CORE + "Candidate.java",
               """
-              .attest(
+              .sendWhenDurable(
                               new Message.RequestVote(\
               """,
               """
@@ -185,30 +185,30 @@ final class MutantsOfElection {
               "granting a vote does not reset the election timer",
               CORE + "Follower.java",
               """
-              if (Voting.answer(state, request)) {
-                        rearm();
+              if (Voting.respond(state, request)) {
+                        resetElectionTimer();
                       }\
               """,
-              "Voting.answer(state, request);"),
+              "Voting.respond(state, request);"),
           usual(
               "R10b",
               "mismatched AppendEntries does not reset the election timer",
               CORE + "Follower.java",
               """
-                  rearm();
+                  resetElectionTimer();
                   RaftLog log = state.log();
                   if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {
-                    refuse(request);
+                    reject(request);
                     return;
                   }
               """,
               """
                   RaftLog log = state.log();
                   if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {
-                    refuse(request);
+                    reject(request);
                     return;
                   }
-                  rearm();
+                  resetElectionTimer();
               """),
           usual(
               "R11",

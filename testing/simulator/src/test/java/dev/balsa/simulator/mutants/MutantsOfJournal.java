@@ -25,7 +25,7 @@ final class MutantsOfJournal {
               "J2",
               "journal discards writes that are not durable elsewhere",
               GROUPS + "journal/Checkpoint.java",
-              "file.settle();",
+              "file.syncDirectly();",
               ""),
           usual(
               "J3",

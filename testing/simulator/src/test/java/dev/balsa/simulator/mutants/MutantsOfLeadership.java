@@ -19,7 +19,7 @@ final class MutantsOfLeadership {
               CORE + "Lease.java",
               """
               !givenUp
-                      && !state.transfer().isUnderWay()
+                      && !state.transfer().isInProgress()
                       && !state.log()\
               """,
               "!state.log()"),
@@ -27,20 +27,20 @@ final class MutantsOfLeadership {
               "M44b",
               "lease measured from the arrival of the response",
               CORE + "Lease.java",
-              "follower.promised(beginsNanos[(int) (answer.round() % ROUNDS)] + trustedNanos);",
+              "follower.promised(beginsNanos[(int) (response.round() % ROUNDS)] + trustedNanos);",
               "follower.promised(state.nowNanos() + trustedNanos);"),
           usual(
               "L1",
               "lease ignores clock drift",
               CORE + "Lease.java",
-              "answer.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
-              "answer.promiseMillis() * NANOS_PER_MILLI + 0 * drift;"),
+              "response.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
+              "response.promiseMillis() * NANOS_PER_MILLI + 0 * drift;"),
           usual(
               "L2",
               "lease allows only for the leader's clock drift",
               CORE + "Lease.java",
-              "answer.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
-              "answer.promiseMillis() * NANOS_PER_MILLI / 1000 * (1000 - drift);"),
+              "response.promiseMillis() * NANOS_PER_MILLI / (1000 + drift) * (1000 - drift);",
+              "response.promiseMillis() * NANOS_PER_MILLI / 1000 * (1000 - drift);"),
           usual(
               "L3",
               "lease held without promises from a majority",
@@ -51,7 +51,7 @@ final class MutantsOfLeadership {
               "L4",
               "staleness measured from the response",
               NODE + "driver/Applier.java",
-              "staleness.confirmed(query.askedNanos());",
+              "staleness.confirmed(query.requestedNanos());",
               "staleness.confirmed(clock.nanos());"),
           usual(
               "L5",
@@ -70,9 +70,9 @@ final class MutantsOfLeadership {
               "proposals accepted during a leadership transfer",
               CORE + "Transfer.java",
               """
-              state.refuse(proposal, Refusal.HANDING_OVER);
+              state.reject(proposal, Rejection.HANDING_OVER);
                   }
-                  return isUnderWay();\
+                  return isInProgress();\
               """,
               """
               }

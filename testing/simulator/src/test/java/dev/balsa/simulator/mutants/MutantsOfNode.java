@@ -41,11 +41,11 @@ final class MutantsOfNode {
               NODE + "requests/PendingProposals.java",
               """
               int at = (int) (index & (ring.length() - 1));
-                    proposal.filed(\
+                    proposal.appended(\
               """,
               """
               int at = (int) (first & (ring.length() - 1));
-                    proposal.filed(\
+                    proposal.appended(\
               """),
           usual(
               "R13",
@@ -79,11 +79,11 @@ final class MutantsOfNode {
               "commands keep waiting for a write of a deposed leader",
               NODE + "driver/ConsensusLoop.java",
               "turned.role() == RoleName.LEADER\n            && ",
-              "(writes && turned.role() != RoleName.LEADER)\n            || "),
+              "(writeInFlight && turned.role() != RoleName.LEADER)\n            || "),
           usual(
               "N2",
               "commands waiting for a write have no deadline",
               NODE + "requests/OpenRequests.java",
               "if (nowNanos >= expiryNanos) {",
-              "if (nowNanos >= expiryNanos && !writes) {"));
+              "if (nowNanos >= expiryNanos && !writeInFlight) {"));
 }

@@ -50,7 +50,7 @@ final class MutantsOfRejoin {
               "W6",
               "member replaced without waiting for it to time out",
               NODE + "ReplicaReplacement.java",
-              ">= silentMillis;",
+              ">= unresponsiveMillis;",
               ">= 0;"),
           usual(
               "W7",
@@ -68,7 +68,7 @@ final class MutantsOfRejoin {
               "W9",
               "cloned directory with the same boot counter admitted",
               ADMISSION + "KnownPeers.java",
-              "boolean another = life != 0 && before.life() != 0 && life != before.life();",
+              "boolean another = life != 0 && before.incarnation() != 0 && life != before.incarnation();",
               "boolean another = false;"),
           usual(
               "W10",

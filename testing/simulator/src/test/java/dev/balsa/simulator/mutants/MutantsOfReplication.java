@@ -23,7 +23,7 @@ final class MutantsOfReplication {
               "M15",
               "follower acknowledges before sync",
               CORE + "Follower.java",
-              "state.effects().attest(success(verifiedIndex));",
+              "state.effects().sendWhenDurable(success(verifiedIndex));",
               "state.effects().send(success(verifiedIndex));"),
           usual(
               "M16",

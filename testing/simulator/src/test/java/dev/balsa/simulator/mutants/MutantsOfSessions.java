@@ -49,7 +49,7 @@ final class MutantsOfSessions {
               "X6",
               "abandoned command applied",
               NODE + "sessions/Sessions.java",
-              "command.number() < session.answeredBelow()",
+              "command.number() < session.acknowledgedBelow()",
               "command.number() < 0"),
           usual(
               "X7",
@@ -61,9 +61,9 @@ final class MutantsOfSessions {
               "X8",
               "retried command gets a new sequence number",
               NODE + "sessions/SessionWindow.java",
-              "    call.sent(answers);\n",
+              "    call.sent(responses);\n",
               """
-              call.sent(answers);
+              call.sent(responses);
                   if (call.attempts() > 1) {
                     calls.remove(call.number);
                     add(call);

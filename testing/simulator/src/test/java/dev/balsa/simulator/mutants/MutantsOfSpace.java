@@ -18,12 +18,12 @@ final class MutantsOfSpace {
               "entries acknowledged although the disk was full",
               NODE + "driver/LogWriter.java",
               "        stuck = true;",
-              "        settle();"),
+              "        acknowledge();"),
           usual(
               "F2",
               "writes to a full disk never retried",
               NODE + "driver/LogWriter.java",
-              "boolean again = full && clock.nanos() >= againNanos;",
+              "boolean again = full && clock.nanos() >= retryAtNanos;",
               "boolean again = false;"),
           usual(
               "F3",

@@ -32,8 +32,8 @@ final class MutantsOfStorage {
               "D1",
               "scrubbed data not verified",
               LOG + "segments/Scrub.java",
-              "checking.isSound() ? null : SegmentImage.of(file);",
-              "checking.isSound() ? null : null;"),
+              "checking.isIntact() ? null : SegmentImage.of(file);",
+              "checking.isIntact() ? null : null;"),
           usual(
               "M46",
               "checksum not verified",
@@ -48,7 +48,7 @@ final class MutantsOfStorage {
               """
               return image.hasUnwritten(sectors, frame.offset(), frame.end())
                       ? unlessSynced(frame.offset(), new End.Torn(frame.offset(), at))
-                      : new End.Damaged(at, why);\
+                      : new End.Damaged(at, reason);\
               """,
               "return new End.Torn(frame.offset(), at);"),
           usual(

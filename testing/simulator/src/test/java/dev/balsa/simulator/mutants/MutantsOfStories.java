@@ -47,7 +47,7 @@ public final class MutantsOfStories {
               "Y6",
               "snapshot chunks resent after a timeout",
               "engine/node/src/main/java/dev/balsa/node/snapshots/OutgoingSnapshot.java",
-              "probeDue = unanswered() > 0;",
+              "probeDue = unacknowledgedBytes() > 0;",
               "next = wanted.getFirst().from();"));
 
   private MutantsOfStories() {}

@@ -84,8 +84,8 @@ final class MutantsOfTests {
                   "U5",
                   "response one round older than the tracked rounds extends the lease",
                   CORE + "Lease.java",
-                  "answer.round() >= ROUNDS",
-                  "answer.round() > ROUNDS"),
+                  "response.round() >= ROUNDS",
+                  "response.round() > ROUNDS"),
               "engine/core/src/test/java/dev/balsa/core/paper/Dissertation641Test.java",
               "dissertation641_ignoresPromiseFromOldRound"),
           new Tested(
@@ -112,12 +112,12 @@ final class MutantsOfTests {
                   "clock read before the events, so a read is served on an expired lease",
                   NODE + "driver/ConsensusLoop.java",
                   """
-                  int drained = inbox.drain(mail);
+                  int drained = inbox.drain(messages);
                       long nowNanos = clock.nanos();\
                   """,
                   """
                   long nowNanos = clock.nanos();
-                      int drained = inbox.drain(mail);\
+                      int drained = inbox.drain(messages);\
                   """),
               "engine/node/src/test/java/dev/balsa/node/driver/ConsensusLoopTest.java",
               "neverBackdatesMessageThatArrivesAfterClockRead"),

@@ -92,8 +92,8 @@ class RecipeMutantsTest {
           new Bug(
               "onFollower is skipped if the term ends during onLeader",
               LIBRARY + "member/LeaderCallbacks",
-              "tell(listener.listener, ready);",
-              "tell(listener.listener, ready); announcedTerm = readyTerm;",
+              "invoke(listener.listener, ready);",
+              "invoke(listener.listener, ready); announcedTerm = readyTerm;",
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
@@ -106,8 +106,8 @@ class RecipeMutantsTest {
           new Bug(
               "a retried command gets a new number",
               "engine/node/src/main/java/dev/balsa/node/sessions/SessionWindow",
-              "call.sent(answers);",
-              "if (call.attempts() > 0) { givenUp(call); add(call); } call.sent(answers);",
+              "call.sent(responses);",
+              "if (call.attempts() > 0) { abandoned(call); add(call); } call.sent(responses);",
               "DataSeedsTest.counterLatchAndIds",
               "each call counts once"),
           new Bug(
