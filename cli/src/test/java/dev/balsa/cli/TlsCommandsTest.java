@@ -143,6 +143,6 @@ class TlsCommandsTest {
     Run missing = node(options, "--cert-file", "a", "--key-file", "b");
     assertThat(missing.code()).as(missing.err()).isEqualTo(2);
     assertThat(missing.err())
-        .contains("There is no a; check the path", "balsa faq certificates-cannot-be-used");
+        .contains("Cannot open a: no such file", "balsa faq certificates-cannot-be-used");
   }
 }

@@ -155,7 +155,7 @@ class BackupCommandsTest {
     rejected(ExitCode.USAGE, "--follow requires --from", "import", text, "--follow", target);
     rejected(ExitCode.USAGE, "stopped etcd", "import", "--from=h:1", "--keep-revisions", target);
     rejected(ExitCode.USAGE, "--id and --members", "restore", text, "--id", "1", target);
-    rejected(ExitCode.USAGE, "There is no log", "backup", path("new"), "--data-dir", path(""));
+    rejected(ExitCode.USAGE, "No log found", "backup", path("new"), "--data-dir", path(""));
     rejected(
         ExitCode.UNAVAILABLE,
         "is not responding",

@@ -100,7 +100,7 @@ class UnsupportedFormatTest {
       log.sync();
     }
     Throwable thrown = catchThrowable(() -> cluster.start(1).close());
-    assertThat(thrown).hasMessageContaining("has format version 99");
+    assertThat(thrown).hasMessageContaining("format version 99");
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertThat(data.resolve("lost-1")).doesNotExist();
   }

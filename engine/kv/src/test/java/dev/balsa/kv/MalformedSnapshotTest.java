@@ -47,7 +47,7 @@ class MalformedSnapshotTest {
       for (int change : new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) change;
-        String reason = at == 7 ? "is of format" : "was not restored";
+        String reason = at == 7 ? "has format" : "was not restored";
         expectRejected(changed, "the snapshot of the key-value store", reason);
       }
     }
@@ -64,7 +64,7 @@ class MalformedSnapshotTest {
   void rejectsOtherFormat() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRejected(whole, "is of format 1", "reads format 3", "use the version that wrote it");
+    expectRejected(whole, "has format 1", "reads format 3", "use the version that wrote it");
   }
 
   @Test
