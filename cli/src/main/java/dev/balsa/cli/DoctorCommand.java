@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     name = "doctor",
     mixinStandardHelpOptions = true,
     description =
-        "Checks whether this machine can run members: Java, directory, disk, ports and "
+        "Checks the requirements for running members: Java, directory, disk, ports and "
             + "optional tools.",
     footer = {
       "",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 final class VersionCommand implements Runnable, IVersionProvider {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--json", description = "Print JSON, with the etcd API and Java versions.")
+  @Option(names = "--json", description = "Print JSON, including the etcd API and Java versions.")
   private boolean json;
 
   @Override

@@ -109,7 +109,7 @@ public record Cluster(
   public Cluster {
     if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "cluster name must be 1 to %s characters long, but has %s"
+          "cluster name must be 1 to %s characters long, but its length is %s"
               .formatted(NAME_LENGTH_MAX, name.length()));
     }
     members = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();

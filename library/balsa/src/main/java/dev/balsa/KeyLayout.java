@@ -80,7 +80,7 @@ final class KeyLayout {
       throw new IllegalArgumentException(
           "structure name must be 1 to "
               + LENGTH_MAX
-              + " characters long, but has "
+              + " characters long, but its length is "
               + name.length());
     }
     if (!ALLOWED.matcher(name).matches()) {

@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Compares 'balsa etcd' with etcd: requests, watches, failover and restart.",
-      "The two alternate as real processes, and both sync every write. Three rounds take 15 minutes"
-          + " and 12 GB of memory. Nothing else should run on the machine."
+      "Runs each server in turn as separate processes, with every write synced to disk."
+          + " Three rounds take 15 minutes and require 12 GB of memory. Use an otherwise idle"
+          + " machine."
     })
 public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
@@ -46,13 +47,13 @@ public final class EtcdBench extends Benchmark {
   @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
-      description = "The etcd executable (default: ${DEFAULT-VALUE}).")
+      description = "Path to the etcd executable (default: ${DEFAULT-VALUE}).")
   private String etcd = "etcd";
 
   @Option(
       names = "--balsa",
       paramLabel = "PROGRAM",
-      description = "Balsa's launcher (default: ${DEFAULT-VALUE}).")
+      description = "Path to the balsa executable (default: ${DEFAULT-VALUE}).")
   private String balsa = CHECKOUT.resolve("balsa").toString();
 
   @Option(
@@ -60,14 +61,14 @@ public final class EtcdBench extends Benchmark {
       paramLabel = "PART",
       split = ",",
       defaultValue = "CALLS,FAILOVER,RESTART",
-      description = "What to measure (default: ${DEFAULT-VALUE}).")
+      description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts = List.of();
 
   @Option(
       names = "--faults",
       paramLabel = "FAULTS",
       description =
-          "Comma-separated faults that FAILOVER injects at the leader: "
+          "Comma-separated faults to inject into the leader in the FAILOVER measurement: "
               + Fault.NAMES
               + " (default: ${DEFAULT-VALUE}).")
   private String faultNames = "kill-leader";
@@ -75,26 +76,25 @@ public final class EtcdBench extends Benchmark {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Repetitions (default: ${DEFAULT-VALUE}).")
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds = 4;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description =
-          "Seconds of load on a new cluster before measuring (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up time in seconds for each new cluster (default: ${DEFAULT-VALUE}).")
   private int warmUpSeconds = 30;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys in the member that restarts (default: ${DEFAULT-VALUE}).")
+      description = "Number of keys for the restart measurement (default: ${DEFAULT-VALUE}).")
   private int keys = 1_000_000;
 
   private final Comparison comparison = new Comparison();

@@ -7,7 +7,7 @@ import java.util.Comparator;
  * A metric on which the servers are compared.
  *
  * @param name the label of its row in the results, or empty if it has none
- * @param target for Balsa's value divided by etcd's, or NaN if there is none
+ * @param target the target ratio of Balsa's result to etcd's result, or NaN if there is none
  */
 record Metric(String name, String title, double target) {
   static final Metric S1 = new Metric("S1", "puts/s, 256 B, 64 clients", 3.0);

@@ -25,8 +25,7 @@ public abstract class Benchmark implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       order = 100,
-      description =
-          "Where to write the data, which is deleted afterward (default: ${DEFAULT-VALUE}).")
+      description = "Directory for temporary benchmark data (default: ${DEFAULT-VALUE}).")
   private Path parent;
 
   @Option(

@@ -42,7 +42,9 @@ public final class Row {
     return addJson(key, new BigDecimal(rounded.stripTrailingZeros().toPlainString()));
   }
 
-  /** Adds a value that only the JSON shows. A list of {@link #values} becomes an array. */
+  /**
+   * Adds a value that appears only in the JSON output. A list of {@link #values} becomes an array.
+   */
   public Row addJson(String key, @Nullable Object value) {
     values.put(key, value);
     return this;

@@ -29,36 +29,40 @@ import picocli.CommandLine.Option;
     description = {
       "Measures the cost of many Raft groups.",
       "Runs three members, first idle and then with durable writes to random groups. A single group"
-          + " is the baseline. Threads, heap, CPU (percent of one core) and frames are totals of all"
-          + " three members."
+          + " is the baseline. Threads, heap, CPU (percent of one core) and frames are summed"
+          + " over all three members."
     })
 public final class GroupsBench extends Benchmark {
   private static final int MEMBERS = 3;
 
-  @Option(names = "--groups", description = "Groups, 1 to 10000 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--groups",
+      description = "Number of groups, 1 to 10000 (default: ${DEFAULT-VALUE}).")
   private int groups = 1000;
 
   @Option(
       names = "--settle",
-      description = "Idle seconds before the measurement (default: ${DEFAULT-VALUE}).")
+      description = "Idle time in seconds before the measurement (default: ${DEFAULT-VALUE}).")
   private int settleSeconds = 20;
 
   @Option(
       names = "--seconds",
-      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds = 10;
 
-  @Option(names = "--outstanding", description = "Outstanding writes (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--outstanding",
+      description = "Number of concurrent writes (default: ${DEFAULT-VALUE}).")
   private int outstanding = 64;
 
   @Option(
       names = "--log-threads",
-      description = "Log writer threads per member, 1 to 64 (default: ${DEFAULT-VALUE}).")
+      description = "Number of log writer threads per member, 1 to 64 (default: ${DEFAULT-VALUE}).")
   private int logThreads = 4;
 
   @Option(
       names = "--processes",
-      description = "Run each member as a process, and measure only idle groups.")
+      description = "Run each member as a separate process, and measure only idle groups.")
   private boolean processes;
 
   @Override

@@ -18,34 +18,37 @@ import picocli.CommandLine.Option;
 public abstract class ClusterBench extends Benchmark {
   private static final Duration COUNTING_TIME = Duration.ofSeconds(1);
 
-  @Option(names = "--members", description = "Members, 1 to 9 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--members",
+      description = "Number of members, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
       names = "--outstanding",
       split = ",",
       defaultValue = "1,64,1024",
-      description = "Numbers of outstanding writes to measure (default: ${DEFAULT-VALUE}).")
+      description =
+          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
   private List<Integer> outstanding = List.of();
 
   @Option(
       names = "--bytes",
-      description = "Bytes per write, 16 to 1048576 (default: ${DEFAULT-VALUE}).")
+      description = "Size of each write in bytes, 16 to 1048576 (default: ${DEFAULT-VALUE}).")
   private int bytes = 256;
 
   @Option(
       names = "--seconds",
-      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private double seconds = 5;
 
   @Option(
       names = "--warm-up",
-      description = "Seconds of load before each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up time in seconds before each measurement (default: ${DEFAULT-VALUE}).")
   private double warmUpSeconds = 5;
 
   @Option(
       names = "--rounds",
-      description = "Repetitions, each with a new cluster (default: ${DEFAULT-VALUE}).")
+      description = "Number of rounds, each with a new cluster (default: ${DEFAULT-VALUE}).")
   private int rounds = 1;
 
   /** Returns a function that starts members that sync every write, with data in the directory. */

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     description = {
       "Measures throughput, latency and CPU time of durable writes.",
       "Members and clients run in this process, so compare only results from the same machine. On"
-          + " Linux, --json adds the peak memory so far, and counts context switches and system"
-          + " calls for one more second."
+          + " Linux, --json also reports peak memory usage, and samples context switches and "
+          + "system calls for an additional second."
     })
 public final class LibraryBench extends ClusterBench {
   @Option(names = "--tls", description = "Use TLS between members, with temporary certificates.")

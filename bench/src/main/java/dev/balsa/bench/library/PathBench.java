@@ -23,25 +23,30 @@ import picocli.CommandLine.Option;
     name = "path",
     description = {
       "Counts messages, syncs, thread wake-ups, context switches and system calls per write.",
-      "The counts cover all members and the client. A thread wakes up when it receives work while"
-          + " it sleeps, and when its sync completes. Requires Linux, and perf for system calls."
+      "The counts cover all members and the client. A wake-up is counted when a "
+          + "sleeping thread receives work or a sync completes. Requires Linux; counting "
+          + "system calls also requires perf."
     })
 public final class PathBench extends Benchmark {
   private static final int BYTES = 256;
 
-  @Option(names = "--members", description = "Members, 1 to 9 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--members",
+      description = "Number of members, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
       names = "--outstanding",
       split = ",",
       defaultValue = "1,64,1024",
-      description = "Numbers of outstanding writes to measure (default: ${DEFAULT-VALUE}).")
+      description =
+          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
   private List<Integer> outstanding = List.of();
 
   @Option(
       names = "--seconds",
-      description = "Length of each measurement, 1 to 3600 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Duration of each measurement in seconds, 1 to 3600 (default: ${DEFAULT-VALUE}).")
   private int seconds = 5;
 
   /** Totals over all members. */

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
     description = {
       "Compares Balsa with other Raft libraries for Java.",
       "In each round, each library runs three members in a separate JVM and syncs every write. The"
-          + " tables show the medians of the results and of the ratios within a round. Nothing else"
-          + " should run on the machine."
+          + " tables show the median results and the median per-round ratios. Use an "
+          + "otherwise idle machine."
     })
 public final class PeersBench extends Benchmark {
   private static final Path PEERS = CHECKOUT.resolve("bench/peers");
@@ -40,20 +40,23 @@ public final class PeersBench extends Benchmark {
       names = "--outstanding",
       split = ",",
       defaultValue = "1,64,1024",
-      description = "Numbers of outstanding writes to measure (default: ${DEFAULT-VALUE}).")
+      description =
+          "Concurrency levels (outstanding writes) to measure (default: ${DEFAULT-VALUE}).")
   private List<Integer> outstanding = List.of();
 
   @Option(
       names = "--seconds",
-      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private double seconds = 5;
 
   @Option(
       names = "--warm-up",
-      description = "Seconds of load before each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up time in seconds before each measurement (default: ${DEFAULT-VALUE}).")
   private double warmUpSeconds = 5;
 
-  @Option(names = "--rounds", description = "Repetitions, 1 to 100 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--rounds",
+      description = "Number of rounds, 1 to 100 (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
 
   private enum Library {

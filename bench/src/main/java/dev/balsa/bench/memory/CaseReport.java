@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The results of one case, each with its bound, and the verdict. */
+/** The results of one case, their limits, and the verdict. */
 final class CaseReport {
   private final String name;
   private final List<Row> rows = new ArrayList<>();

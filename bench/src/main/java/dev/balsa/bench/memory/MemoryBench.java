@@ -15,15 +15,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "memory",
     description = {
-      "Checks that heavy loads leave a member healthy and its memory bounded.",
-      "Each case starts its own 'balsa etcd' and prints each figure with its bound. At full size"
-          + " that takes some minutes, 8 GB of memory and 10 GB of disk.",
-      "  watchers  10,000 watch streams, of which 100 do not read.",
-      "  leases    100,000 leases of 10 s are renewed, then expire.",
-      "  range     one range over more than 2 GiB.",
-      "  quota     writes until a quota of 1 GiB is full.",
+      "Checks a member's health and memory usage under heavy load.",
+      "Each case starts a new 'balsa etcd' process and prints the measured values and "
+          + "their limits. A full-size run takes several minutes and requires 8 GB of memory "
+          + "and 10 GB of disk.",
+      "  watchers  10,000 watch streams, 100 of which are stalled.",
+      "  leases    100,000 leases with a 10 s TTL that are renewed and then expire.",
+      "  range     a range request that covers more than 2 GiB.",
+      "  quota     writes until a 1 GiB quota is reached.",
       "  pods      list and watch of 150,000 keys of 4 KiB.",
-      "Exits with 1 if a figure exceeds its bound."
+      "Exits with status 1 if a value exceeds its limit."
     })
 public final class MemoryBench extends Benchmark {
   private static final List<String> CASES = List.of("watchers", "leases", "range", "quota", "pods");
@@ -34,7 +35,8 @@ public final class MemoryBench extends Benchmark {
   @Option(
       names = "--percent",
       defaultValue = "100",
-      description = "Size of each case, 1 to 300 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Workload size as a percentage of the full size, 1 to 300 (default: ${DEFAULT-VALUE}).")
   private int percent;
 
   @Override

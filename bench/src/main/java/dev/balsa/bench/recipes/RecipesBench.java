@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
     name = "recipes",
     description = {
       "Compares locks, queues and the other recipes with a plain put.",
-      "Three members run in this process, with 64 virtual threads that use different names. Short"
-          + " slices of puts and of a recipe alternate, and the table shows the medians. Takes about"
+      "Three members run in this process, with 64 virtual threads that each use a "
+          + "different name. The benchmark alternates between puts and the recipe in short "
+          + "intervals and reports the medians. Takes about"
           + " 100 seconds."
     })
 public final class RecipesBench extends Benchmark {
@@ -24,12 +25,14 @@ public final class RecipesBench extends Benchmark {
 
   @Option(
       names = "--rounds",
-      description = "Measured slices per recipe, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Number of measured intervals per recipe, 1 to 1000 (default: ${DEFAULT-VALUE}).")
   private int rounds = 7;
 
   @Option(
       names = "--slice-millis",
-      description = "Length of a slice, 1 to 10000 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Duration of each interval in milliseconds, 1 to 10000 (default: ${DEFAULT-VALUE}).")
   private int sliceMillis = 250;
 
   private record Result(Workload workload, Samples operations, Samples puts) {

@@ -30,10 +30,11 @@ import picocli.CommandLine.Option;
     name = "snapshot",
     description = {
       "Measures the effect of snapshots on writes, and a member's restart time.",
-      "Writes at a fixed rate, first without snapshots and then with continuous ones. The members"
+      "Writes at a fixed rate, first without snapshots and then with back-to-back "
+          + "snapshots. The members"
           + " and the client share this process. bin/bench gives it a 6 GB heap to keep garbage"
           + " collection out of the measurement.",
-      "Exits with 1 if the p99 latency more than doubles or the restart takes more than 5 s."
+      "Exits with status 1 if the p99 latency more than doubles or the restart takes more than 5 s."
     })
 public final class SnapshotBench extends Benchmark {
   private static final double MAX_P99_RATIO = 2;
@@ -41,17 +42,19 @@ public final class SnapshotBench extends Benchmark {
   private static final long NEVER_BYTES = 1L << 40;
   private static final int FILL_ATTEMPTS = 10;
 
-  @Option(names = "--members", description = "Members, 1 to 9 (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--members",
+      description = "Number of members, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
       names = "--keys",
-      description = "Keys in the store, 1000 to 5000000 (default: ${DEFAULT-VALUE}).")
+      description = "Number of keys in the store, 1000 to 5000000 (default: ${DEFAULT-VALUE}).")
   private int keys = 1_000_000;
 
   @Option(
       names = "--bytes",
-      description = "Bytes per value, 8 to 1024 (default: ${DEFAULT-VALUE}).")
+      description = "Value size in bytes, 8 to 1024 (default: ${DEFAULT-VALUE}).")
   private int bytes = 64;
 
   @Option(
@@ -61,17 +64,18 @@ public final class SnapshotBench extends Benchmark {
 
   @Option(
       names = "--every",
-      description = "Bytes of commands between snapshots (default: ${DEFAULT-VALUE}).")
+      description =
+          "Amount of command data between snapshots, in bytes (default: ${DEFAULT-VALUE}).")
   private long everyBytes = 65_536;
 
   @Option(
       names = "--seconds",
-      description = "Length of each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private double seconds = 20;
 
   @Option(
       names = "--warm-up",
-      description = "Seconds of load before each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up time in seconds before each measurement (default: ${DEFAULT-VALUE}).")
   private double warmUpSeconds = 5;
 
   /** Only member 1's snapshots count, because every member takes each one. */

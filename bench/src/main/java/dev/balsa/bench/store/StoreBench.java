@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "store",
     description = {
-      "Measures the time, memory and snapshot cost of a key in the store.",
-      "Times are the CPU time of the single working thread. For comparison, a java.util.TreeMap,"
+      "Measures the store's CPU, memory and snapshot cost per key.",
+      "Times are the CPU time of the single worker thread. For comparison, a java.util.TreeMap,"
           + " which keeps no history, receives the same puts."
     })
 public final class StoreBench extends Benchmark {
@@ -46,18 +46,18 @@ public final class StoreBench extends Benchmark {
   @Option(
       names = "--keys",
       defaultValue = "1000000",
-      description = "Keys, 1000 or more (default: ${DEFAULT-VALUE}).")
+      description = "Number of keys, at least 1000 (default: ${DEFAULT-VALUE}).")
   private int keys;
 
   @Option(
       names = "--bytes",
       defaultValue = "256",
-      description = "Bytes of a value, 0 to 65536 (default: ${DEFAULT-VALUE}).")
+      description = "Value size in bytes, 0 to 65536 (default: ${DEFAULT-VALUE}).")
   private int bytes;
 
   @Option(
       names = "--kubernetes",
-      description = "Keys of 42 bytes with long common prefixes, instead of 8 random bytes.")
+      description = "Use 42-byte keys with long common prefixes instead of random 8-byte keys.")
   private boolean kubernetes;
 
   private final Row results = new Row();

@@ -68,14 +68,14 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--skip-hash-check",
       description =
-          "Skip the SHA-256 check. Required if FILE is the member/snap/db of a stopped etcd.")
+          "Skip the SHA-256 check. Required if FILE is the member/snap/db file of a stopped etcd.")
   private boolean skipsDigest;
 
   @Option(
       names = "--keep-revisions",
       description =
-          "Keep the history and continue at etcd's revision. Use only with the "
-              + "member/snap/db of a permanently stopped etcd; otherwise watchers can miss "
+          "Preserve etcd's history and revision. Use only with the member/snap/db file of a"
+              + " permanently stopped etcd; otherwise watchers can miss "
               + "writes.")
   private boolean keepsRevisions;
 

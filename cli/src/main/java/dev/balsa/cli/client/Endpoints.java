@@ -52,8 +52,8 @@ public final class Endpoints {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Client addresses, tried in order (default: BALSA_ENDPOINTS, else the lab's nodes if one"
-              + " is running, else 127.0.0.1:2379).")
+          "Client addresses, tried in order (default: BALSA_ENDPOINTS if set, the lab's "
+              + "nodes if any are running, or 127.0.0.1:2379).")
   private List<String> named = List.of();
 
   @Option(
@@ -69,8 +69,8 @@ public final class Endpoints {
       paramLabel = "NAME:PASSWORD",
       defaultValue = "${env:BALSA_USER}",
       description =
-          "User to authenticate as (default: BALSA_USER, which keeps the password out of "
-              + "the process list).")
+          "User to authenticate as (default: BALSA_USER). Use the environment variable to "
+              + "keep the password out of the process list.")
   private @Nullable String user;
 
   /** Returns whether endpoints were specified on the command line. */

@@ -122,7 +122,7 @@ public final class MemberCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Lists the members, as known to the first member that responds.",
+      description = "Lists the members, as reported by the first member that responds.",
       footer = {
         "",
         "Examples:",
@@ -205,7 +205,9 @@ public final class MemberCommand {
       })
   int replace(
       @Mixin Common common,
-      @Parameters(paramLabel = "OLD", description = "ID of the member to remove, running or not.")
+      @Parameters(
+              paramLabel = "OLD",
+              description = "ID of the member to remove; it does not have to be running.")
           long id,
       @Parameters(
               paramLabel = "NEW",

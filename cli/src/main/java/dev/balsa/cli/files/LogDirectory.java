@@ -26,7 +26,7 @@ final class LogDirectory {
   @Option(
       names = "--dir",
       paramLabel = "FOLDER",
-      description = "With --node, the lab's working directory (default: as for 'balsa node').")
+      description = "With --node, the lab's working directory (default: same as 'balsa node').")
   private @Nullable Path directory;
 
   /** Mutually exclusive ways to select the directory. */
@@ -38,7 +38,7 @@ final class LogDirectory {
     @Option(
         names = "--node",
         paramLabel = "K",
-        description = "Number of a lab node, instead of DIR.")
+        description = "Select a lab node by number instead of specifying DIR.")
     private int node;
   }
 

@@ -52,8 +52,8 @@ import picocli.CommandLine.Spec;
       "",
       "Then start it with 'balsa node --cluster orders-2' and add new members with "
           + "'balsa member add'. Exit codes: 1 not confirmed or a majority is still "
-          + "available, 2 no member data, 3 the member is running, 5 corrupt log, 6 data of "
-          + "another member."
+          + "available, 2 no member data, 3 the member is running, 5 corrupt log, 6 the data "
+          + "belongs to another member."
     })
 public final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -88,7 +88,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "Recover under this cluster name, which must never have been used.")
+      description = "Name of the recovered cluster; must not have been used before.")
   private @Nullable String newName;
 
   @Option(names = "--yes", description = "Skip the confirmation prompt.")

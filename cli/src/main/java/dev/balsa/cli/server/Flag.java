@@ -13,19 +13,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of the server. The defaults here are etcd's; {@link FormDefault} has those that differ
- * with {@code --id}, and {@link UnusedFlags} has etcd's flags that have no effect.
+ * The flags of the server. The defaults match etcd. {@link FormDefault} lists the defaults that
+ * differ with {@code --id}, and {@link UnusedFlags} lists the etcd flags that have no effect.
  */
 enum Flag {
   NAME(NAMED, "NAME", "default", "The name of this member."),
   INITIAL_CLUSTER(
-      NAMED, "NAME=URL,...", "", "All members at the first start (default: only this one)."),
+      NAMED, "NAME=URL,...", "", "The initial cluster members (default: only this member)."),
   INITIAL_ADVERTISE_PEER_URLS(
       NAMED, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
   INITIAL_CLUSTER_TOKEN(
-      NAMED, "TEXT", "etcd-cluster", "Distinguishes clusters with the same URLs."),
+      NAMED, "TEXT", "etcd-cluster", "Token that distinguishes clusters with the same URLs."),
   INITIAL_CLUSTER_STATE(
-      NAMED, "STATE", "new", "new, or existing if the member was added with 'etcdctl member add'."),
+      NAMED,
+      "STATE",
+      "new",
+      "Initial cluster state: new, or existing if the member was added with 'etcdctl "
+          + "member add'."),
   FORCE_NEW_CLUSTER(
       NAMED, "", "", "Make this the only member of the cluster, after quorum is permanently lost."),
 
@@ -40,7 +44,7 @@ enum Flag {
       NUMBERED,
       "NAME",
       Cluster.NAME_DEFAULT,
-      "The unique name of the cluster, the same on each member."),
+      "The unique name of the cluster; must be the same on each member."),
   JOIN(
       NUMBERED,
       "",
@@ -60,7 +64,11 @@ enum Flag {
           + " address in --members)."),
 
   DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd; required with --id)."),
-  CONFIG_FILE(GENERAL, "FILE", "", "A YAML or JSON file that replaces all flags and variables."),
+  CONFIG_FILE(
+      GENERAL,
+      "FILE",
+      "",
+      "A YAML or JSON file to use instead of flags and environment variables."),
   REJOIN(
       GENERAL,
       "",
@@ -71,9 +79,9 @@ enum Flag {
       GENERAL,
       "",
       "",
-      "Vote and keep the log, but keep no state and serve no clients. Two full members and a "
-          + "witness survive the loss of any one."),
-  VERSION(GENERAL, "", "", "Print the versions and exit."),
+      "Vote and keep the log, but keep no state and serve no clients. A cluster of two "
+          + "regular members and a witness tolerates the failure of any one member."),
+  VERSION(GENERAL, "", "", "Print version information and exit."),
 
   LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),
   LISTEN_CLIENT_HTTP_URLS(
@@ -156,17 +164,22 @@ enum Flag {
       TUNING,
       "BYTES",
       "0",
-      "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small heap. The "
-          + "smallest quota of all members applies."),
+      "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small "
+          + "heap. The cluster uses the smallest quota of any member."),
   AUTO_COMPACTION_MODE(
       TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(
       TUNING,
       "AMOUNT",
       "0",
-      "History to keep: a duration, hours or revisions; 0 for all. With --id, history is "
+      "History to keep: a duration, or a number of hours or revisions; 0 keeps all "
+          + "history. With --id, history is "
           + "limited unless this flag is set."),
-  KEEP_HISTORY(TUNING, "", "", "At the quota, reject writes instead of compacting old revisions."),
+  KEEP_HISTORY(
+      TUNING,
+      "",
+      "",
+      "When the quota is reached, reject writes instead of compacting old revisions."),
   SNAPSHOT_EVERY(
       TUNING,
       "BYTES",
@@ -181,7 +194,7 @@ enum Flag {
       TUNING,
       "BYTES",
       "512MiB",
-      "Below this much free disk space, retain no log after a snapshot and take "
+      "When free disk space falls below this amount, retain no log after a snapshot and take "
           + "snapshots sooner; 0 to disable."),
   SNAPSHOT_RATE(
       TUNING, "BYTES", "64MiB", "Maximum bytes per second for sending snapshots to peers."),
@@ -207,7 +220,7 @@ enum Flag {
       "Maximum bytes per second per client, with bursts of twice that; 0 for no limit."),
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
-      TUNING, "BYTES", "1572864", "Maximum size of a write, the same on each member."),
+      TUNING, "BYTES", "1572864", "Maximum size of a write; must be the same on each member."),
   MAX_CONCURRENT_STREAMS(
       TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
   GRPC_KEEPALIVE_MIN_TIME(

@@ -30,10 +30,10 @@ record FormDefault<T>(T named, T numbered) {
   static final FormDefault<Integer> KEY_BYTES_MAX =
       new FormDefault<>(1 << 20, StoreLimits.DEFAULT.keyBytesMax());
 
-  /** Whether the quota is the largest that fits, rather than a quarter of the heap. */
+  /** True if the quota is the largest that fits, rather than a quarter of the heap. */
   static final FormDefault<Boolean> LARGEST_QUOTA = new FormDefault<>(true, false);
 
-  /** Whether compaction is left to clients, rather than keeping a few minutes of history. */
+  /** True if compaction is left to clients, rather than keeping a few minutes of history. */
   static final FormDefault<Boolean> UNLIMITED_HISTORY = new FormDefault<>(true, false);
 
   static final FormDefault<PeerName> PEER_NAME = new FormDefault<>(PeerName.HOST, PeerName.MEMBER);
@@ -41,13 +41,13 @@ record FormDefault<T>(T named, T numbered) {
   static final FormDefault<Revocation> REVOCATION =
       new FormDefault<>(Revocation.NOT_LISTED, Revocation.CURRENT_LIST);
 
-  /** Whether {@code --client-cert-auth} also logs a client in as its certificate's common name. */
+  /** True if {@code --client-cert-auth} also logs a client in as its certificate's common name. */
   static final FormDefault<Boolean> COMMON_NAME_IS_USER = new FormDefault<>(true, false);
 
-  /** Whether the member publishes its name and URLs without {@code --advertise-client-urls}. */
+  /** True if the member publishes its name and URLs without {@code --advertise-client-urls}. */
   static final FormDefault<Boolean> ADVERTISES = new FormDefault<>(true, false);
 
-  /** Whether systemd is notified once clients are served, rather than once the ports are open. */
+  /** True if systemd is notified once clients are served, rather than once the ports are open. */
   static final FormDefault<Boolean> SYSTEMD_AWAITS_QUORUM = new FormDefault<>(true, false);
 
   /**

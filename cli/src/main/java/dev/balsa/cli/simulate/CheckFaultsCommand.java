@@ -37,9 +37,10 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Kills, pauses and partitions real members, and checks what clients observed.",
-      "Starts three processes of 'balsa etcd' on this machine. Clients use puts,"
-          + " transactions, watches, leases and locks over gRPC. No write may be lost, no"
-          + " event skipped, no lease expired early, and no lock held twice."
+      "Starts three 'balsa etcd' processes on this machine. Clients use puts,"
+          + " transactions, watches, leases and locks over gRPC. The check fails if a write "
+          + "is lost, an event is skipped, a lease expires early, or two clients hold the "
+          + "same lock."
     },
     footer = {
       "",
@@ -86,7 +87,8 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       names = "--program",
       paramLabel = "FILE",
       description =
-          "The 'balsa' executable that runs the members (default: this one, with a 256 MB "
+          "The 'balsa' executable that runs the members (default: the current executable, "
+              + "with a 256 MB "
               + "heap).")
   private @Nullable Path program;
 

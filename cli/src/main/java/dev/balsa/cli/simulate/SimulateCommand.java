@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
       "  balsa simulate                       # 100 seeds from a random start",
       "  balsa simulate --seeds 60000 --threads 2",
       "  balsa simulate --seeds 500 --from 1  # seeds 1 to 500",
-      "  balsa simulate --seed 42             # one seed, with every turn printed",
+      "  balsa simulate --seed 42             # replay one seed and print its trace",
       "  balsa simulate --shrink 42           # find a minimal failing run",
       "  balsa simulate --speed               # measure simulation speed",
       "",
@@ -103,7 +103,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
         names = "--speed",
         description =
-            "Measure the speed of five members on one core, in CPU time and including checks.")
+            "Measure simulation speed for five members on one core, in CPU time, including "
+                + "invariant checks.")
     private boolean speed;
   }
 

@@ -46,7 +46,8 @@ class NodeCommandTest {
     CommandLine line = Main.commandLine("node");
     line.parseArgs("node", "--node", "2");
     String usage = line.getSubcommands().get("node").getUsageMessage(CommandLine.Help.Ansi.OFF);
-    assertThat(usage).containsIgnoringWhitespaces("(default: the course profile's, else VARIABLE)");
+    assertThat(usage)
+        .containsIgnoringWhitespaces("(default: from the course profile, otherwise VARIABLE)");
   }
 
   @Test

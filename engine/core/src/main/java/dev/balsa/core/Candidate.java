@@ -57,8 +57,8 @@ final class Candidate implements Role {
 
   /**
    * Starts an election: increments currentTerm, votes for itself and requests votes (§5.2). Winning
-   * requires two sequential disk writes, the candidate's and a voter's, so the election timeout is
-   * extended by their latency. Starting a new term earlier would only repeat the writes.
+   * requires two sequential disk writes, one on the candidate and one on a voter, so the election
+   * timeout is extended by their latency. Starting a new term earlier would only repeat the writes.
    */
   private static Candidate elect(State state, boolean byTransfer, long votersDiskNanos) {
     state.enterTerm(state.term() + 1);

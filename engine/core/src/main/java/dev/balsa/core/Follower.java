@@ -122,7 +122,7 @@ final class Follower implements Role {
   /**
    * Returns whether the log is missing entries that this server acknowledged to this leader. A
    * delayed message cannot cause this, because within a term a follower never removes entries that
-   * match the leader's.
+   * match the leader's log.
    */
   private boolean lacksAcknowledged(Message.AppendEntries request) {
     RaftLog log = state.log();

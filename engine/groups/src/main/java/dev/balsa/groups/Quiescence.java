@@ -43,7 +43,7 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
    * election wakes the leader. As a safeguard, the leader also wakes periodically for one round of
    * heartbeats, and followers wake somewhat later.
    */
-  /** The ratio of a quiesced follower's wake-up interval to its leader's. */
+  /** The ratio of a quiesced follower's wake-up interval to that of its leader. */
   private static final long FOLLOWER_FACTOR = 2;
 
   /** The content of a heartbeat; the group is idle while this stays the same. */

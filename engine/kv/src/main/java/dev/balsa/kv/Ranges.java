@@ -67,7 +67,7 @@ final class Ranges {
 
   /**
    * Returns the first pairs in the requested order. All matching pairs must be scanned unless they
-   * are requested in ascending key order or no order is given. In the latter case, etcd takes the
+   * are requested in ascending key order or no order is given. Without an order, etcd takes the
    * first limit + 1 keys and sorts only those.
    */
   private static TopPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {

@@ -51,7 +51,7 @@ class RequestLifecycleTest {
 
     void loseSight() {
       if (proposed) {
-        tell(lifecycle.fail(new RequestException.Unknown("no answer")));
+        tell(lifecycle.fail(new RequestException.Unknown("no response")));
       }
     }
 

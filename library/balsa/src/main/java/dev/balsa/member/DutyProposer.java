@@ -107,8 +107,8 @@ public final class DutyProposer {
       loggedQuotaBytes = quotaBytes;
       LOG.log(
           System.Logger.Level.INFO,
-          "the cluster's quota is %,d bytes, the smallest of its members; this member allows %,d"
-              .formatted(quotaBytes, limits.storeBytesMax()));
+          "using a cluster quota of %,d bytes, the smallest quota of any member; this "
+              + "member's quota is %,d bytes".formatted(quotaBytes, limits.storeBytesMax()));
     }
   }
 }

@@ -51,9 +51,9 @@ class BalsaLockProviderTest {
               })
               .join();
         });
-    execute(cluster, 2, () -> ran.add("afterwards"));
+    execute(cluster, 2, () -> ran.add("afterward"));
 
-    assertThat(ran).containsExactly("first", "afterwards");
+    assertThat(ran).containsExactly("first", "afterward");
   }
 
   @Test

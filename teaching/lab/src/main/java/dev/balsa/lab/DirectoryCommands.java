@@ -96,7 +96,7 @@ final class DirectoryCommands {
   @Command(
       name = "ps",
       mixinStandardHelpOptions = true,
-      description = "Lists the running nodes of the lab directory.")
+      description = "Lists the nodes that are running in the lab directory.")
   static final class Ps implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 
@@ -122,7 +122,7 @@ final class DirectoryCommands {
   @Command(
       name = "stop",
       mixinStandardHelpOptions = true,
-      description = "Stops the nodes of the lab directory, and no other process.")
+      description = "Stops the nodes that are running in the lab directory.")
   static final class Stop implements Callable<Integer> {
     @Mixin private LabOptions options = new LabOptions();
 

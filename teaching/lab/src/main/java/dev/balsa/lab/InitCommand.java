@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Creates a working directory, or updates its settings.",
-      "The directory is CC_E4_<number> unless the course profile names another, or balsa-lab "
-          + "without a student number."
+      "By default, the directory is named CC_E4_<number>; the course profile can "
+          + "override this name. Without a student number, it is named balsa-lab."
     })
 @SuppressWarnings("NullAway.Init") // picocli injects the spec
 final class InitCommand implements Callable<Integer> {
@@ -58,7 +58,10 @@ final class InitCommand implements Callable<Integer> {
       description = "The first node's peer port (default: 8000).")
   private @Nullable Integer basePort;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Use this directory instead.")
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory to use instead of the default.")
   private @Nullable Path named;
 
   @Override

@@ -260,7 +260,8 @@ public final class LabCommand implements Callable<Integer> {
               description =
                   "Comma-separated faults: "
                       + Fault.NAMES
-                      + " (default: mostly kill, with kill-two, wrong-members and stale-directory).")
+                      + " (default: mostly kill, and occasionally kill-two, wrong-members and "
+                      + "stale-directory).")
           @Nullable String faults) {
     Torture.Settings settings =
         new Torture.Settings(

@@ -59,7 +59,7 @@ public final class LabNodeArguments {
       names = "--variable",
       paramLabel = "NAME",
       description =
-          "The key that leaders write (default: the course profile's, else "
+          "The key that leaders write (default: from the course profile, otherwise "
               + Assignment.VARIABLE
               + ").")
   public @Nullable String variable;
@@ -68,7 +68,7 @@ public final class LabNodeArguments {
       names = "--first",
       paramLabel = "VALUE",
       description =
-          "The value that the first leader writes (default: the course profile's, else "
+          "The value that the first leader writes (default: from the course profile, otherwise "
               + Assignment.FIRST
               + ", plus a suffix derived from the student number, if one is set).")
   public @Nullable String first;
@@ -77,7 +77,7 @@ public final class LabNodeArguments {
       names = "--second",
       paramLabel = "VALUE",
       description =
-          "The value that the next leader writes (default: the course profile's, else "
+          "The value that the next leader writes (default: from the course profile, otherwise "
               + Assignment.SECOND
               + ", plus a similar suffix).")
   public @Nullable String second;
@@ -110,7 +110,7 @@ public final class LabNodeArguments {
   @Option(
       names = "--supervised",
       hidden = true,
-      description = "Read cut commands from stdin, and exit when it closes.")
+      description = "Read network partition commands from stdin, and exit when stdin is closed.")
   public boolean supervised;
 
   /**
@@ -145,8 +145,8 @@ public final class LabNodeArguments {
   }
 
   /**
-   * Returns the given directory if it is not null, else the current directory if it is a working
-   * directory, else {@value #DIRECTORY_DEFAULT}.
+   * Returns the given directory if it is not null. Otherwise, returns the current directory if it
+   * is a working directory, or {@value #DIRECTORY_DEFAULT} if it is not.
    */
   public static Path chosenDirectory(@Nullable Path named) {
     if (named != null) {

@@ -27,7 +27,7 @@ final class LabOptions {
   @Option(
       names = "--pause",
       paramLabel = "SECONDS",
-      description = "How long a new leader waits before it writes (default: 5; with --auto 1).")
+      description = "How long a new leader waits before it writes (default: 5, or 1 with --auto).")
   @Nullable Double pauseSeconds;
 
   @Option(

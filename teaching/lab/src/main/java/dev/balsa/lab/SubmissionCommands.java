@@ -130,7 +130,10 @@ final class SubmissionCommands {
     }
   }
 
-  /** Returns the given profile, else that of the working directory, else the default. */
+  /**
+   * Returns the given profile, falling back to the working directory's profile and then the
+   * default.
+   */
   private static Course course(@Nullable Path profile, @Nullable Path directory)
       throws ExitException {
     try {
@@ -181,7 +184,8 @@ final class SubmissionCommands {
         names = "--dir",
         paramLabel = "DIR",
         description =
-            "The working directory (default: the current one if 'lab init' created it, else "
+            "The working directory (default: the current directory if 'lab init' created it, "
+                + "otherwise "
                 + "balsa-lab).")
     private @Nullable Path named;
 
@@ -262,21 +266,22 @@ final class SubmissionCommands {
       name = "check",
       mixinStandardHelpOptions = true,
       description = {
-        "Replays one student's run and checks it as 'lab grade' does.",
+        "Replays one student's run and applies the same checks as 'lab grade'.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Check extends SubmissionCommand {
     @Parameters(
         arity = "0..1",
         paramLabel = "PATH",
-        description = "An archive or a working directory (default: as for 'lab submit').")
+        description = "An archive or a working directory (default: same as 'lab submit').")
     private @Nullable Path named;
 
     @Option(
         names = "--course",
         paramLabel = "FILE",
         description =
-            "The course profile (default: the working directory's, else the built-in one).")
+            "The course profile (default: the profile in the working directory, otherwise the"
+                + " built-in profile).")
     private @Nullable Path profile;
 
     @Option(names = "--json", description = JSON_HELP)
@@ -334,13 +339,13 @@ final class SubmissionCommands {
     @Option(
         names = "--course",
         paramLabel = "FILE",
-        description = "The course profile that the students used (default: the built-in one).")
+        description = "The course profile that the students used (default: the built-in profile).")
     private @Nullable Path profile;
 
     @Option(
         names = "--reports",
         paramLabel = "DIR",
-        description = "Where to write the regenerated reports (default: ${DEFAULT-VALUE}).")
+        description = "Output directory for the regenerated reports (default: ${DEFAULT-VALUE}).")
     private Path reports = Path.of("balsa-reports");
 
     @Option(names = "--need-quiz", description = "Fail students who have no valid quiz.json.")

@@ -170,9 +170,9 @@ class SubmissionCommandsTest {
     Files.writeString(Path.of(profile), "variable = shade");
     assertThat(lab("init", "--course", profile, "--dir", dir.toString()))
         .isEqualTo(ExitCode.USAGE.number());
-    Files.writeString(Path.of(profile), "colour = red");
+    Files.writeString(Path.of(profile), "color = red");
     assertThat(lab("grade", dir.toString(), "--course", profile))
         .isEqualTo(ExitCode.USAGE.number());
-    assertThat(printed.toString()).contains("line 1: unknown key 'colour'");
+    assertThat(printed.toString()).contains("line 1: unknown key 'color'");
   }
 }

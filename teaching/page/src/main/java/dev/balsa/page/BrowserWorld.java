@@ -19,8 +19,8 @@ import org.teavm.jso.JSExport;
  * The functions that the page calls. They take and return only numbers and strings, and the lines
  * that they return are those of {@link EventLines}.
  *
- * <p>The only faults and requests are those that the visitor triggers. There is one world and one
- * challenge attempt at a time.
+ * <p>The only faults and requests are those that the visitor triggers. There is one simulation and
+ * one challenge attempt at a time.
  */
 public final class BrowserWorld {
   private static final long NANOS_PER_MICRO = 1_000;
@@ -38,7 +38,7 @@ public final class BrowserWorld {
   /** Does nothing. TeaVM requires an entry point. */
   public static void main(String[] arguments) {}
 
-  /** Starts a new world and returns its initial event lines. */
+  /** Starts a new simulation and returns its initial event lines. */
   @JSExport
   public static String begin(
       int seed,

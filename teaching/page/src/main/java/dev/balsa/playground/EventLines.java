@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats the events of a world as JSON lines. The format is that of a real node's event stream
- * ({@code GET /events}), plus fields that exist only in simulation, such as a message's arrival
- * time. Times are simulated nanoseconds.
+ * Formats the events of a {@link World} as JSON lines. The format is that of a real node's event
+ * stream ({@code GET /events}), plus fields that exist only in simulation, such as a message's
+ * arrival time. Times are simulated nanoseconds.
  *
  * <p>The events of each step are followed by a {@code state} line for each member that has changed,
  * so a consumer can display members without implementing the protocol. A {@code progress} line
@@ -29,7 +29,7 @@ public final class EventLines {
   private final String[] reportedProgress = new String[Configuration.VOTERS_MAX];
   private long written;
 
-  /** Creates a formatter for the given world. */
+  /** Creates a formatter for the given simulation. */
   public EventLines(World world) {
     this.world = world;
     this.reportedStates = new @Nullable MemberState[Configuration.VOTERS_MAX];

@@ -6,12 +6,12 @@ import dev.balsa.core.Settings;
 import java.util.function.Consumer;
 
 /**
- * A world that advances only under the caller's control. A timer expires only in {@link
+ * A simulated cluster that advances only under the caller's control. A timer expires only in {@link
  * #expireTimer}, messages arrive only in {@link #deliver}, and disks complete a write immediately.
  * Not thread-safe.
  */
 public final class Lockstep {
-  /** The world time that one call of {@link #deliver} takes, in nanoseconds. */
+  /** The simulated time that one call of {@link #deliver} takes, in nanoseconds. */
   public static final long ROUND_NANOS = 100_000_000;
 
   /**
@@ -31,7 +31,8 @@ public final class Lockstep {
   /**
    * Starts a cluster without a leader. Followers reject entries without hints, as in §5.3.
    *
-   * @param listener receives each violation of a safety property; the world continues afterward
+   * @param listener receives each violation of a safety property; the simulation continues
+   *     afterward
    */
   public Lockstep(int members, Consumer<Violation> listener) {
     int bytes = FULL_COMMAND_BYTES;
@@ -65,7 +66,7 @@ public final class Lockstep {
     return (nowNanos + ROUND_NANOS / 2) / ROUND_NANOS * ROUND_NANOS + ROUND_NANOS / 2;
   }
 
-  /** Returns the world. Call {@link #settle} after each request or fault. */
+  /** Returns the simulated cluster. Call {@link #settle} after each request or fault. */
   public World world() {
     return world;
   }

@@ -91,7 +91,7 @@ final class Machine {
     turn();
   }
 
-  /** In lockstep, advances the clock to the last moment before the core's timer expires. */
+  /** Advances the clock to just before the core's timer expires. Used by {@link Lockstep}. */
   void skipUntilDue() {
     skippedNanos = running().deadlineNanos() - originNanos - 1;
   }

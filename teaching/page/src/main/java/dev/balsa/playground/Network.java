@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The network of a world. It delays, reorders, duplicates and loses messages. Not thread-safe. */
+/**
+ * The network of a simulated cluster. It delays, reorders, duplicates and loses messages. Not
+ * thread-safe.
+ */
 public final class Network {
   private static final class Flight {
     private final long number;

@@ -51,7 +51,7 @@ public final class World {
   private long requests;
   private boolean hintsWithheld;
 
-  /** Creates a world and starts all of its members. */
+  /** Creates a simulated cluster and starts all of its members. */
   public World(Plan plan) {
     this(plan, false, Violation::fail);
   }
@@ -83,7 +83,7 @@ public final class World {
 
   /**
    * Returns whether the plan's time has elapsed, or the cluster has converged after the fault
-   * phase. The world can still be stepped afterward.
+   * phase. The simulation can still be stepped afterward.
    */
   public boolean isOver() {
     return schedule.nextNanos() > endNanos || (nowNanos > faultPhaseNanos && isSettled());

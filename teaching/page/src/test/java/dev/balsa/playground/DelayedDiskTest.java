@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 final class DelayedDiskTest {
   private static final long FAR_NANOS = Long.MAX_VALUE / 2;
 
-  /** Returns a world whose leader has a stalled disk, one write in progress and one queued. */
+  /**
+   * Returns a simulated cluster whose leader has a stalled disk, one write in progress and one
+   * queued.
+   */
   private static QuietWorld twoWritesUnderWay(long seed) {
     QuietWorld quiet = new QuietWorld(seed);
     long leader = quiet.leader();

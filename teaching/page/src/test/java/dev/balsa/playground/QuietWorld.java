@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A world of three members without faults, and with the test as the only client. */
+/** A simulated three-member cluster with no faults, in which the test is the only client. */
 final class QuietWorld {
   static final long MILLI_NANOS = 1_000_000;
   private static final int STEPS_MAX = 200_000;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks the coverage of the seeds, because digests of idle worlds would prove nothing. */
+/** Checks the coverage of the seeds, because digests of idle simulations would prove nothing. */
 final class SeedsTest {
   private static final int ENOUGH = 40;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests stepping a world, sending requests, and injecting and repairing faults. */
+/** Tests stepping a simulation, sending requests, and injecting and repairing faults. */
 final class WorldTest {
   @Test
   void electsLeaderAndCommitsWithoutFaults() {

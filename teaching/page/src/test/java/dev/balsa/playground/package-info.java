@@ -1,4 +1,4 @@
-/** Tests that run worlds in the JVM and in JavaScript engines. */
+/** Tests that run simulations in the JVM and in JavaScript engines. */
 @NullMarked
 package dev.balsa.playground;
 

@@ -50,7 +50,7 @@ public record LocalMember(
     return new LocalMember(id, peerPort, port, clientPort, dataDirectory, output, errors);
   }
 
-  /** Returns the path and the last lines of the member's log, as the end of an error message. */
+  /** Returns the path and the last lines of the member's log, for appending to an error message. */
   public String logTail() throws IOException {
     if (!Files.exists(errors)) {
       return "";

@@ -56,7 +56,7 @@ public final class Run {
     this.changes = new MemberChanges(world, nemesis, random.fork("member changes"));
   }
 
-  /** Returns the world, for a caller that drives it instead of calling {@link #run}. */
+  /** Returns the simulated cluster, for a caller that drives it instead of calling {@link #run}. */
   public World world() {
     return world;
   }

@@ -49,11 +49,11 @@ class StructuresTest {
 
   @Test
   void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
-    ReplicatedSet<String> colors = cluster.member(1).set("colours", String.class);
+    ReplicatedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
     assertThat(colors.add("blue")).isTrue();
-    assertThat(cluster.member(2).set("colours", String.class).all()).containsExactly("blue", "red");
+    assertThat(cluster.member(2).set("colors", String.class).all()).containsExactly("blue", "red");
     assertThat(colors.remove("red")).isTrue();
     assertThat(colors.contains("red")).isFalse();
     ReplicatedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);

@@ -151,7 +151,7 @@ class JournalTest {
 
   /**
    * Syncs two entries, then writes two more as separate parts. Only some sectors of the first part
-   * reach the journal's file, and none reach the log's.
+   * reach the journal's file, and none reach the log file.
    */
   private static MemoryDisk tornAfter(int sectorsKept) throws IOException {
     MemoryDisk disk = new MemoryDisk();

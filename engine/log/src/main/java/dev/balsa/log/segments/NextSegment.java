@@ -43,7 +43,7 @@ public final class NextSegment {
   /** Wakes the preallocation thread; null if there is none. */
   private volatile @Nullable Runnable wake;
 
-  /** Whether the log's thread is finishing the segment. */
+  /** True if the log's thread is finishing the segment. */
   private volatile boolean isTakenOver;
 
   private volatile boolean isDiskFull;

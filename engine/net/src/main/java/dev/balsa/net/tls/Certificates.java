@@ -46,7 +46,7 @@ public final class Certificates implements AutoCloseable {
   private final AtomicBoolean hung = new AtomicBoolean();
   private volatile CurrentCertificates current;
 
-  /** Whether the revocation list file differs from the list in use, which may lack revocations. */
+  /** True if the revocation list file differs from the list in use, which may lack revocations. */
   private volatile boolean revocationListStale;
 
   /** The pending reload that has not started yet, or null. */

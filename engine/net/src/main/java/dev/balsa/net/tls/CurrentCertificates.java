@@ -115,7 +115,7 @@ public final class CurrentCertificates {
     }
   }
 
-  /** Netty supplies the default cipher suites, which are fewer than the JDK's. */
+  /** Netty supplies the default cipher suites, and enables fewer of them than the JDK. */
   private SSLParameters parameters(SSLContext context, boolean client) {
     SSLParameters parameters =
         new JdkSslContext(

@@ -61,17 +61,17 @@ public final class FragmentAssembler {
     }
     if (announced != total || position != filled || part == 0 || part > total - filled) {
       throw new MalformedBytesException(
-          "a fragment has "
+          "invalid fragment: length "
               + part
-              + " bytes at "
+              + ", offset "
               + position
-              + " of "
+              + ", total size "
               + announced
-              + "; expected 1 to "
+              + "; expected length 1 to "
               + (total - filled)
-              + " bytes at "
+              + ", offset "
               + filled
-              + " of "
+              + ", total size "
               + total);
     }
     int needed = filled + part;

@@ -144,7 +144,8 @@ class MalformedFrameTest {
         FrameType.FRAGMENT,
         0,
         out -> out.writeInt(100).writeInt(50).writeByte(1),
-        "a fragment has 1 bytes at 50 of 100; expected 1 to 100 bytes at 0 of 100");
+        "invalid fragment: length 1, offset 50, total size 100; "
+            + "expected length 1 to 100, offset 0, total size 100");
   }
 
   @Test

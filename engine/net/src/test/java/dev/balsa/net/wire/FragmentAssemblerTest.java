@@ -37,9 +37,9 @@ class FragmentAssemblerTest {
     assertThatThrownBy(() -> assembler.add(part(101, 0, new byte[1])))
         .hasMessage("a fragmented message declares 101 bytes; at most 100 are accepted");
     assertThat(assembler.add(part(10, 0, new byte[4]))).isNull();
-    String expected = "expected 1 to 6 bytes at 4 of 10";
+    String expected = "expected length 1 to 6, offset 4, total size 10";
     assertThatThrownBy(() -> assembler.add(part(10, 5, new byte[1])))
-        .hasMessage("a fragment has 1 bytes at 5 of 10; " + expected);
+        .hasMessage("invalid fragment: length 1, offset 5, total size 10; " + expected);
     assertThatThrownBy(() -> assembler.add(part(11, 4, new byte[1])))
         .hasMessageContaining(expected);
     assertThatThrownBy(() -> assembler.add(part(10, 4, new byte[7])))

@@ -189,7 +189,9 @@ final class KnownPeers {
           before.bootCounter(),
           another
               ? "a different incarnation"
-              : "boot counter " + other.bootCounter() + " while the former is still running",
+              : "boot counter "
+                  + other.bootCounter()
+                  + " while the previous process is still running",
           "its data directory was cloned, and only one copy can be trusted; it must "
               + "join as a new member");
     }

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class HashedMachine implements StateMachine {
   /*
    * The hash at an index covers all commands up to that index. This class sees only commands, not
-   * other entries, so the hash at a multiple of "every" becomes final when the first later command
-   * arrives; lastIndex, the index of the last command, identifies that case. A snapshot stores both
-   * values ahead of the wrapped state, so that the chain survives a restart.
+   * other entries, so the hash at a multiple of the hash interval becomes final when the first
+   * later command
+   * arrives; the index of the last command (lastIndex) is used to detect this. A snapshot stores
+   * the hash and that index before the wrapped state, so that the chain survives a restart.
    */
   private static final long MAGIC = 0x42414c5341485348L;
   private static final long SPREAD = 0x9e3779b97f4a7c15L;

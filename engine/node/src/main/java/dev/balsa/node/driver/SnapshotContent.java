@@ -7,7 +7,7 @@ import dev.balsa.node.divergence.StateHashes;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The content of a node's snapshot: the node's own data, then the state machine's. */
+/** The content of a node's snapshot: the node's own data, followed by the state machine's data. */
 public final class SnapshotContent {
   private SnapshotContent() {}
 

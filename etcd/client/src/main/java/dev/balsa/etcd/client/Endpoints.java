@@ -63,12 +63,14 @@ final class Endpoints implements AutoCloseable {
       return null;
     }
     String message =
-        ("the endpoints %s belong to different clusters: %016x responded earlier, and %016x now;"
+        ("the endpoints %s belong to different clusters: the cluster ID changed from %016x"
+                + " to %016x;"
                 + " use the endpoints of one cluster")
             .formatted(order, clusterId.get(), id);
     var cause = Status.FAILED_PRECONDITION.withDescription(message).asRuntimeException();
     return isWrite
-        ? new ClientException.Unknown(message + "; the latter applied the write", cause, true)
+        ? new ClientException.Unknown(
+            message + "; the write was applied by the second cluster", cause, true)
         : new ClientException.Rejected(message, cause);
   }
 

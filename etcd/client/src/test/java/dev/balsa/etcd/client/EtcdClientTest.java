@@ -176,10 +176,11 @@ class EtcdClientTest {
     client.call(Rpc.PUT, PUT);
     assertThatExceptionOfType(Rejected.class)
         .isThrownBy(() -> client.call(Rpc.RANGE, RANGE))
-        .withMessageContaining("belong to different clusters: 0000000000000001 responded earlier");
+        .withMessageContaining(
+            "belong to different clusters: the cluster ID changed from 0000000000000001");
     assertThatExceptionOfType(Unknown.class)
         .isThrownBy(() -> client.call(Rpc.PUT, PUT))
-        .withMessageContaining("applied the write");
+        .withMessageContaining("the write was applied by the second cluster");
   }
 
   @Test

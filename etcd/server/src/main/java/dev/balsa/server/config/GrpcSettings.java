@@ -3,7 +3,7 @@ package dev.balsa.server.config;
 import dev.balsa.core.Check;
 
 /**
- * The settings of gRPC connections. The defaults match etcd's.
+ * The settings of gRPC connections. The defaults are the same as in etcd.
  *
  * @param concurrentStreamsMax the maximum number of concurrent calls per connection; at least 1;
  *     the default is 2^31 - 1

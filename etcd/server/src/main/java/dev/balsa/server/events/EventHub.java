@@ -60,7 +60,8 @@ public final class EventHub implements NodeObserver {
   private @Nullable MemberState state;
 
   /**
-   * The offset of this machine's clock from the node's, estimated as the minimum over all turns.
+   * The offset of this machine's clock from the node's clock, estimated as the minimum over all
+   * turns.
    */
   private long clockShiftNanos = Long.MAX_VALUE;
 

@@ -25,7 +25,9 @@ import java.util.function.Consumer;
 public final class HealthService {
   private static final String PLAIN = "text/plain; charset=utf-8";
 
-  /** The individual checks. Except for the last one, their lowercase names match etcd's. */
+  /**
+   * The individual checks. Except for the last one, their lowercase names are the same as in etcd.
+   */
   private enum Probe {
     DATA_CORRUPTION,
     SERIALIZABLE_READ,

@@ -23,7 +23,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   private int pending;
   private boolean halfClosed;
 
-  /** Whether a request is being authorized. Later requests must not overtake it. */
+  /** True while a request is being authorized. Later requests must not overtake it. */
   private boolean authorizing;
 
   KeepAliveCall(Call call, StoreAccess store, RenewalQueue renewals) {

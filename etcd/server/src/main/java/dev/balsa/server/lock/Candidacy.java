@@ -44,7 +44,7 @@ final class Candidacy {
   private final ResponseFactory response;
   private @Nullable CallWatch watch;
 
-  /** Whether to skip deleting the key when the call finishes. */
+  /** True if the key must not be deleted when the call finishes. */
   private boolean settled;
 
   Candidacy(

@@ -52,7 +52,7 @@ final class WatchCall
    */
   private Caller reader = Caller.ANONYMOUS;
 
-  /** Whether a request is being authorized. Later requests must not overtake it. */
+  /** True while a request is being authorized. Later requests must not overtake it. */
   private boolean authorizing;
 
   WatchCall(

@@ -111,7 +111,7 @@ final class Comparison implements AutoCloseable {
     }
   }
 
-  /** Compares two responses and returns etcd's. */
+  /** Compares two responses and returns the one from etcd. */
   Response compare(String user, String method, String request, Response expected, Response actual) {
     recent.add("at revision " + revision + " " + user + " " + method + " " + request);
     if (recent.size() > RECENT_MAX) {

@@ -107,7 +107,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
       throw new RejectedException(
           "the archive contains "
               + archives.size()
-              + " archives; if it is a bulk download, pass it to 'balsa lab grade' by itself");
+              + " archives; if it is a bulk download, pass it directly to 'balsa lab grade'");
     }
     if (listing.students().isEmpty() && !archives.isEmpty()) {
       if (depth == NESTING_MAX) {

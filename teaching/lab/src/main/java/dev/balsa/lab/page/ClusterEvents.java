@@ -244,7 +244,9 @@ public final class ClusterEvents implements AutoCloseable {
     }
   }
 
-  /** Uses one member's view, preferably the leader's, so that stale views cannot contradict it. */
+  /**
+   * Uses the view of one member, preferably the leader, so that stale views cannot contradict it.
+   */
   private void pollMembership() {
     Optional<MemberStatus> best =
         statuses.values().stream()

@@ -45,7 +45,7 @@ final class FileEvents {
     private final long node;
     private final Path path;
 
-    /** Whether the file is reported even if it has never existed. */
+    /** True if the file is reported even if it has never existed. */
     private final boolean isExpected;
 
     private @Nullable Stamp stamp;

@@ -84,7 +84,10 @@ class GradingTest {
         .toList();
   }
 
-  /** Grades this upload as Ravi's, next to Asha's valid archive, and returns why it fails. */
+  /**
+   * Grades this upload as Ravi's submission, alongside Asha's valid archive, and returns why it
+   * fails.
+   */
   private String faultOf(byte[] upload) throws Exception {
     download.put("asha_1_1_" + ASHA + ".zip", zip(asha));
     download.put("ravi_2_2_" + RAVI + ".zip", upload);

@@ -25,7 +25,8 @@ class EventMergerTest {
   }
 
   /**
-   * Adds a line from a member whose monotonic clock is {@code aheadMillis} ahead of this machine's.
+   * Adds a line from a member whose monotonic clock is {@code aheadMillis} ahead of the local
+   * clock.
    */
   private void take(long member, long atMillis, long aheadMillis, String rest) {
     String line =

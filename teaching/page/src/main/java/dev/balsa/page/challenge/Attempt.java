@@ -75,7 +75,7 @@ public final class Attempt {
     return lockstep.takeLines();
   }
 
-  /** Returns the time of the world in nanoseconds. */
+  /** Returns the simulated time in nanoseconds. */
   public long nowNanos() {
     return world.nowNanos();
   }

@@ -25,7 +25,7 @@ final class CommitsAreAnnounced implements Property {
   private static final class Follower {
     boolean isAsked;
 
-    /** Whether the follower rejected entries in this turn, which invalidates earlier messages. */
+    /** True if the follower rejected entries in this turn, which invalidates earlier messages. */
     boolean hasRejected;
 
     long askedIndex;

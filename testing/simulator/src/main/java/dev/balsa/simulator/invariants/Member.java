@@ -35,19 +35,19 @@ public final class Member {
   long commitIndex;
   long appliedIndex;
 
-  /** Whether the member is a witness, which has no state machine. */
+  /** True if the member is a witness, which has no state machine. */
   boolean keepsNoState;
 
-  /** Whether the member's disk is corrupt. */
+  /** True if the member's disk is corrupt. */
   boolean damaged;
 
   /** The durable log before an older copy of the directory was restored. */
   final ObservedLog heldOnce = new ObservedLog();
 
-  /** Whether the member has detected that its disk is corrupt. */
+  /** True if the member has detected that its disk is corrupt. */
   boolean rejected;
 
-  /** Whether the member is running after an undetected loss of durable data. */
+  /** True if the member is running after an undetected loss of durable data. */
   boolean forgot;
 
   /** For each peer, this member's term when a message between them was last out of order. */

@@ -24,7 +24,7 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
   /** The replacements with a pending membership change. */
   private final Set<Long> joining = new HashSet<>();
 
-  /** Whether the current request found the former member lost but did not start a change. */
+  /** True if the current request found the former member lost but did not start a change. */
   private boolean putOff;
 
   SimReplacementHandler(World world, Incarnation process) {

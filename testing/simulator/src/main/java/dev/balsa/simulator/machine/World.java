@@ -88,7 +88,7 @@ public final class World {
   }
 
   /**
-   * Creates a world whose machines have not started.
+   * Creates a simulated cluster whose machines have not started.
    *
    * @param trace receives a line for every event, or null
    */

@@ -11,7 +11,7 @@ class DivergenceStoriesTest {
   private static final String FOUND = "node stopped after diverging from the majority";
   private static final String UNDECIDED = "states diverged without a known majority";
 
-  /** Writes enough for each member to compare its state with the leader's. */
+  /** Writes enough for each member to compare its state with that of the leader. */
   private static void writes(Scenario s) {
     for (int i = 0; i < 80; i++) {
       s.awaitCompletion(s.put(s.leader(), "y" + i, "1"));

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 
 /** Measures JGroups-raft. */
-@Command(name = "jgroups", description = "Measures JGroups-raft as 'bin/bench library' measures Balsa.")
+@Command(
+    name = "jgroups",
+    description = "Runs the 'bin/bench library' workload against JGroups-raft.")
 public final class JgroupsBench extends ClusterBench {
   /** Runs the benchmark and exits, even if the library leaves threads running. */
   public static void main(String[] args) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 
 /** Measures SOFAJRaft. */
-@Command(name = "jraft", description = "Measures SOFAJRaft as 'bin/bench library' measures Balsa.")
+@Command(name = "jraft", description = "Runs the 'bin/bench library' workload against SOFAJRaft.")
 public final class JraftBench extends ClusterBench {
   /** Runs the benchmark and exits, even if the library leaves threads running. */
   public static void main(String[] args) {
