@@ -35,7 +35,15 @@ class CommandsInTextsTest {
   private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
 
   /** Options of other programs. */
-  private static final Set<String> FOREIGN = Set.of("--peer-client-cert-file", "--processes", "--release", "--server", "--snapshot-count", "--unsafe-no-fsync", "--wal-dir");
+  private static final Set<String> FOREIGN =
+      Set.of(
+          "--peer-client-cert-file",
+          "--processes",
+          "--release",
+          "--server",
+          "--snapshot-count",
+          "--unsafe-no-fsync",
+          "--wal-dir");
 
   /** Building it is expensive, so each test parses all of its commands with one instance. */
   private final CommandLine commandLine = Main.commandLine("");

@@ -29,7 +29,7 @@ class DecodedTextTest {
     Files.write(file, "set name caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
     Run run = Run.of("@" + file);
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("cannot be read", "balsa faq a-text-cannot-be-read");
+    assertThat(run.err()).contains("cannot be read", "balsa faq text-cannot-be-decoded");
   }
 
   @Test

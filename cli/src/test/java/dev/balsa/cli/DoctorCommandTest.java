@@ -68,7 +68,7 @@ class DoctorCommandTest {
       Run run = doctor(directory, base);
       assertThat(run.code()).isEqualTo(2);
       assertThat(run.out()).contains("Port " + busy.getLocalPort(), "Not ready: see ports.");
-      assertThat(run.err()).contains("balsa faq doctor-says-not-ready");
+      assertThat(run.err()).contains("balsa faq doctor-reports-a-problem");
     }
   }
 

@@ -42,7 +42,7 @@ class KeyCommandsTest {
     Run missing = fixture.run("get", "greeting");
     assertThat(missing.code()).isEqualTo(1);
     assertThat(missing.err())
-        .isEqualTo("balsa: There is no key 'greeting'.\nMore: balsa faq there-is-no-such-key\n");
+        .isEqualTo("balsa: There is no key 'greeting'.\nMore: balsa faq key-not-found\n");
   }
 
   @Test
@@ -91,7 +91,7 @@ class KeyCommandsTest {
     Run run = fixture.run("set", "", "v");
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
-        .contains("Rejected: ", "key is not provided", "balsa faq the-request-was-refused");
+        .contains("Rejected: ", "key is not provided", "balsa faq the-request-was-rejected");
   }
 
   @Test
@@ -131,7 +131,7 @@ class KeyCommandsTest {
       assertThat(run.code()).as(run.err()).isEqualTo(7);
       assertThat(run.err())
           .matches("(?s)balsa: (No member responds|The request was not executed).*")
-          .endsWith("More: balsa faq nobody-answers-or-nobody-leads\n");
+          .endsWith("More: balsa faq the-cluster-is-unavailable\n");
     }
   }
 

@@ -134,7 +134,7 @@ class LogCommandsTest {
       assertThat(run.code()).as(run.out()).isEqualTo(5);
       assertThat(run.err())
           .contains("is corrupt: " + segment.getFileName() + " at byte ", ", starting at entry ")
-          .endsWith("More: balsa faq a-log-is-damaged\n");
+          .endsWith("More: balsa faq a-log-is-corrupt\n");
     }
     assertThat(Run.of("log", "verify", directory.toString()).out()).contains("DAMAGED at byte ");
     assertThat(Run.of("log", "verify", "--json", directory.toString()).out())
@@ -181,7 +181,7 @@ class LogCommandsTest {
         }) {
       Run run = Run.of(line);
       assertThat(run.code()).as(run.err()).isEqualTo(2);
-      assertThat(run.err()).startsWith("balsa: There is no ").contains("balsa faq there-is-no-log");
+      assertThat(run.err()).startsWith("balsa: There is no ").contains("balsa faq no-log-found");
     }
   }
 

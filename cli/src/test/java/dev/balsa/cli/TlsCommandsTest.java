@@ -117,7 +117,8 @@ class TlsCommandsTest {
     assertThat(peers.code()).as(peers.err()).isEqualTo(9);
     assertThat(peers.err())
         .contains(
-            "Cannot listen for peers on 0.0.0.0:0", "balsa faq a-port-would-be-open-to-strangers");
+            "Cannot listen for peers on 0.0.0.0:0",
+            "balsa faq a-port-would-be-open-without-authentication");
     List<String> open = new ArrayList<>(options);
     open.set(open.indexOf("--client") + 1, "0.0.0.0:1");
     Run clients = node(open);

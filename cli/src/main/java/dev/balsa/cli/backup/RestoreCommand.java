@@ -61,7 +61,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private @Nullable Long toIndex;
 
   @Option(
-      names = "--although-majority-answers",
+      names = "--force",
       description = "Restore even if the cluster that was backed up is still running.")
   private boolean force;
 
@@ -79,8 +79,7 @@ public final class RestoreCommand implements Callable<Integer> {
       try {
         target.create(new NewCluster.Backup(backup, last), force);
       } catch (FormerClusterRunningException e) {
-        throw new IOException(
-            e.getMessage() + ". To run a copy alongside it, add --although-majority-answers", e);
+        throw new IOException(e.getMessage() + ". To run a copy alongside it, add --force", e);
       }
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;

@@ -95,7 +95,7 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean yes;
 
   @Option(
-      names = "--although-majority-answers",
+      names = "--force",
       description =
           "Recover even if a majority of the members are still listening. This results "
               + "in two clusters with the same data.")

@@ -59,7 +59,7 @@ class NodeCommandTest {
       assertThat(run.err())
           .contains(
               String.valueOf(ProcessHandle.current().pid()),
-              "balsa faq the-node-is-running-already");
+              "balsa faq the-member-is-already-running");
       assertThat(run.out()).isEmpty();
     }
   }
@@ -104,7 +104,7 @@ class NodeCommandTest {
     }
     Run run = node(Fixture.options(data, Ports.reserve(2)), "--cluster", "another");
     assertThat(run.code()).as(run.err()).isEqualTo(6);
-    assertThat(run.err()).contains("balsa faq a-data-directory-belongs-to-another-node");
+    assertThat(run.err()).contains("balsa faq a-data-directory-belongs-to-another-member");
   }
 
   @Test
@@ -123,7 +123,7 @@ class NodeCommandTest {
     assertThat(run.err())
         .contains(
             "'balsa member add 2 127.0.0.1:" + ports.get(2) + "'",
-            "balsa faq a-list-names-other-members");
+            "balsa faq the-member-list-does-not-match");
   }
 
   @Test

@@ -23,7 +23,7 @@ class PeerStoreTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"DIRECTORY_CHANGED", "PLACE_TAKEN"})
+  @EnumSource(names = {"DIRECTORY_CHANGED", "DIRECTORY_REPLACED"})
   void blankDirectoryIsFencedByAnyPeer(RejectionReason reason) throws Exception {
     try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING);
         PeerStore keeper = new PeerStore(directory, true)) {
@@ -41,7 +41,7 @@ class PeerStoreTest {
     try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING)) {
       PeerStore intact = new PeerStore(directory, false);
       intact.on(rejection(RejectionReason.DIRECTORY_CHANGED, true));
-      intact.on(rejection(RejectionReason.PLACE_TAKEN, true));
+      intact.on(rejection(RejectionReason.DIRECTORY_REPLACED, true));
       intact.close();
       assertThat(intact.fenced().isDone()).isFalse();
       PeerStore blank = new PeerStore(directory, true);

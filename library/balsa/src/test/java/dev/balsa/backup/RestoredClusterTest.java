@@ -85,7 +85,7 @@ class RestoredClusterTest {
             .isInstanceOfSatisfying(
                 NetEvent.Rejected.class,
                 rejected ->
-                    assertThat(rejected.reason()).isEqualTo(RejectionReason.OTHER_BEGINNING));
+                    assertThat(rejected.reason()).isEqualTo(RejectionReason.BOOTSTRAP_MISMATCH));
         assertThat(three.identity().bootstrapId()).isEqualTo(id);
       }
 

@@ -143,7 +143,7 @@ final class NetContext {
         if (acceptor != null) {
           acceptor.probePrevious(theirs.identity(), nowNanos);
         }
-        throw new RejectedException(RejectionReason.FORMER_LIFE, ask.text());
+        throw new RejectedException(RejectionReason.PREVIOUS_INCARNATION, ask.text());
       }
       case Verdict.Reject reject -> {
         joins(reject.requestsJoin(), theirs);

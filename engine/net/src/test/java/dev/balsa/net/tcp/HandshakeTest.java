@@ -318,7 +318,7 @@ class HandshakeTest {
       }
       assertThat(response).isNotNull();
       assertThat(RejectionFrame.decode(response.body()).reason())
-          .isEqualTo(RejectionReason.FORMER_LIFE);
+          .isEqualTo(RejectionReason.PREVIOUS_INCARNATION);
       peer.awaitEnd();
       peer.close();
     }

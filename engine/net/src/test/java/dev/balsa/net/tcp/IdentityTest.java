@@ -97,12 +97,14 @@ class IdentityTest {
       List<KnownPeer> knowing = List.of(Members.identity(own, 1).knownPeer());
       try (Node one = new Node(settings).start();
           Node two = node(two(7), knowing).start()) {
-        assertThat(two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.PLACE_TAKEN).text())
+        assertThat(
+                two.awaitRejection(Direction.OUTBOUND, true, RejectionReason.DIRECTORY_REPLACED)
+                    .text())
             .isEqualTo(
                 "expected member 2~00000005, which has replaced the original data directory, got"
                     + " 2; start it with --rejoin (rejoining() in the library) and an"
                     + " empty directory, or add it as a new member");
-        one.awaitRejection(Direction.INBOUND, false, RejectionReason.PLACE_TAKEN);
+        one.awaitRejection(Direction.INBOUND, false, RejectionReason.DIRECTORY_REPLACED);
         assertThat(two.count("retired")).isZero();
         assertThat(one.count("joinRequested")).isZero();
       }
@@ -121,7 +123,7 @@ class IdentityTest {
   void rejectsStaleCopyWithSameBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
-      assertFenced(one, two(98, 99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(one, two(98, 99, 11), RejectionReason.CLONED_DIRECTORY, "CLONED_DIRECTORY");
     }
   }
 
@@ -129,7 +131,8 @@ class IdentityTest {
   void rejectsStaleCopyWithHigherBootCounter() {
     try (Node one = members.node(1).start()) {
       meet(one, two(33, 22, 11));
-      assertFenced(one, two(96, 97, 98, 99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(
+          one, two(96, 97, 98, 99, 11), RejectionReason.CLONED_DIRECTORY, "CLONED_DIRECTORY");
       meet(one, two(44, 33, 22, 11));
     }
   }
@@ -148,9 +151,9 @@ class IdentityTest {
       one.awaitConnected(2);
       two.awaitConnected(1);
       try (Node second = new Node(copy).start()) {
-        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.FORMER_LIFE);
-        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.SECOND_LIFE);
-        second.awaitEvent("retired SECOND_LIFE by 1");
+        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.PREVIOUS_INCARNATION);
+        second.awaitRejection(Direction.OUTBOUND, true, RejectionReason.CLONED_DIRECTORY);
+        second.awaitEvent("retired CLONED_DIRECTORY by 1");
       }
       one.send(2, Members.heartbeat(1, 2, 1));
       two.awaitMessages(1);
@@ -168,7 +171,7 @@ class IdentityTest {
         two.awaitConnected(1);
         silent.awaitEnd();
         // Either side can dial first, so the rejection can arrive in either direction.
-        assertThat(two.events()).anyMatch(event -> event.contains("reason=FORMER_LIFE"));
+        assertThat(two.events()).anyMatch(event -> event.contains("reason=PREVIOUS_INCARNATION"));
         assertThat(two.count("retired")).isZero();
       }
     }
@@ -192,7 +195,7 @@ class IdentityTest {
       assertThat(remembered).containsExactly(new KnownPeer(2, 0xd02, 2, 22));
     }
     try (Node one = node(Members.identity(1, 2), remembered).start()) {
-      assertFenced(one, two(99, 11), RejectionReason.SECOND_LIFE, "SECOND_LIFE");
+      assertFenced(one, two(99, 11), RejectionReason.CLONED_DIRECTORY, "CLONED_DIRECTORY");
       assertThat(one.count("met")).isZero();
     }
   }
@@ -211,7 +214,7 @@ class IdentityTest {
                   List.of(Members.identity(1, 1).knownPeer(), Members.identity(3, 1).knownPeer()));
       try (Node two = new Node(knowing).start()) {
         two.awaitConnected(1);
-        two.awaitEvent("retired SECOND_LIFE by 3");
+        two.awaitEvent("retired CLONED_DIRECTORY by 3");
         assertThat(one.count("refused")).isZero();
       }
     }

@@ -1,7 +1,7 @@
 package dev.balsa.node.admission;
 
+import static dev.balsa.node.admission.RejectionReason.DIRECTORY_REPLACED;
 import static dev.balsa.node.admission.RejectionReason.ITSELF;
-import static dev.balsa.node.admission.RejectionReason.PLACE_TAKEN;
 import static dev.balsa.node.admission.RejectionReason.SAME_MEMBER;
 import static dev.balsa.node.admission.RejectionReason.UNKNOWN_MEMBER;
 import static dev.balsa.node.admission.RejectionReason.WRONG_CERTIFICATE;
@@ -214,7 +214,7 @@ public final class Admission {
     for (long peer : peers().keySet()) {
       if (MemberId.isSameNumber(peer, other)) {
         return Reject.of(
-            PLACE_TAKEN,
+            DIRECTORY_REPLACED,
             "member",
             MemberId.text(peer) + ", which has replaced the original data directory",
             MemberId.text(other),

@@ -1,7 +1,7 @@
 package dev.balsa.node.admission;
 
+import static dev.balsa.node.admission.RejectionReason.BOOTSTRAP_MISMATCH;
 import static dev.balsa.node.admission.RejectionReason.NOT_FORMED;
-import static dev.balsa.node.admission.RejectionReason.OTHER_BEGINNING;
 
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.Identity;
@@ -85,7 +85,7 @@ final class Formation {
       if (MemberId.isSameNumber(peer.memberId(), own.memberId())
           && peer.directoryId() != own.directoryId()) {
         return new Reject(
-            OTHER_BEGINNING,
+            BOOTSTRAP_MISMATCH,
             ("member %s belongs to another restore of the same data, in which member %s "
                     + "has a different data directory; stop the members of the abandoned "
                     + "restore, and restore them again")
@@ -105,7 +105,7 @@ final class Formation {
 
   private Reject otherCluster(long there) {
     return Reject.of(
-        OTHER_BEGINNING,
+        BOOTSTRAP_MISMATCH,
         "a member of the cluster with bootstrap id",
         Admission.hex(bootstrapId),
         Admission.hex(there),

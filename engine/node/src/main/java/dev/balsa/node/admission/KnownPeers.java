@@ -1,8 +1,8 @@
 package dev.balsa.node.admission;
 
 import static dev.balsa.node.admission.RejectionReason.BOOT_COUNTER_BACK;
+import static dev.balsa.node.admission.RejectionReason.CLONED_DIRECTORY;
 import static dev.balsa.node.admission.RejectionReason.DIRECTORY_CHANGED;
-import static dev.balsa.node.admission.RejectionReason.SECOND_LIFE;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.Identity;
@@ -184,7 +184,7 @@ final class KnownPeers {
     }
     if (another || (later && former.liveness() == ExistingConnection.Liveness.ALIVE)) {
       return Reject.of(
-          SECOND_LIFE,
+          CLONED_DIRECTORY,
           "the incarnation of member " + MemberId.text(other.memberId()) + " with boot counter",
           before.bootCounter(),
           another

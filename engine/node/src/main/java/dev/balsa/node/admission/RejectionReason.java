@@ -45,20 +45,20 @@ public enum RejectionReason {
   /** The certificate belongs to another member. */
   WRONG_CERTIFICATE(14),
   /** The member's data directory is a clone of one that has since been used elsewhere. */
-  SECOND_LIFE(15),
+  CLONED_DIRECTORY(15),
   /** An earlier incarnation of the member is still connected and is being probed. */
-  FORMER_LIFE(16),
+  PREVIOUS_INCARNATION(16),
   /**
    * The member uses its original data directory, but has been replaced (docs/server/repair.md). A
    * member that has data does not stop for this reason alone, because the replacement may still be
    * catching up.
    */
-  PLACE_TAKEN(17),
+  DIRECTORY_REPLACED(17),
   /**
    * The other side belongs to a cluster with the same name that was bootstrapped with different
    * members.
    */
-  OTHER_BEGINNING(18),
+  BOOTSTRAP_MISMATCH(18),
   /** One side was restored and has not yet stored the ID of its cluster. */
   NOT_FORMED(19);
 
@@ -78,7 +78,7 @@ public enum RejectionReason {
     return switch (this) {
       case DIRECTORY_CHANGED -> FencedDirectory.Cause.DIRECTORY_CHANGED;
       case BOOT_COUNTER_BACK -> FencedDirectory.Cause.OLD_COPY;
-      case SECOND_LIFE -> FencedDirectory.Cause.CLONED_DIRECTORY;
+      case CLONED_DIRECTORY -> FencedDirectory.Cause.CLONED_DIRECTORY;
       default -> null;
     };
   }
@@ -89,12 +89,12 @@ public enum RejectionReason {
    * has nothing to lose but its ID.
    */
   public boolean indicatesPreviousDirectory() {
-    return this == DIRECTORY_CHANGED || this == PLACE_TAKEN;
+    return this == DIRECTORY_CHANGED || this == DIRECTORY_REPLACED;
   }
 
   /** Returns whether the rejection is transient. */
   public boolean isTransient() {
-    return this == TIMEOUT || this == FORMER_LIFE || this == NOT_FORMED;
+    return this == TIMEOUT || this == PREVIOUS_INCARNATION || this == NOT_FORMED;
   }
 
   /**

@@ -1,8 +1,8 @@
 package dev.balsa.node.admission;
 
+import static dev.balsa.node.admission.RejectionReason.BOOTSTRAP_MISMATCH;
+import static dev.balsa.node.admission.RejectionReason.CLONED_DIRECTORY;
 import static dev.balsa.node.admission.RejectionReason.DIRECTORY_CHANGED;
-import static dev.balsa.node.admission.RejectionReason.OTHER_BEGINNING;
-import static dev.balsa.node.admission.RejectionReason.SECOND_LIFE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Configuration;
@@ -56,8 +56,8 @@ class AdmissionTest {
   void differentlyBootstrappedClustersRejectEachOther() {
     Admission alone = member(1, 11);
     Admission second = member(2, 123);
-    assertRejected(check(alone, second.hello(1)), OTHER_BEGINNING);
-    assertRejected(check(second, alone.hello(2)), OTHER_BEGINNING);
+    assertRejected(check(alone, second.hello(1)), BOOTSTRAP_MISMATCH);
+    assertRejected(check(second, alone.hello(2)), BOOTSTRAP_MISMATCH);
     assertThat(alone.known()).isEmpty();
     assertThat(check(member(3, 123), second.hello(3))).isInstanceOf(Verdict.Admit.class);
   }
@@ -70,7 +70,7 @@ class AdmissionTest {
     assertThat(check(joins, hello(identity(1, 1, 11), 2, true))).isInstanceOf(Verdict.Admit.class);
     assertThat(joins.bootstrapId()).isEqualTo(11);
     assertThat(joins.hello(3).identity().bootstrapId()).isEqualTo(11);
-    assertRejected(check(joins, hello(identity(3, 1, 12), 2, true)), OTHER_BEGINNING);
+    assertRejected(check(joins, hello(identity(3, 1, 12), 2, true)), BOOTSTRAP_MISMATCH);
   }
 
   /** Otherwise an emptied member that starts with a newer member list could never rejoin. */
@@ -116,7 +116,7 @@ class AdmissionTest {
             CertificateCheck.NONE,
             new ExistingConnection(1, ExistingConnection.Liveness.ALIVE),
             0),
-        SECOND_LIFE);
+        CLONED_DIRECTORY);
     assertThat(
             admission.checkInbound(
                 hello,

@@ -165,8 +165,8 @@ public final class Handshakes {
       }
       case Verdict.ProbeExisting ask -> false;
       case Verdict.Reject reject -> {
-        if (reject.reason() == RejectionReason.OTHER_BEGINNING) {
-          world.mark(SimMarks.OTHER_BEGINNING);
+        if (reject.reason() == RejectionReason.BOOTSTRAP_MISMATCH) {
+          world.mark(SimMarks.BOOTSTRAP_MISMATCH);
         }
         if (reject.requestsJoin()) {
           asksToJoin(judge, identity);

@@ -91,7 +91,7 @@ public final class SimMarks {
   public static final String WIPED = "data directory wiped";
   public static final String ENTRIES_LOST = "node stopped after losing acknowledged entries";
   public static final String WRONG_LIST = "wiped directory started with a different member list";
-  public static final String OTHER_BEGINNING =
+  public static final String BOOTSTRAP_MISMATCH =
       "member rejected for a different initial member list";
   public static final String PEER_EVICTED = "known peer evicted from a full table";
   public static final String COPY_REJECTED = "cloned directory rejected while the original runs";
@@ -190,7 +190,7 @@ public final class SimMarks {
           WOKE_WITHOUT_LEADER,
           WIPED,
           WRONG_LIST,
-          OTHER_BEGINNING,
+          BOOTSTRAP_MISMATCH,
           PEER_EVICTED,
           COPY_REJECTED,
           SET_ASIDE,
