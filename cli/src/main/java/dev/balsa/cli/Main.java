@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
       "  balsa get greeting         # read it",
       "",
       "Run 'balsa help COMMAND' for the options and examples of a command.",
-      "Exit codes: 0 success, 1 failure, 2 usage error; docs/reference/exit-codes.md lists all."
+      "Exit codes: 0 success, 1 failure, 2 usage error. See docs/reference/exit-codes.md."
     })
 public final class Main implements Callable<Integer> {
   private static final String DEBUG_VARIABLE = "BALSA_DEBUG";

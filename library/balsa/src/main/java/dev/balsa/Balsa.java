@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * {@link MemberSettings}. A member needs no other to start, but a majority of all to get anything
  * done.
  *
- * <p>One idea: all that a program can ask of its member.
+ * <p>This class is long because it covers the whole API of a member.
  */
 public final class Balsa implements AutoCloseable {
   private static final long CALLBACKS_CLOSE_MILLIS = 1000;

@@ -17,7 +17,7 @@ final class CaseReport {
     this.name = name;
   }
 
-  /** Adds a value without a bound: a size of the case, or a time that depends on the machine. */
+  /** Adds a value that has no limit, such as a workload size or a machine-dependent time. */
   void note(String figure, long value) {
     add(figure, value, "", true);
   }

@@ -33,7 +33,7 @@ import java.util.function.LongFunction;
  * properties are checked continuously, and a majority must make progress at the end. Durations are
  * in election timeouts.
  *
- * <p>One idea: the steps from which scenarios are written.
+ * <p>This class is long because it covers the steps from which scenarios are written.
  */
 public final class Scenario {
   /** The maximum command size. */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * durable and readable after {@link #sync}. The two steps are separate so that many appends can
  * share one sync.
  *
- * <p>One idea: the order of writes and syncs that keeps the log recoverable.
+ * <p>This class is long because it covers the order of writes and syncs that keeps the log
+ * recoverable.
  */
 public final class SegmentedLog implements AutoCloseable {
   /*

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests the start of a log after compaction (§7).
  *
- * <p>One idea: every way in which a log can start, and which entries remain.
+ * <p>This class is long because it covers every way in which a log can start, and which entries
+ * remain.
  */
 class LogStartTest {
   private static final int LENGTH = Workload.SNAPSHOT_BYTES;

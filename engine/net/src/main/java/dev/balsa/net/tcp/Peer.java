@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The outbound connection to one member. Dials, performs the handshake, sends keepalives, and
  * reconnects. Confined to the event loop unless noted otherwise.
  *
- * <p>One idea: the lifecycle of the connection to one member.
+ * <p>This class is long because it covers the lifecycle of the connection to one member.
  */
 public final class Peer implements Connection.Owner {
   /*

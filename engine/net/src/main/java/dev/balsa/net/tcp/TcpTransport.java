@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * is dropped, and counted in {@link PeerConnectionStatus}, if the member is not connected or its
  * queue is full.
  *
- * <p>One idea: the transport's interface to nodes and operators.
+ * <p>This class is long because it covers the transport's interface to nodes and operators.
  */
 public final class TcpTransport implements Transport {
   private static final System.Logger LOGGER = AsyncLogger.of(TcpTransport.class);

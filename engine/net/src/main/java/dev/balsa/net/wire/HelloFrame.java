@@ -114,9 +114,9 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     int length = in.unsignedShort("length of an address");
     if (length > Configuration.ADDRESS_BYTES_MAX) {
       throw new MalformedBytesException(
-          "a handshake with an address of "
+          "the handshake has an address of "
               + length
-              + " bytes; at most "
+              + " bytes; the maximum is "
               + Configuration.ADDRESS_BYTES_MAX);
     }
     return in.bytes("address", length).utf8();
@@ -126,7 +126,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     int count = in.unsignedShort("number of known peers");
     if (count > KnownPeer.MAX) {
       throw new MalformedBytesException(
-          "a handshake with " + count + " known peers; at most " + KnownPeer.MAX);
+          "the handshake lists " + count + " known peers; the maximum is " + KnownPeer.MAX);
     }
     List<KnownPeer> known = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -144,7 +144,10 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     int count = in.unsignedShort("number of incarnations");
     if (count > Identity.INCARNATIONS_MAX) {
       throw new MalformedBytesException(
-          "a handshake with " + count + " incarnations; at most " + Identity.INCARNATIONS_MAX);
+          "the handshake lists "
+              + count
+              + " incarnations; the maximum is "
+              + Identity.INCARNATIONS_MAX);
     }
     List<Long> incarnations = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

@@ -195,6 +195,8 @@ class ProvisionalPeersTest {
       assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, FIRST, OF_ONE);
       try (RawPeer second = provisional(SECOND)) {
         first.awaitEnd();
+        // The event is recorded after the socket is closed.
+        three.awaitEvent("disconnected " + FIRST + " INBOUND: another data directory");
         assertThat(three.count("disconnected " + FIRST + " INBOUND: another data directory"))
             .isOne();
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, SECOND, OF_ONE);

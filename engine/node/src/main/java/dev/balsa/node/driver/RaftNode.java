@@ -72,8 +72,8 @@ import org.jspecify.annotations.Nullable;
  * a snapshot. It therefore does not keep the JVM alive; wait on {@link #terminated} for that.
  * Thread-safe.
  *
- * <p>One idea: the node's API with the guarantees of each method, and the startup and shutdown of
- * its parts.
+ * <p>This class is long because it covers the node's API with the guarantees of each method, and
+ * the startup and shutdown of its parts.
  */
 public final class RaftNode implements Transport.Receiver, AutoCloseable {
   private static final System.Logger LOGGER = AsyncLogger.of(RaftNode.class);

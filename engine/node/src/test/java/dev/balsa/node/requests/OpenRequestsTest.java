@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests the request table of member 1 in a three-member cluster. Times are in milliseconds.
  *
- * <p>One idea: each way in which a request can complete.
+ * <p>This class is long because it covers each way in which a request can complete.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 class OpenRequestsTest {

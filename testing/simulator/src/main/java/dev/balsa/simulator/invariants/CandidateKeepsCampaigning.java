@@ -34,7 +34,7 @@ final class CandidateKeepsCampaigning implements Property {
     heard = false;
     if (gaveUp) {
       throw new InvariantViolation(
-          "a candidate yields only to a leader or a vote",
+          "a candidate steps down only for a leader or to vote",
           member + " abandons its campaign in term " + member.term + " without cause");
     }
   }

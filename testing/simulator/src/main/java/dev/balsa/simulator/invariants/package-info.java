@@ -25,7 +25,7 @@
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>
  * <tr><td>a leader has the votes of a majority, of its own
  * term</td><td>§5.2</td><td>ElectedByMajority</td></tr>
- * <tr><td>a candidate yields only to a leader or a vote</td><td>§5.2</td><td>CandidateKeepsCampaigning</td></tr>
+ * <tr><td>a candidate steps down only for a leader or to vote</td><td>§5.2</td><td>CandidateKeepsCampaigning</td></tr>
  * <tr><td>no server campaigns against an active leader</td><td>§5.2</td><td>NoEarlyCampaign</td></tr>
  * <tr><td>a server responds to every request</td><td>Figure 2,
  * receivers</td><td>EveryRequestGetsResponse</td></tr>

@@ -27,7 +27,7 @@ import java.util.List;
 /**
  * One process of a node on a machine. Runs the production agents when they are due.
  *
- * <p>One idea: the lifetime of one process.
+ * <p>This class is long because it covers the lifetime of one process.
  */
 public final class Incarnation implements NodeObserver {
   /*

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simulated machine, whose disk and clock outlive its processes.
  *
- * <p>One idea: the lifecycle of a machine: starts, crashes, corruption and pauses.
+ * <p>This class is long because it covers the lifecycle of a machine: starts, crashes, corruption
+ * and pauses.
  */
 public final class Machine {
   /** The maximum clock rate error during the liveness phase, in millionths. */

@@ -245,8 +245,8 @@ final class PlanGenerator {
   }
 
   /**
-   * Adds corruption faults to few seeds, because a member that detects corruption stays down and a
-   * smaller cluster covers fewer events.
+   * Adds corruption faults to only a few seeds, because a member that detects corruption stays down
+   * and a smaller cluster covers fewer events.
    */
   private static void damages(
       SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {

@@ -247,7 +247,7 @@ class RulesTest {
     Effect campaigns = becomes(RoleName.PRE_CANDIDATE, 1);
     checker.turned(1, 2_000, List.of(), List.of(campaigns));
     breaks(
-        "a candidate yields only to a leader or a vote",
+        "a candidate steps down only for a leader or to vote",
         () -> turn(1, becomes(RoleName.FOLLOWER, 1)));
   }
 

@@ -27,7 +27,7 @@ final class MutantsOfSpace {
               "boolean again = false;"),
           usual(
               "F3",
-              "follower counts entries as verified that it could not store",
+              "follower treats entries that it could not store as verified",
               CORE + "Follower.java",
               "request.prevLogIndex() + taken);",
               "request.prevLogIndex() + request.entries().size());"),
