@@ -174,10 +174,9 @@ public final class Endpoints {
     if (endpoints.size() > 1) {
       throw new Failure(
           ExitCode.FAILED,
-          "The endpoints belong to different clusters, so a client that uses all of "
-              + "them would write to each cluster: "
+          "The endpoints belong to different clusters: "
               + endpoints.entrySet().stream()
-                  .map(each -> String.join(", ", each.getValue()) + " to " + each.getKey())
+                  .map(each -> String.join(", ", each.getValue()) + " in cluster " + each.getKey())
                   .collect(Collectors.joining("; "))
               + ". List only the members of one cluster in --endpoints.");
     }

@@ -73,7 +73,7 @@ final class Formation {
     if (Bootstrap.isUnformed(bootstrapId)
         && election.receive(theirs.identity().knownPeer(), theirs.founder(), nowNanos)) {
       election.supporters().forEach(known::learn);
-      // Each start draws a random number. Its lowest bit is always set, so the upper half is used.
+      // The incarnation ID is random, but its lowest bit is always set, so use the upper half.
       bootstrapId =
           Bootstrap.formed(bootstrapId, own.incarnationAt(own.bootCounter()) >>> Integer.SIZE);
     }

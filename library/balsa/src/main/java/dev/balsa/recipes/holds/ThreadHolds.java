@@ -43,9 +43,9 @@ public final class ThreadHolds {
     }
     if (!found.mode.equals(mode)) {
       throw new IllegalStateException(
-          "this thread holds the other side of "
+          "this thread already holds "
               + prefix.utf8()
-              + " and would deadlock; unlock it first");
+              + " in the other mode and would deadlock; unlock it first");
     }
     found.hold.requireHeld();
     found.count++;
