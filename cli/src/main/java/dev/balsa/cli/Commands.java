@@ -141,7 +141,7 @@ final class Commands {
               "check-history",
               "Check a recorded history for linearizability",
               () -> new CheckHistoryCommand()),
-          new Entry(Task.TEST, "bench", "Point to bin/bench", () -> new BenchCommand()),
+          new Entry(Task.TEST, "bench", "Show how to run the benchmarks", () -> new BenchCommand()),
           new Entry(
               Task.HELP,
               "help",

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * events, whoever changed them. The format is in docs/teaching/lesson.md. Not thread-safe.
  */
 final class FileEvents {
-  /** A larger file is reported by its last {@link #TAIL_BYTES} bytes. */
+  /** For a larger file, only the last {@link #TAIL_BYTES} bytes are reported. */
   static final int WHOLE_BYTES_MAX = 16 << 10;
 
   static final int TAIL_BYTES = 2 << 10;

@@ -217,7 +217,7 @@ final class NodeReplay {
   private Raft running() throws InconsistencyException {
     Raft running = raft;
     if (running == null) {
-      throw reader.inconsistency("the node is not running: its start is missing");
+      throw reader.inconsistency("the node is not running: the transcript has no start event");
     }
     return running;
   }

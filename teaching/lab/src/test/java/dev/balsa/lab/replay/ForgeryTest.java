@@ -183,7 +183,7 @@ class ForgeryTest {
   @Test
   void detectsMissingStart() {
     run.lines(1).remove(0);
-    run.isRejectedAt(1, 1, "its start is missing");
+    run.isRejectedAt(1, 1, "the transcript has no start event");
   }
 
   @Test

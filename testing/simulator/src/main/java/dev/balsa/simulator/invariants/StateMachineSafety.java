@@ -42,11 +42,11 @@ final class StateMachineSafety implements Property {
       throw new InvariantViolation(
           "state machine safety",
           member
-              + " applies at index "
+              + " applied entry "
               + entry.index()
-              + " an entry of term "
+              + " from term "
               + entry.term()
-              + ", but others applied one of term "
+              + ", but other members applied one from term "
               + committed.termAt(entry.index()));
     }
   }
