@@ -18,6 +18,7 @@ class CutOffTest {
       one.awaitConnected(2);
       one.awaitConnected(3);
       two.awaitConnected(1);
+      three.awaitConnected(1);
       one.transport().partitionFrom(Set.of(2L));
       one.send(2, Members.heartbeat(1, 2, 1));
       one.send(3, Members.heartbeat(1, 3, 1));
@@ -25,13 +26,17 @@ class CutOffTest {
       long frames = one.link(2).framesIn();
       two.send(1, Members.heartbeat(2, 1, 1));
       one.await("a frame that is not passed on", node -> node.link(2).framesIn() > frames);
+      // A frame is counted before it is dropped. The event loop handles this one after that.
+      three.send(1, Members.heartbeat(3, 1, 1));
+      one.awaitMessages(1);
 
       one.transport().partitionFrom(Set.of());
       one.send(2, Members.heartbeat(1, 2, 2));
       two.send(1, Members.heartbeat(2, 1, 2));
-      one.awaitMessages(1);
+      one.awaitMessages(2);
       two.awaitMessages(1);
-      assertThat(one.messages()).containsExactly(Members.heartbeat(2, 1, 2));
+      assertThat(one.messages())
+          .containsExactly(Members.heartbeat(3, 1, 1), Members.heartbeat(2, 1, 2));
       assertThat(two.messages()).containsExactly(Members.heartbeat(1, 2, 2));
     }
   }

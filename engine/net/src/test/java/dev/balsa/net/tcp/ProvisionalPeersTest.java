@@ -195,9 +195,9 @@ class ProvisionalPeersTest {
       assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, FIRST, OF_ONE);
       try (RawPeer second = provisional(SECOND)) {
         first.awaitEnd();
-        // The event is recorded after the socket is closed.
-        three.awaitEvent("disconnected " + FIRST + " INBOUND: another data directory");
-        assertThat(three.count("disconnected " + FIRST + " INBOUND: another data directory"))
+        assertThat(
+                three.count(
+                    "disconnected " + FIRST + " INBOUND: the member connected with a different"))
             .isOne();
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, SECOND, OF_ONE);
         second.send(
