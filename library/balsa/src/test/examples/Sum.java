@@ -21,7 +21,7 @@ class Sum implements StateMachine {
   }
 
   @Override
-  public String refusal(Bytes command) { // keeps out of the log what apply cannot read
+  public String rejection(Bytes command) { // keeps out of the log what apply cannot read
     return command.utf8().matches("-?\\d{1,9}") ? null : "not a number: " + command.utf8();
   }
 

@@ -239,10 +239,10 @@ class MachineTest {
       assertThatThrownBy(() -> Await.result(balsa.terminated()))
           .hasMessageContaining("the state machine cannot apply entry ")
           .hasMessageContaining(
-              "Words cannot apply Fail[why=no such thing]:"
+              "Words cannot apply Fail[reason=no such thing]:"
                   + " java.lang.IllegalArgumentException: no such thing");
     }
-    assertThatThrownBy(() -> terminated(cluster)).hasMessageContaining("Fail[why=no such thing]");
+    assertThatThrownBy(() -> terminated(cluster)).hasMessageContaining("Fail[reason=no such thing]");
   }
 
   private Cluster alone() throws Exception {

@@ -52,7 +52,7 @@ class TlsClusterTest {
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> cluster.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CERTIFICATES_UNUSABLE))
-        .withMessageContaining("must name balsa://another/member/1");
+        .withMessageContaining("must be issued for balsa://another/member/1");
   }
 
   @Test
