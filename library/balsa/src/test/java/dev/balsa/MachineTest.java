@@ -242,7 +242,8 @@ class MachineTest {
               "Words cannot apply Fail[reason=no such thing]:"
                   + " java.lang.IllegalArgumentException: no such thing");
     }
-    assertThatThrownBy(() -> terminated(cluster)).hasMessageContaining("Fail[reason=no such thing]");
+    assertThatThrownBy(() -> terminated(cluster))
+        .hasMessageContaining("Fail[reason=no such thing]");
   }
 
   private Cluster alone() throws Exception {

@@ -107,8 +107,9 @@ public final class DutyProposer {
       loggedQuotaBytes = quotaBytes;
       LOG.log(
           System.Logger.Level.INFO,
-          "using a cluster quota of %,d bytes, the smallest quota of any member; this "
-              + "member's quota is %,d bytes".formatted(quotaBytes, limits.storeBytesMax()));
+          ("using a cluster quota of %,d bytes, the smallest quota of any member; this "
+                  + "member's quota is %,d bytes")
+              .formatted(quotaBytes, limits.storeBytesMax()));
     }
   }
 }
