@@ -367,10 +367,7 @@ public final class ClientSession implements AutoCloseable {
             });
   }
 
-  /**
-   * Closes the session like {@link #closeAsync}, and waits up to half a second for the cluster to
-   * confirm. Idempotent.
-   */
+  /** Calls {@link #closeAsync} and waits up to 500 ms for the cluster to confirm. Idempotent. */
   @Override
   public void close() {
     closeAsync()
