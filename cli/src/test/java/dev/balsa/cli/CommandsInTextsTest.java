@@ -224,8 +224,12 @@ class CommandsInTextsTest {
   private static List<Path> pages() throws IOException {
     Path root = Sources.root();
     List<Path> pages = new ArrayList<>();
-    try (Stream<Path> files = Stream.concat(Files.list(root), Files.walk(root.resolve("docs")))) {
-      files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
+    try (Stream<Path> top = Files.list(root);
+        Stream<Path> docs = Files.walk(root.resolve("docs"))) {
+      Stream.concat(top, docs)
+          .filter(file -> file.toString().endsWith(".md"))
+          .sorted()
+          .forEach(pages::add);
     }
     return pages;
   }

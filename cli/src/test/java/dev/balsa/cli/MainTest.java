@@ -167,7 +167,8 @@ class MainTest {
             .redirectOutput(directory.resolve("out").toFile())
             .start();
     Await.result(process.onExit());
-    assertThat(Files.readString(directory.resolve("out"))).contains("balsa faq the-cluster-is-unavailable");
+    assertThat(Files.readString(directory.resolve("out")))
+        .contains("balsa faq the-cluster-is-unavailable");
     assertThat(process.exitValue()).isEqualTo(7);
     String classes = Files.readString(log);
     assertThat(classes).contains("dev.balsa.cli.client.GetCommand");
