@@ -26,7 +26,7 @@ public final class BalsaStartException extends RuntimeException {
     OTHER_MEMBERS,
     /** The data directory of a running member is not where it was any more. */
     DIRECTORY_GONE,
-    /** Other members have refused the data directory for good; see docs/server/identity.md. */
+    /** The data directory is permanently fenced; see docs/server/identity.md. */
     RETIRED,
     /** The data in the directory are damaged. */
     DAMAGED,

@@ -5,7 +5,7 @@ import dev.balsa.testing.FaultsTest;
 @FaultsTest
 class BankTest {
   @SeedTest(seeds = 100)
-  void moneyIsNeitherMadeNorLost(SeedRun run) {
+  void preservesTotalBalance(SeedRun run) {
     run.machine(Bank::new)
         .first(new Bank.Deposit("0", 1_000))
         .clients(
