@@ -5,8 +5,14 @@ module dev.balsa {
   requires transitive dev.balsa.net;
   requires transitive tools.jackson.databind;
 
-  exports dev.balsa.backup;
   exports dev.balsa;
+  exports dev.balsa.codec;
+  exports dev.balsa.exception;
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
+
+  uses dev.balsa.MemberBuilder;
+
+  provides dev.balsa.MemberBuilder with
+      dev.balsa.internal.member.EmbeddedMemberBuilder;
 }

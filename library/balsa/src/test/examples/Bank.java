@@ -41,11 +41,11 @@ class Bank implements Machine<Bank.Command, Boolean, Map<String, Long>> {
   }
 
   public static void main(String[] args) {
-    var members = Balsa.cluster("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
+    var members = Balsa.builder().members("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
     var cluster = members.machine(Bank::new);
-    try (var one = cluster.directory(Path.of("data/1")).start(1);
-        var two = cluster.directory(Path.of("data/2")).start(2);
-        var three = cluster.directory(Path.of("data/3")).start(3)) {
+    try (var one = cluster.directory(Path.of("data/1")).id(1).start();
+        var two = cluster.directory(Path.of("data/2")).id(2).start();
+        var three = cluster.directory(Path.of("data/3")).id(3).start()) {
       one.machine(Bank.class).apply(new Deposit("ann", 500));
       boolean done = two.machine(Bank.class).apply(new Transfer("ann", "bob", 200));
       System.out.println(done + " " + three.machine(Bank.class).read(Bank::total));

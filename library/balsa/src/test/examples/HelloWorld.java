@@ -4,11 +4,11 @@ import java.nio.file.Path;
 /** Starts three members in one JVM. In production, each member runs in a separate process. */
 class HelloWorld {
   public static void main(String[] args) {
-    var cluster = Balsa.cluster("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
+    var cluster = Balsa.builder().members("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
 
-    try (var one = cluster.directory(Path.of("data/1")).start(1);
-        var two = cluster.directory(Path.of("data/2")).start(2);
-        var three = cluster.directory(Path.of("data/3")).start(3)) {
+    try (var one = cluster.directory(Path.of("data/1")).id(1).start();
+        var two = cluster.directory(Path.of("data/2")).id(2).start();
+        var three = cluster.directory(Path.of("data/3")).id(3).start()) {
 
       one.map("greetings", String.class).put("hello", "world");
       two.close(); // the other two are still a majority

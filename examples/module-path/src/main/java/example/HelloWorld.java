@@ -14,10 +14,10 @@ final class HelloWorld {
 
   /** Writes through one member and reads through another. */
   static String greet(Path data, String... addresses) {
-    var cluster = Balsa.cluster(addresses);
-    try (var one = cluster.directory(data.resolve("1")).start(1);
-        var two = cluster.directory(data.resolve("2")).start(2);
-        var three = cluster.directory(data.resolve("3")).start(3)) {
+    var cluster = Balsa.builder().members(addresses);
+    try (var one = cluster.directory(data.resolve("1")).id(1).start();
+        var two = cluster.directory(data.resolve("2")).id(2).start();
+        var three = cluster.directory(data.resolve("3")).id(3).start()) {
       one.map("greetings", String.class).put("hello", "world");
       two.close(); // the remaining two members are still a majority
       return three.map("greetings", String.class).get("hello");

@@ -1,7 +1,7 @@
 package example;
 
 import dev.balsa.Balsa;
-import dev.balsa.ReplicatedCounter;
+import dev.balsa.recipes.DistributedCounter;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -16,7 +16,7 @@ public class Application {
 
   @RestController
   static class Visits {
-    private final ReplicatedCounter visits;
+    private final DistributedCounter visits;
 
     Visits(Balsa balsa) {
       visits = balsa.counter("visits");

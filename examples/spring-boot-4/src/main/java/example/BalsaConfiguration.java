@@ -22,7 +22,7 @@ class BalsaConfiguration {
       @Value("${balsa.members}") String[] members,
       @Value("${balsa.member}") long member,
       @Value("${balsa.directory}") Path directory) {
-    return Balsa.cluster(members).directory(directory).start(member);
+    return Balsa.builder().members(members).directory(directory).id(member).start();
   }
 
   /** Supplies /actuator/health/readiness and /actuator/health/liveness. */

@@ -1,11 +1,14 @@
 package dev.balsa;
 
+import dev.balsa.exception.CodecException;
+import dev.balsa.internal.machine.DeterminismCheck;
+import dev.balsa.internal.member.MemberConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine of a program, replicated beside the values, maps and lists: every member applies
  * the same commands in the same order, so all have the same state. Name it with {@link
- * Cluster#machine} on every member, and use it through {@link Balsa#machine}.
+ * MemberConfig#machine} on every member, and use it through {@link Balsa#machine}.
  *
  * <p>Everything it does must follow from the commands before it: no clock, no chance, no settings
  * of this computer, and no order of a {@code HashMap} in an answer. {@link DeterminismCheck} finds

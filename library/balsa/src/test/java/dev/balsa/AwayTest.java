@@ -2,6 +2,8 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -20,26 +22,26 @@ class AwayTest {
 
   private final StableLeader stableLeader = new StableLeader();
 
-  private Balsa start(Cluster cluster, long member) {
+  private EmbeddedMember start(MemberConfig cluster, long member) {
     return cluster.directory(directory.resolve("m" + member)).start(member);
   }
 
   @Test
   void catchesUpFromLeaderAddedWhileDown() throws Exception {
     List<String> addresses = Clusters.addresses(4);
-    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
-    Cluster grown = Clusters.at(addresses).observing(stableLeader).joining();
-    try (Balsa one = start(began, 1);
-        Balsa two = start(began, 2)) {
-      try (Balsa three = start(began, 3)) {
+    MemberConfig began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
+    MemberConfig grown = Clusters.at(addresses).observing(stableLeader).joining();
+    try (EmbeddedMember one = start(began, 1);
+        EmbeddedMember two = start(began, 2)) {
+      try (EmbeddedMember three = start(began, 3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
-      try (Balsa four = start(grown, 4)) {
+      try (EmbeddedMember four = start(grown, 4)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         ThreeMembers.change(now -> now.withVoter(4, addresses.get(3)), one, two);
         ThreeMembers.handOver(four, one, two);
         four.map("m", String.class).put("a", "1");
-        try (Balsa three = start(began, 3)) {
+        try (EmbeddedMember three = start(began, 3)) {
           assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
           assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
           assertThat(four.isLeader()).isTrue();
@@ -51,13 +53,13 @@ class AwayTest {
   @Test
   void catchesUpAfterAllOthersWereReplaced() throws Exception {
     List<String> addresses = Clusters.addresses(5);
-    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
-    Cluster later = Clusters.at(addresses).observing(stableLeader).joining();
-    try (Balsa four = start(later, 4);
-        Balsa five = start(later, 5)) {
-      try (Balsa one = start(began, 1);
-          Balsa two = start(began, 2)) {
-        try (Balsa three = start(began, 3)) {
+    MemberConfig began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader);
+    MemberConfig later = Clusters.at(addresses).observing(stableLeader).joining();
+    try (EmbeddedMember four = start(later, 4);
+        EmbeddedMember five = start(later, 5)) {
+      try (EmbeddedMember one = start(began, 1);
+          EmbeddedMember two = start(began, 2)) {
+        try (EmbeddedMember three = start(began, 3)) {
           assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         }
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
@@ -68,7 +70,7 @@ class AwayTest {
       }
       assertThat(four.waitUntilReady(Await.TIMEOUT)).isTrue();
       five.map("m", String.class).put("a", "1");
-      try (Balsa three = start(began, 3)) {
+      try (EmbeddedMember three = start(began, 3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
       }

@@ -2,6 +2,9 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -24,9 +27,10 @@ class CallOrderTest {
   }
 
   /** Starts a series of writes, injects a disturbance halfway, and checks their order. */
-  private static void writeInOrder(Balsa writer, String name, Disturbance among) throws Exception {
-    ReplicatedList<Integer> list = writer.list(name, Integer.class);
-    Replicated<Integer> value = writer.value(name, Integer.class);
+  private static void writeInOrder(EmbeddedMember writer, String name, Disturbance among)
+      throws Exception {
+    DistributedDeque<Integer> list = writer.deque(name, Integer.class);
+    DistributedValue<Integer> value = writer.value(name, Integer.class);
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < CALLS; i++) {
       writes.add(list.addAsync(i));
@@ -45,7 +49,7 @@ class CallOrderTest {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (int round = 0; round < 10; round++) {
         int leader = members.leader();
-        for (Balsa writer : members.all()) {
+        for (EmbeddedMember writer : members.all()) {
           writeInOrder(
               writer,
               "moves-" + round + "-" + writer.self().id(),
@@ -63,7 +67,7 @@ class CallOrderTest {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       for (int round = 0; round < 5; round++) {
         int leader = members.leader();
-        Balsa writer = members.get(members.follower());
+        EmbeddedMember writer = members.get(members.follower());
         writeInOrder(writer, "restart-" + round, () -> members.stop(leader));
         members.start(leader);
       }

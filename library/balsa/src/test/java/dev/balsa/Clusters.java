@@ -1,5 +1,7 @@
 package dev.balsa;
 
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.testing.Ports;
@@ -41,12 +43,12 @@ public final class Clusters {
   }
 
   /** Returns a cluster on reserved ports. */
-  public static Cluster of(int members) {
+  public static MemberConfig of(int members) {
     return at(addresses(members));
   }
 
-  public static Cluster at(List<String> addresses) {
-    return Cluster.at(addresses).settings(SETTINGS);
+  public static MemberConfig at(List<String> addresses) {
+    return MemberConfig.at(addresses.toArray(String[]::new)).settings(SETTINGS);
   }
 
   /** Reserves loopback addresses. */

@@ -2,7 +2,11 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class ConflictsTest {
   @TempDir Path root;
-  private Balsa balsa;
+  private EmbeddedMember balsa;
 
   @BeforeEach
   void start() throws Exception {
@@ -50,29 +54,30 @@ class ConflictsTest {
 
   @Test
   void removeLastTakesConcurrentlyAppendedElement() {
-    ReplicatedList<String> others = balsa.list("l", Codec.utf8());
+    DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
-    ReplicatedList<String> list = balsa.list("l", interrupted("second", () -> others.add("third")));
+    DistributedDeque<String> list =
+        balsa.deque("l", interrupted("second", () -> others.add("third")));
     assertThat(list.removeLast()).isEqualTo("third");
     assertThat(others.all()).containsExactly("first", "second");
   }
 
   @Test
   void removeFirstTakesNextElementAfterConflict() {
-    ReplicatedList<String> others = balsa.list("l", Codec.utf8());
+    DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
-    ReplicatedList<String> list = balsa.list("l", interrupted("first", others::removeFirst));
+    DistributedDeque<String> list = balsa.deque("l", interrupted("first", others::removeFirst));
     assertThat(list.removeFirst()).isEqualTo("second");
     assertThat(others.all()).isEmpty();
   }
 
   @Test
   void compareAndSetRetriesWhileValueMatches() {
-    Replicated<String> others = balsa.value("v", Codec.utf8());
+    DistributedValue<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
-    Replicated<String> value =
+    DistributedValue<String> value =
         balsa.value("v", interrupted(" expected", () -> others.set("expected ")));
     assertThat(value.compareAndSet("expected", "new")).isTrue();
     assertThat(others.get()).isEqualTo("new");
@@ -80,9 +85,9 @@ class ConflictsTest {
 
   @Test
   void compareAndSetFailsWhenValueChanges() {
-    Replicated<String> others = balsa.value("v", Codec.utf8());
+    DistributedValue<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
-    Replicated<String> value =
+    DistributedValue<String> value =
         balsa.value("v", interrupted(" expected", () -> others.set("other")));
     assertThat(value.compareAndSet("expected", "new")).isFalse();
     assertThat(others.get()).isEqualTo("other");

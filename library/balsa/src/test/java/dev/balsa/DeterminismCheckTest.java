@@ -2,6 +2,7 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.internal.machine.DeterminismCheck;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

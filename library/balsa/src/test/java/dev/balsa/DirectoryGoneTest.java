@@ -3,7 +3,10 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -80,8 +83,8 @@ class DirectoryGoneTest {
   @EnumSource
   void memberStops(Loss loss) throws Exception {
     Path directory = folder.resolve("a").resolve("data");
-    Cluster cluster = Clusters.of(1).directory(directory);
-    try (Balsa member = cluster.start(1)) {
+    MemberConfig cluster = Clusters.of(1).directory(directory);
+    try (EmbeddedMember member = cluster.start(1)) {
       member.value("x", Integer.class).set(1);
       loss.of(directory);
       assertThatThrownBy(() -> Await.result(member.terminated()))
@@ -96,8 +99,8 @@ class DirectoryGoneTest {
   void removingSymlinkToDirectoryDoesNotStopMember() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), data);
-    Cluster cluster = Clusters.of(1).directory(link);
-    try (Balsa member = cluster.start(1)) {
+    MemberConfig cluster = Clusters.of(1).directory(link);
+    try (EmbeddedMember member = cluster.start(1)) {
       Files.delete(link);
       for (int i : List.of(1, 2, 3)) {
         member.value("x", Integer.class).set(i);

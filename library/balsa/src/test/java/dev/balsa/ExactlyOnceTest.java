@@ -2,7 +2,10 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -24,8 +27,8 @@ class ExactlyOnceTest {
       int appended = 0;
       for (int round = 0; round < 3; round++) {
         int leader = members.leader();
-        Balsa writer = members.get(members.follower());
-        ReplicatedList<Integer> list = writer.list("appended", Integer.class);
+        EmbeddedMember writer = members.get(members.follower());
+        DistributedDeque<Integer> list = writer.deque("appended", Integer.class);
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
           writes.add(list.addAsync(appended));
@@ -35,7 +38,7 @@ class ExactlyOnceTest {
         Await.result(CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
         members.start(leader);
       }
-      assertThat(members.get(1).list("appended", Integer.class).all())
+      assertThat(members.get(1).deque("appended", Integer.class).all())
           .containsExactlyInAnyOrderElementsOf(IntStream.range(0, appended).boxed().toList());
     }
   }
@@ -46,11 +49,11 @@ class ExactlyOnceTest {
     MemberSettings narrow = Clusters.SETTINGS.with(one);
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(narrow))) {
       for (int round = 0; round < 3; round++) {
-        for (Balsa balsa : members.all()) {
-          balsa.list("all", Long.class).add(balsa.self().id());
+        for (EmbeddedMember balsa : members.all()) {
+          balsa.deque("all", Long.class).add(balsa.self().id());
         }
       }
-      assertThat(members.get(1).list("all", Long.class).all())
+      assertThat(members.get(1).deque("all", Long.class).all())
           .containsExactly(1L, 2L, 3L, 1L, 2L, 3L, 1L, 2L, 3L);
     }
   }

@@ -3,8 +3,14 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.BalsaStartException.Kind;
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
@@ -44,13 +50,13 @@ class FailureTest {
       members.get(2).value("x", Integer.class).set(1);
       int old = members.leader();
       members.stop(old);
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(balsa.value("x", Integer.class).get()).isEqualTo(1);
-        balsa.list("writers", Long.class).add(balsa.self().id());
+        balsa.deque("writers", Long.class).add(balsa.self().id());
       }
       assertThat(members.leader()).isNotEqualTo(old);
-      Balsa back = members.start(old);
-      assertThat(back.list("writers", Long.class).all()).hasSize(2);
+      EmbeddedMember back = members.start(old);
+      assertThat(back.deque("writers", Long.class).all()).hasSize(2);
       assertThat(back.value("x", Integer.class).get()).isEqualTo(1);
     }
   }
@@ -65,11 +71,11 @@ class FailureTest {
           members.stop(member);
         }
       }
-      Balsa alone = members.get(last);
+      EmbeddedMember alone = members.get(last);
       assertThatThrownBy(() -> alone.value("x", Integer.class).set(1))
-          .isInstanceOf(RequestException.class);
+          .isInstanceOf(RequestFailedException.class);
       assertThatThrownBy(() -> alone.value("x", Integer.class).get())
-          .isInstanceOf(RequestException.NotDone.class);
+          .isInstanceOf(RejectedException.class);
       // The previous leader may have transferred leadership to this member.
       Await.until("the last member steps down", () -> !alone.isLeader());
       assertThat(alone.waitUntilLeader(Duration.ofMillis(50))).isEmpty();
@@ -82,14 +88,14 @@ class FailureTest {
   void r20RestartedMemberReadsNoStaleValue() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       int sleeper = members.follower();
-      Balsa writer = members.get(members.leader());
+      EmbeddedMember writer = members.get(members.leader());
       writer.value("hackathon", String.class).set("old");
       for (int round = 0; round < 5; round++) {
         assertThat(members.get(sleeper).value("hackathon", String.class).get()).isNotNull();
         members.stop(sleeper);
         String value = "new " + round;
         writer.value("hackathon", String.class).set(value);
-        Replicated<String> returned = members.start(sleeper).value("hackathon", String.class);
+        DistributedValue<String> returned = members.start(sleeper).value("hackathon", String.class);
         for (int read = 0; read < 20; read++) {
           assertThat(returned.get()).isEqualTo(value);
         }
@@ -105,8 +111,8 @@ class FailureTest {
       here.get(1).value("x", String.class).set("here");
       assertThat(there.get(1).value("x", String.class).get()).isNull();
       int leader = here.leader();
-      assertThat(here.all().stream().filter(Balsa::isLeader)).hasSize(1);
-      for (Balsa balsa : here.all()) {
+      assertThat(here.all().stream().filter(EmbeddedMember::isLeader)).hasSize(1);
+      for (EmbeddedMember balsa : here.all()) {
         assertThat(balsa.value("x", String.class).get()).isEqualTo("here");
         awaitLeader(balsa, here.cluster.member(leader));
       }
@@ -116,7 +122,7 @@ class FailureTest {
   }
 
   /** After a pause, a follower has no leader until the next heartbeat. */
-  private static void awaitLeader(Balsa member, Member leader) {
+  private static void awaitLeader(EmbeddedMember member, Member leader) {
     Await.until("the leader is " + leader, () -> member.leader().equals(Optional.of(leader)));
   }
 
@@ -125,37 +131,37 @@ class FailureTest {
     ThreeMembers members = ThreeMembers.start(root);
     try (members) {
       members.get(1).map("m", Integer.class).put("k", 1);
-      members.get(2).list("l", Integer.class).add(2);
+      members.get(2).deque("l", Integer.class).add(2);
     }
     try (members) {
       for (int member = 1; member <= 3; member++) {
         members.start(member);
       }
       assertThat(members.get(3).map("m", Integer.class).get("k")).isEqualTo(1);
-      assertThat(members.get(3).list("l", Integer.class).all()).containsExactly(2);
+      assertThat(members.get(3).deque("l", Integer.class).all()).containsExactly(2);
     }
   }
 
   @Test
   void directoryCannotBeOpenedTwice() throws Exception {
-    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
-    try (Balsa first = cluster.start(1)) {
+    MemberConfig cluster = Clusters.of(1).directory(root.resolve("d"));
+    try (EmbeddedMember first = cluster.start(1)) {
       assertThat(first.waitUntilReady(Await.TIMEOUT)).isTrue();
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOfSatisfying(
               BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_LOCKED))
           .hasMessageContaining(String.valueOf(ProcessHandle.current().pid()));
     }
-    try (Balsa again = cluster.start(1)) {
+    try (EmbeddedMember again = cluster.start(1)) {
       assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
     }
   }
 
   @Test
   void rejectsDirectoryOfAnotherClusterOrMember() throws Exception {
-    Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
+    MemberConfig cluster = Clusters.of(3).directory(root.resolve("d"));
     cluster.start(1).close();
-    for (CompletableFuture<Balsa> wrong :
+    for (CompletableFuture<EmbeddedMember> wrong :
         java.util.List.of(
             CompletableFuture.supplyAsync(() -> cluster.name("another").start(1)),
             CompletableFuture.supplyAsync(() -> cluster.start(2)))) {
@@ -172,20 +178,21 @@ class FailureTest {
   @Test
   void busyAddressIsReportedAndDirectoryReleased() throws Exception {
     try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Cluster cluster =
-          Balsa.cluster("127.0.0.1:" + busy.getLocalPort()).directory(root.resolve("d"));
+      MemberConfig cluster =
+          MemberConfig.at("127.0.0.1:" + busy.getLocalPort()).directory(root.resolve("d"));
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOfSatisfying(
               BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.ADDRESS_BUSY))
           .hasMessageContaining("127.0.0.1:" + busy.getLocalPort());
-      Cluster elsewhere = cluster.listen("127.0.0.1:0");
+      MemberConfig elsewhere = cluster.listen("127.0.0.1:0");
       elsewhere.start(1).close();
     }
   }
 
   @Test
   void reportsUnresolvableHost() {
-    Cluster cluster = Balsa.cluster("no-such-host.invalid:8000").directory(root.resolve("d"));
+    MemberConfig cluster =
+        MemberConfig.at("no-such-host.invalid:8000").directory(root.resolve("d"));
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOfSatisfying(
             BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.ADDRESS_UNUSABLE))
@@ -194,7 +201,7 @@ class FailureTest {
 
   @Test
   void reportsInterruptedStart() throws Exception {
-    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
+    MemberConfig cluster = Clusters.of(1).directory(root.resolve("d"));
     for (int start = 0; start < 2; start++) {
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> cluster.start(1))
@@ -209,8 +216,8 @@ class FailureTest {
   @Test
   void acceptsMaximumDuration() throws Exception {
     Duration longest = ChronoUnit.FOREVER.getDuration();
-    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
-    try (Balsa balsa = cluster.start(1)) {
+    MemberConfig cluster = Clusters.of(1).directory(root.resolve("d"));
+    try (EmbeddedMember balsa = cluster.start(1)) {
       assertThat(balsa.waitUntilReady(longest)).isTrue();
       assertThat(balsa.waitUntilLeader(longest)).isPresent();
     }
@@ -218,12 +225,12 @@ class FailureTest {
 
   @Test
   void writeAfterCloseLeavesNoThreads() throws Exception {
-    Cluster cluster = Clusters.of(1).directory(root.resolve("d"));
-    Balsa balsa = cluster.start(1);
+    MemberConfig cluster = Clusters.of(1).directory(root.resolve("d"));
+    EmbeddedMember balsa = cluster.start(1);
     assertThat(balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
     balsa.close();
     assertThatThrownBy(() -> balsa.value("x", Integer.class).set(1))
-        .isInstanceOf(RequestException.NotDone.class);
+        .isInstanceOf(RejectedException.class);
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().startsWith("balsa-1-")) {
         assertThat(thread.join(Await.TIMEOUT)).as(thread.getName()).isTrue();
@@ -233,7 +240,7 @@ class FailureTest {
 
   @Test
   void startRequiresDirectory() throws Exception {
-    Cluster cluster = Clusters.of(1);
+    MemberConfig cluster = Clusters.of(1);
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("no data directory is set for member 1; call directory(path)");
@@ -241,14 +248,14 @@ class FailureTest {
 
   @Test
   void reportsCorruptAndUnusableDirectories() throws Exception {
-    Cluster cluster = Clusters.of(1);
+    MemberConfig cluster = Clusters.of(1);
     Path file = Files.writeString(root.resolve("file"), "x");
     assertThatThrownBy(() -> cluster.directory(file.resolve("d")).start(1))
         .isInstanceOfSatisfying(
             BalsaStartException.class,
             e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_UNUSABLE));
     Path directory = root.resolve("damaged");
-    try (Balsa balsa = cluster.directory(directory).start(1)) {
+    try (EmbeddedMember balsa = cluster.directory(directory).start(1)) {
       for (int i = 0; i < 50; i++) {
         balsa.value("x", Integer.class).set(i);
       }
@@ -269,21 +276,21 @@ class FailureTest {
 
   @Test
   void rejectsInvalidArgumentsWithoutSideEffects() throws Exception {
-    Cluster cluster = Balsa.cluster("127.0.0.1:1", "127.0.0.1:2");
+    MemberConfig cluster = MemberConfig.at("127.0.0.1:1", "127.0.0.1:2");
     assertThatThrownBy(() -> cluster.start(1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> cluster.directory(root.resolve("d")).start(3))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no member 3; its members are [1, 2]");
     assertThat(root.resolve("d")).doesNotExist();
-    assertThatThrownBy(() -> Balsa.cluster()).isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Balsa.cluster("a:1", "a:1"))
+    assertThatThrownBy(() -> MemberConfig.at()).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> MemberConfig.at("a:1", "a:1"))
         .hasMessageContaining("duplicate member address a:1");
     for (String address : java.util.List.of("a", "a:", ":1", "a:x", "::1:5", "a:0", "a:65536")) {
-      assertThatThrownBy(() -> Balsa.cluster(address))
+      assertThatThrownBy(() -> MemberConfig.at(address))
           .as(address)
           .isInstanceOf(IllegalArgumentException.class);
     }
-    assertThat(Balsa.cluster("[::1]:5").member(1).address()).isEqualTo("[::1]:5");
+    assertThat(MemberConfig.at("[::1]:5").member(1).address()).isEqualTo("[::1]:5");
     assertThatThrownBy(() -> cluster.listen("nowhere"))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> cluster.name("")).isInstanceOf(IllegalArgumentException.class);
@@ -291,17 +298,17 @@ class FailureTest {
 
   @Test
   void closeFailsPendingRequests() throws Exception {
-    Cluster cluster = Clusters.of(3).directory(root.resolve("d"));
-    Balsa alone = cluster.start(1);
+    MemberConfig cluster = Clusters.of(3).directory(root.resolve("d"));
+    EmbeddedMember alone = cluster.start(1);
     CompletableFuture<?> waiting = alone.value("x", Integer.class).setAsync(1);
     alone.close();
     alone.close();
     assertThat(waiting)
         .failsWithin(Await.TIMEOUT)
         .withThrowableThat()
-        .withCauseInstanceOf(RequestException.class);
+        .withCauseInstanceOf(RequestFailedException.class);
     assertThatThrownBy(() -> alone.value("x", Integer.class).get())
-        .isInstanceOf(RequestException.NotDone.class);
+        .isInstanceOf(RejectedException.class);
     assertThat(alone.waitUntilReady(Await.TIMEOUT)).isFalse();
     assertThat(alone.waitUntilLeader(Await.TIMEOUT)).isEmpty();
   }

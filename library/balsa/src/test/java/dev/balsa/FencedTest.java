@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -36,18 +39,18 @@ class FencedTest {
 
   @Test
   void outdatedCopyIsFencedPermanently() throws Exception {
-    Cluster cluster = Clusters.of(2);
+    MemberConfig cluster = Clusters.of(2);
     Path data = directory.resolve("2");
     Path copy = directory.resolve("copy");
-    try (Balsa one = cluster.directory(directory.resolve("1")).start(1)) {
-      try (Balsa two = cluster.directory(data).start(2)) {
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1)) {
+      try (EmbeddedMember two = cluster.directory(data).start(2)) {
         two.map("m", String.class).put("a", "1");
       }
       copy(data, copy);
-      try (Balsa two = cluster.directory(data).start(2)) {
+      try (EmbeddedMember two = cluster.directory(data).start(2)) {
         two.map("m", String.class).put("a", "2");
       }
-      try (Balsa old = cluster.directory(copy).start(2)) {
+      try (EmbeddedMember old = cluster.directory(copy).start(2)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
             .hasMessageContaining("was permanently fenced by member 1");
@@ -58,7 +61,7 @@ class FencedTest {
             .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED))
             .withMessageContaining("rejoin as a new member");
       }
-      try (Balsa two = cluster.directory(data).start(2)) {
+      try (EmbeddedMember two = cluster.directory(data).start(2)) {
         assertThat(one.map("m", String.class).get("a")).isEqualTo("2");
         assertThat(two.self().id()).isEqualTo(2);
         assertThat(List.of(one.terminated().isDone(), two.terminated().isDone()))
@@ -73,16 +76,17 @@ class FencedTest {
    */
   @Test
   void copyFromCurrentRunIsAlsoFenced() throws Exception {
-    Cluster cluster = Clusters.of(3).observing(new StableLeader());
+    MemberConfig cluster = Clusters.of(3).observing(new StableLeader());
     Path copy = directory.resolve("copy");
-    List<Balsa> members = new ArrayList<>();
+    List<EmbeddedMember> members = new ArrayList<>();
     try {
       for (int member = 1; member <= 3; member++) {
         members.add(cluster.directory(directory.resolve("" + member)).start(member));
       }
       members.get(0).map("m", String.class).put("a", "1");
-      Await.until("a member leads", () -> members.stream().anyMatch(Balsa::isLeader));
-      Balsa leader = members.stream().filter(Balsa::isLeader).findAny().orElseThrow();
+      Await.until("a member leads", () -> members.stream().anyMatch(EmbeddedMember::isLeader));
+      EmbeddedMember leader =
+          members.stream().filter(EmbeddedMember::isLeader).findAny().orElseThrow();
       int follower = leader.self().id() == 2 ? 3 : 2;
       members.get(follower - 1).map("m", String.class).get("a");
       copy(directory.resolve("" + follower), copy);
@@ -93,7 +97,7 @@ class FencedTest {
           () ->
               leader.status().followers().stream().allMatch(each -> each.matchIndex() >= written));
       members.get(follower - 1).close();
-      try (Balsa old = cluster.directory(copy).start(follower)) {
+      try (EmbeddedMember old = cluster.directory(copy).start(follower)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class)
             .hasMessageContaining("it is missing entries that the member had acknowledged");
@@ -103,7 +107,7 @@ class FencedTest {
           .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED));
       assertThat(leader.map("m", String.class).get("a")).isEqualTo("2");
     } finally {
-      members.forEach(Balsa::close);
+      members.forEach(EmbeddedMember::close);
     }
   }
 }

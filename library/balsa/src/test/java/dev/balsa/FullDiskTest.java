@@ -3,8 +3,12 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.node.RequestException;
-import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -32,23 +36,23 @@ class FullDiskTest {
     return Clusters.SETTINGS.with(Clusters.SETTINGS.log().withSizes(4 * MIB, 2 * MIB));
   }
 
-  private void write(Balsa balsa) {
+  private void write(EmbeddedMember balsa) {
     String key = "key-" + acknowledged.size();
     balsa.value(key, String.class).set(key + VALUE);
     acknowledged.add(key);
   }
 
   /** Writes until a write is rejected for lack of space. */
-  private void writeUntilFull(Balsa balsa) {
+  private void writeUntilFull(EmbeddedMember balsa) {
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       try {
         write(balsa);
-      } catch (NotDone rejected) {
-        if (rejected.reason() == NotDone.Reason.NO_SPACE) {
+      } catch (RejectedException rejected) {
+        if (rejected.reason() == RejectedException.Reason.NO_SPACE) {
           assertThat(rejected).hasMessageContaining("free disk space");
           return;
         }
-      } catch (RequestException.Unknown leadershipChanged) {
+      } catch (UnknownOutcomeException leadershipChanged) {
         // Retry with the same value.
       }
     }
@@ -56,20 +60,20 @@ class FullDiskTest {
   }
 
   /** Retries a write until it succeeds. */
-  private void writeWhenThereIsSpace(Balsa balsa) {
+  private void writeWhenThereIsSpace(EmbeddedMember balsa) {
     Await.until(
         "a write succeeds",
         () -> {
           try {
             write(balsa);
             return true;
-          } catch (RequestException notYet) {
+          } catch (RequestFailedException notYet) {
             return false;
           }
         });
   }
 
-  private void assertAllThere(Balsa balsa) {
+  private void assertAllThere(EmbeddedMember balsa) {
     for (String key : acknowledged) {
       assertThat(balsa.value(key, String.class).get()).isEqualTo(key + VALUE);
     }
@@ -78,22 +82,22 @@ class FullDiskTest {
   @Test
   void singleMemberRejectsWritesServesReadsAndRecovers() throws Exception {
     Path data = root.resolve("data");
-    Cluster cluster = Clusters.of(1).directory(data).settings(memberSettings());
+    MemberConfig cluster = Clusters.of(1).directory(data).settings(memberSettings());
     try (SmallDisk disk = SmallDisk.at(data, DISK_MEBIBYTES)) {
-      try (Balsa balsa = cluster.start(1)) {
+      try (EmbeddedMember balsa = cluster.start(1)) {
         assertThat(balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
         write(balsa);
         disk.fill();
         writeUntilFull(balsa);
         assertAllThere(balsa);
-        assertThatThrownBy(() -> write(balsa)).isInstanceOf(NotDone.class);
+        assertThatThrownBy(() -> write(balsa)).isInstanceOf(RejectedException.class);
         disk.free();
         writeWhenThereIsSpace(balsa);
         disk.fill();
         writeUntilFull(balsa);
         disk.fill();
       }
-      try (Balsa again = cluster.start(1)) {
+      try (EmbeddedMember again = cluster.start(1)) {
         assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertAllThere(again);
         disk.free();
@@ -123,7 +127,7 @@ class FullDiskTest {
           writeWhenThereIsSpace(members.get(second));
         }
         assertThatThrownBy(() -> write(members.get(full)))
-            .isInstanceOf(NotDone.class)
+            .isInstanceOf(RejectedException.class)
             .hasMessageContaining("try another member");
         assertThat(members.leader()).isEqualTo(second);
         disks.get(second - 1).fill();

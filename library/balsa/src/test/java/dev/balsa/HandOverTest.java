@@ -3,6 +3,7 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.RoleName;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;

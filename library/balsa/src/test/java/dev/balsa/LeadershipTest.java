@@ -9,8 +9,11 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
-import dev.balsa.member.RealThreads;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.Leadership;
+import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.node.NodeEvent;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -206,7 +209,7 @@ class LeadershipTest {
     BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
     BlockingQueue<Long> ended = new LinkedBlockingQueue<>();
     try (ThreeMembers members = ThreeMembers.start(root)) {
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         balsa.onLeader(term -> {
           Integer local = balsa.value("counter", Integer.class).local().value();
           seenByTerm.put(term, local == null ? 0 : local);
@@ -215,7 +218,8 @@ class LeadershipTest {
         balsa.onFollower(ended::add);
       }
       long first = take(terms);
-      Replicated<Integer> counter = members.get(members.follower()).value("counter", Integer.class);
+      DistributedValue<Integer> counter =
+          members.get(members.follower()).value("counter", Integer.class);
       counter.set(41);
       counter.set(42);
       int old = members.leader();

@@ -3,11 +3,15 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
-import dev.balsa.node.RequestException;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -98,11 +102,11 @@ class MachineTest {
     }
   }
 
-  private static long add(Balsa balsa, String word) {
+  private static long add(EmbeddedMember balsa, String word) {
     return balsa.machine(Words.class).apply(new Words.Add(word));
   }
 
-  private static long count(Balsa balsa, String word) {
+  private static long count(EmbeddedMember balsa, String word) {
     return balsa.machine(Words.class).read(words -> words.count(word));
   }
 
@@ -123,7 +127,7 @@ class MachineTest {
       assertThat(add(members.get(2), "a")).isEqualTo(2);
       members.get(3).machine(Last.class).apply(Bytes.utf8("x"));
       members.get(1).value("Words", String.class).set("a value");
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(count(balsa, "a")).isEqualTo(2);
         Bytes last = balsa.machine(Last.class).read(machine -> machine.last);
         assertThat(last).isEqualTo(Bytes.utf8("x"));
@@ -143,7 +147,7 @@ class MachineTest {
       members.all().forEach(each -> add(each, "announced"));
       for (int round = 1; round <= 3; round++) {
         int leader = members.leader();
-        Balsa client = members.get(members.follower());
+        EmbeddedMember client = members.get(members.follower());
         List<Future<Long>> responses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
           responses.add(threads.submit(() -> add(client, "once")));
@@ -173,7 +177,7 @@ class MachineTest {
         add(members.get(1 + i % 3), "word " + i);
       }
       members.get(1).value("v", Integer.class).set(7);
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         takeSnapshot(balsa);
       }
       add(members.get(1), "word 0");
@@ -183,7 +187,7 @@ class MachineTest {
       for (int member = 1; member <= 3; member++) {
         members.start(member);
       }
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(count(balsa, "word 0")).isEqualTo(2);
         assertThat(count(balsa, "word 99")).isEqualTo(1);
         assertThat(balsa.value("v", Integer.class).get()).isEqualTo(7);
@@ -193,7 +197,7 @@ class MachineTest {
   }
 
   /** Takes a snapshot, and waits until it is durable. */
-  private static void takeSnapshot(Balsa balsa) throws Exception {
+  private static void takeSnapshot(EmbeddedMember balsa) throws Exception {
     long index = Await.result(balsa.raftNode().takeSnapshot());
     Await.until("the snapshot is durable", () -> balsa.status().snapshotIndex() >= index);
   }
@@ -207,9 +211,10 @@ class MachineTest {
   @Test
   void lateMemberReceivesStateInSnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
-    Cluster cluster = Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
-    try (Balsa one = cluster.directory(directory.resolve("1")).start(1);
-        Balsa two = cluster.directory(directory.resolve("2")).start(2)) {
+    MemberConfig cluster =
+        Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2)) {
       // A member that has never started does not block commands.
       for (int i = 0; i < 200; i++) {
         add(one, "word");
@@ -217,7 +222,7 @@ class MachineTest {
       takeSnapshot(one);
       takeSnapshot(two);
       add(two, "word");
-      try (Balsa three =
+      try (EmbeddedMember three =
           cluster
               .observer(event -> noteRestored(event, restored))
               .directory(directory.resolve("3"))
@@ -231,11 +236,11 @@ class MachineTest {
 
   @Test
   void failingCommandStopsMemberAndIsReported() throws Exception {
-    Cluster cluster = alone().machine(Words::new);
-    try (Balsa balsa = cluster.start(1)) {
+    MemberConfig cluster = alone().machine(Words::new);
+    try (EmbeddedMember balsa = cluster.start(1)) {
       add(balsa, "a");
       assertThatThrownBy(() -> balsa.machine(Words.class).apply(new Words.Fail("no such thing")))
-          .isInstanceOf(RequestException.Unknown.class);
+          .isInstanceOf(UnknownOutcomeException.class);
       assertThatThrownBy(() -> Await.result(balsa.terminated()))
           .hasMessageContaining("the state machine cannot apply entry ")
           .hasMessageContaining(
@@ -246,26 +251,26 @@ class MachineTest {
         .hasMessageContaining("Fail[reason=no such thing]");
   }
 
-  private Cluster alone() throws Exception {
+  private MemberConfig alone() throws Exception {
     return Clusters.of(1).directory(directory.resolve("alone"));
   }
 
-  private static void terminated(Cluster cluster) throws Exception {
-    try (Balsa balsa = cluster.start(1)) {
+  private static void terminated(MemberConfig cluster) throws Exception {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       Await.result(balsa.terminated());
     }
   }
 
   @Test
   void missingStateMachineIsReportedByName() throws Exception {
-    Cluster older = alone();
-    Cluster cluster = older.machine(Words::new);
+    MemberConfig older = alone();
+    MemberConfig cluster = older.machine(Words::new);
     String missing = "this application has no state machine Words";
-    try (Balsa balsa = cluster.start(1)) {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       add(balsa, "a");
     }
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
-    try (Balsa balsa = cluster.start(1)) {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       assertThat(count(balsa, "a")).isEqualTo(1);
       takeSnapshot(balsa);
       assertThatThrownBy(() -> balsa.machine(Last.class))
@@ -298,10 +303,10 @@ class MachineTest {
 
   @Test
   void unsavableStateDoesNotStopMember() throws Exception {
-    try (Balsa balsa = alone().machine(Broken::new).start(1)) {
+    try (EmbeddedMember balsa = alone().machine(Broken::new).start(1)) {
       balsa.machine(Broken.class).apply(0);
       assertThatThrownBy(() -> Await.result(balsa.raftNode().takeSnapshot()))
-          .hasCauseInstanceOf(RequestException.NotDone.class);
+          .hasCauseInstanceOf(RejectedException.class);
       assertThat(balsa.machine(Broken.class).apply(1)).isZero();
     }
   }
@@ -324,14 +329,14 @@ class MachineTest {
 
   @Test
   void divergingMemberStops() throws Exception {
-    Cluster cluster = Clusters.of(3);
-    Cluster others = cluster.machine(() -> new Local(1));
+    MemberConfig cluster = Clusters.of(3);
+    MemberConfig others = cluster.machine(() -> new Local(1));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        Balsa one = others.directory(directory.resolve("1")).start(1);
-        Balsa two = others.directory(directory.resolve("2")).start(2);
-        Balsa odd =
+        EmbeddedMember one = others.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = others.directory(directory.resolve("2")).start(2);
+        EmbeddedMember odd =
             cluster.machine(() -> new Local(2)).directory(directory.resolve("3")).start(3)) {
-      ReplicatedMachine<Local, Integer, Long> machine = one.machine(Local.class);
+      DistributedMachine<Local, Integer, Long> machine = one.machine(Local.class);
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         clients.add(
@@ -367,7 +372,7 @@ class MachineTest {
 
   @Test
   void rejectsStateMachineWithUnknownTypes() throws Exception {
-    Cluster cluster = alone();
+    MemberConfig cluster = alone();
     assertThatThrownBy(() -> cluster.machine(Nameless<String>::new))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot encode T as JSON");
@@ -381,7 +386,7 @@ class MachineTest {
         Codec.of(
             command -> Bytes.utf8(((Words.Add) command).word()),
             bytes -> new Words.Add(bytes.utf8()));
-    try (Balsa balsa = alone().machine(Words::new, codec).start(1)) {
+    try (EmbeddedMember balsa = alone().machine(Words::new, codec).start(1)) {
       assertThat(add(balsa, "short")).isEqualTo(1);
       assertThat(count(balsa, "short")).isEqualTo(1);
     }

@@ -3,8 +3,10 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -20,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class MachineUpgradeTest {
   @TempDir Path directory;
-  private final Map<Integer, Balsa> running = new TreeMap<>();
-  private Cluster cluster;
+  private final Map<Integer, EmbeddedMember> running = new TreeMap<>();
+  private MemberConfig cluster;
 
   enum Old {
     INCREMENT
@@ -70,12 +72,12 @@ class MachineUpgradeTest {
   }
 
   /** Starts or restarts a member with the given application version. */
-  private Balsa start(int member, Cluster program) throws Exception {
-    Balsa before = running.get(member);
+  private EmbeddedMember start(int member, MemberConfig program) throws Exception {
+    EmbeddedMember before = running.get(member);
     if (before != null) {
       before.close();
     }
-    Balsa balsa = program.directory(directory.resolve("member-" + member)).start(member);
+    EmbeddedMember balsa = program.directory(directory.resolve("member-" + member)).start(member);
     running.put(member, balsa);
     assertThat(running.size() == 1 || balsa.waitUntilReady(Await.TIMEOUT)).isTrue();
     return balsa;
@@ -83,11 +85,11 @@ class MachineUpgradeTest {
 
   @AfterEach
   void closeAll() {
-    running.values().forEach(Balsa::close);
+    running.values().forEach(EmbeddedMember::close);
   }
 
-  private static void assertHeldBack(Balsa balsa, New command, String reason) {
-    assertThatExceptionOfType(NotDone.class)
+  private static void assertHeldBack(EmbeddedMember balsa, New command, String reason) {
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> balsa.machine(NewTally.class).apply(command))
         .withMessageMatching(
             "member [12] "
@@ -95,12 +97,12 @@ class MachineUpgradeTest {
                 + " "
                 + command
                 + " of the state machine Tally: upgrade or remove that member")
-        .satisfies(
-            rejected -> assertThat(rejected.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER));
+        .satisfies(rejected ->
+            assertThat(rejected.reason()).isEqualTo(RejectedException.Reason.UNSUPPORTED));
   }
 
   /** Applies a command as soon as all members have announced support for it. */
-  private static long applied(Balsa balsa, New command) {
+  private static long applied(EmbeddedMember balsa, New command) {
     AtomicLong result = new AtomicLong();
     Await.until(
         "all members support " + command,
@@ -108,8 +110,8 @@ class MachineUpgradeTest {
           try {
             result.set(balsa.machine(NewTally.class).apply(command));
             return true;
-          } catch (NotDone notYet) {
-            assertThat(notYet.reason()).isEqualTo(NotDone.Reason.OLDER_MEMBER);
+          } catch (RejectedException notYet) {
+            assertThat(notYet.reason()).isEqualTo(RejectedException.Reason.UNSUPPORTED);
             return false;
           }
         });
@@ -118,13 +120,13 @@ class MachineUpgradeTest {
 
   @Test
   void newCommandWaitsForLastMember() throws Exception {
-    Cluster older = cluster.machine(OldTally::new);
-    Cluster newer = cluster.machine(NewTally::new);
+    MemberConfig older = cluster.machine(OldTally::new);
+    MemberConfig newer = cluster.machine(NewTally::new);
     for (int member = 1; member <= 3; member++) {
       start(member, older);
     }
     assertThat(running.get(1).machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(1);
-    Balsa three = start(3, newer);
+    EmbeddedMember three = start(3, newer);
     assertThat(three.machine(NewTally.class).apply(New.INCREMENT)).isEqualTo(2);
     assertHeldBack(three, New.NEGATE, "runs an application version that does not support");
     start(2, newer);
@@ -137,15 +139,15 @@ class MachineUpgradeTest {
 
   @Test
   void newStateMachineWaitsForLastMember() throws Exception {
-    Cluster newer = cluster.machine(NewTally::new);
+    MemberConfig newer = cluster.machine(NewTally::new);
     for (int member = 1; member <= 3; member++) {
       start(member, cluster);
     }
     // A member that has not announced its commands is awaited for one request timeout.
-    Balsa three = start(3, newer.settings(Clusters.withRequestTimeout(15_000)));
+    EmbeddedMember three = start(3, newer.settings(Clusters.withRequestTimeout(15_000)));
     assertHeldBack(three, New.INCREMENT, "has not announced support for");
     for (int member = 1; member <= 2; member++) {
-      Balsa older = running.get(member);
+      EmbeddedMember older = running.get(member);
       older.value("still", String.class).set("running");
       assertThat(older.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       start(member, newer);
@@ -155,9 +157,9 @@ class MachineUpgradeTest {
 
   @Test
   void witnessDoesNotBlockCommands() throws Exception {
-    Cluster program = cluster.machine(OldTally::new);
-    Balsa one = start(1, program);
-    Balsa two = start(2, program);
+    MemberConfig program = cluster.machine(OldTally::new);
+    EmbeddedMember one = start(1, program);
+    EmbeddedMember two = start(2, program);
     assertThat(start(3, program.witness()).status().witness()).isTrue();
     assertThat(one.machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(1);
     assertThat(two.machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(2);

@@ -3,7 +3,10 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -27,47 +30,47 @@ class MemberListTest {
     addresses = Clusters.addresses(5);
   }
 
-  private Cluster told(long... members) {
+  private MemberConfig told(long... members) {
     List<Member> all = new ArrayList<>();
     for (long member : members) {
       all.add(Member.of(member, addresses.get((int) member - 1)));
     }
-    return Cluster.of(all).settings(Clusters.SETTINGS);
+    return MemberConfig.of(all).settings(Clusters.SETTINGS);
   }
 
-  private Balsa start(Cluster cluster, long member) {
+  private EmbeddedMember start(MemberConfig cluster, long member) {
     return cluster.directory(directory.resolve("m" + member)).start(member);
   }
 
   private ThrowableAssertAlternative<BalsaStartException> assertRejected(
-      Cluster cluster, long member) {
+      MemberConfig cluster, long member) {
     return assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> start(cluster, member).close())
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.OTHER_MEMBERS));
   }
 
-  private static void put(Balsa member, String key) {
+  private static void put(EmbeddedMember member, String key) {
     member.map("m", String.class).put(key, "1");
   }
 
-  private static String get(Balsa member, String key) {
+  private static String get(EmbeddedMember member, String key) {
     return member.map("m", String.class).get(key);
   }
 
   @Test
   void listCannotGrowSingleMemberCluster() throws Exception {
-    try (Balsa one = start(told(1), 1)) {
+    try (EmbeddedMember one = start(told(1), 1)) {
       put(one, "a");
     }
-    try (Balsa two = start(told(1, 2, 3), 2);
-        Balsa three = start(told(1, 2, 3), 3)) {
+    try (EmbeddedMember two = start(told(1, 2, 3), 2);
+        EmbeddedMember three = start(told(1, 2, 3), 3)) {
       assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(three, "b");
       assertRejected(told(1, 2, 3), 1)
           .withMessageContaining("its cluster has members [1]")
           .withMessageContaining("'balsa member add 2 " + addresses.get(1) + "'")
           .withMessageContaining("'balsa member add 3 " + addresses.get(2) + "'");
-      try (Balsa one = start(told(1), 1)) {
+      try (EmbeddedMember one = start(told(1), 1)) {
         assertThat(get(one, "a")).isEqualTo("1");
       }
     }
@@ -75,14 +78,14 @@ class MemberListTest {
 
   @Test
   void listCannotShrinkClusterToOneMember() throws Exception {
-    try (Balsa one = start(told(1, 2, 3), 1);
-        Balsa two = start(told(1, 2, 3), 2)) {
+    try (EmbeddedMember one = start(told(1, 2, 3), 1);
+        EmbeddedMember two = start(told(1, 2, 3), 2)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(two, "a");
     }
     assertRejected(told(1), 1).withMessageContaining("'balsa member remove 2'");
-    try (Balsa one = start(told(1, 2, 3), 1);
-        Balsa two = start(told(1, 2, 3), 2)) {
+    try (EmbeddedMember one = start(told(1, 2, 3), 1);
+        EmbeddedMember two = start(told(1, 2, 3), 2)) {
       assertThat(get(one, "a")).isEqualTo("1");
       assertThat(get(two, "a")).isEqualTo("1");
     }
@@ -90,19 +93,19 @@ class MemberListTest {
 
   @Test
   void rollingListChangeCannotGrowCluster() throws Exception {
-    Cluster three = told(1, 2, 3);
-    try (Balsa one = start(three, 1);
-        Balsa two = start(three, 2)) {
+    MemberConfig three = told(1, 2, 3);
+    try (EmbeddedMember one = start(three, 1);
+        EmbeddedMember two = start(three, 2)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       put(two, "a");
     }
     for (long member = 1; member <= 2; member++) {
       assertRejected(told(1, 2, 3, 4, 5), member).withMessageContaining("'balsa member add 4 ");
     }
-    try (Balsa four = start(told(1, 2, 3, 4, 5), 4);
-        Balsa five = start(told(1, 2, 3, 4, 5), 5);
-        Balsa one = start(three, 1);
-        Balsa two = start(three, 2)) {
+    try (EmbeddedMember four = start(told(1, 2, 3, 4, 5), 4);
+        EmbeddedMember five = start(told(1, 2, 3, 4, 5), 5);
+        EmbeddedMember one = start(three, 1);
+        EmbeddedMember two = start(three, 2)) {
       assertThat(get(one, "a")).isEqualTo("1");
       assertThat(get(two, "a")).isEqualTo("1");
       assertThat(four.leader()).isEmpty();
@@ -113,10 +116,10 @@ class MemberListTest {
   /** The handshake distinguishes the two clusters, although they have the same name. */
   @Test
   void singleMemberIsNotTakenOverByClusterThatListsIt() throws Exception {
-    try (Balsa one = start(told(1), 1)) {
+    try (EmbeddedMember one = start(told(1), 1)) {
       put(one, "a");
-      try (Balsa two = start(told(1, 2, 3), 2);
-          Balsa three = start(told(1, 2, 3), 3)) {
+      try (EmbeddedMember two = start(told(1, 2, 3), 2);
+          EmbeddedMember three = start(told(1, 2, 3), 3)) {
         assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         put(three, "b");
         put(one, "c");
@@ -129,17 +132,17 @@ class MemberListTest {
 
   @Test
   void acceptsOldAndNewListAfterMembershipChange() throws Exception {
-    try (Balsa one = start(told(1), 1)) {
+    try (EmbeddedMember one = start(told(1), 1)) {
       put(one, "a");
-      try (Balsa two = start(told(1, 2).joining(), 2)) {
+      try (EmbeddedMember two = start(told(1, 2).joining(), 2)) {
         Await.result(one.changeMembers(now -> now.withVoter(2, addresses.get(1))));
         assertThat(get(two, "a")).isEqualTo("1");
       }
     }
-    for (Cluster first : List.of(told(1), told(1, 2))) {
-      for (Cluster second : List.of(told(1, 2), told(1, 2).joining())) {
-        try (Balsa one = start(first, 1);
-            Balsa two = start(second, 2)) {
+    for (MemberConfig first : List.of(told(1), told(1, 2))) {
+      for (MemberConfig second : List.of(told(1, 2), told(1, 2).joining())) {
+        try (EmbeddedMember one = start(first, 1);
+            EmbeddedMember two = start(second, 2)) {
           assertThat(get(one, "a")).isEqualTo("1");
           assertThat(get(two, "a")).isEqualTo("1");
         }
@@ -152,7 +155,7 @@ class MemberListTest {
   @Test
   void joiningMemberDoesNotBootstrapAfterRestart() throws Exception {
     start(told(2).joining(), 2).close();
-    try (Balsa two = start(told(2), 2)) {
+    try (EmbeddedMember two = start(told(2), 2)) {
       assertThat(two.waitUntilReady(Duration.ofSeconds(2))).isFalse();
       assertThat(two.status().members().configuration().isNone()).isTrue();
     }

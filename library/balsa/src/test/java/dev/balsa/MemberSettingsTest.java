@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.NodeLimits;
+import dev.balsa.recipes.DistributedMap;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -49,7 +54,7 @@ class MemberSettingsTest {
         .withMessageContaining("-Xmx");
     StoreLimits large =
         MemberSettings.DEFAULT.store().withStoreBytes(Runtime.getRuntime().maxMemory());
-    Cluster cluster = Balsa.cluster("127.0.0.1:8000");
+    MemberConfig cluster = MemberConfig.at("127.0.0.1:8000");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> cluster.settings(MemberSettings.DEFAULT.with(large)));
   }
@@ -75,9 +80,9 @@ class MemberSettingsTest {
     try (ThreeMembers members =
         ThreeMembers.start(
             root, cluster -> cluster.settings(withQuota(cluster.memberSettings(), 8 * MIB)))) {
-      Balsa writer = members.get(members.leader());
+      EmbeddedMember writer = members.get(members.leader());
       int follower = (int) writer.self().id() % 3 + 1;
-      ReplicatedMap<String, Bytes> map = writer.map("m", Codec.utf8(), Codec.bytes());
+      DistributedMap<String, Bytes> map = writer.map("m", Codec.utf8(), Codec.bytes());
       map.put("a", value);
 
       members.stop(follower);

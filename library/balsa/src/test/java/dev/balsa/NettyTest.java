@@ -3,6 +3,8 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +29,7 @@ class NettyTest {
     try (ThreeMembers members = ThreeMembers.start(root)) {
       members.get(1).map("greetings", String.class).put("hello", "x".repeat(100_000));
       members.stop(members.leader());
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(balsa.map("greetings", String.class).get("hello")).hasSize(100_000);
       }
     }
@@ -85,7 +87,7 @@ class NettyTest {
     private Starter() {}
 
     static void start(Path directory) {
-      Balsa.cluster("127.0.0.1:1").directory(directory).start(1).close();
+      MemberConfig.at("127.0.0.1:1").directory(directory).start(1).close();
     }
   }
 

@@ -2,7 +2,11 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.RequestException;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.lang.reflect.InvocationTargetException;
@@ -40,14 +44,14 @@ class ProgramThreadsTest {
   private final Map<String, Thread> threads = new ConcurrentSkipListMap<>();
 
   /** Calls every method that returns a future, and returns the futures by method name. */
-  private Map<String, CompletableFuture<?>> callEverything(Balsa balsa) throws Exception {
+  private Map<String, CompletableFuture<?>> callEverything(EmbeddedMember balsa) throws Exception {
     Map<String, CompletableFuture<?>> responses = new TreeMap<>();
     for (Object face :
         List.of(
             balsa,
             balsa.value("value", Integer.class),
             balsa.map("map", Codec.text(Integer.class), Codec.json(Integer.class)),
-            balsa.list("list", Integer.class),
+            balsa.deque("list", Integer.class),
             balsa.counter("counter"))) {
       for (Method method : face.getClass().getMethods()) {
         if (Future.class.isAssignableFrom(method.getReturnType())) {
@@ -93,14 +97,14 @@ class ProgramThreadsTest {
   }
 
   /** With {@link #QUICK}, a request can time out even though a majority is running. */
-  private static void setDespiteTimeouts(Replicated<Integer> value) {
+  private static void setDespiteTimeouts(DistributedValue<Integer> value) {
     Await.until(
         "a write succeeds",
         () -> {
           try {
             value.set(1);
             return true;
-          } catch (RequestException timedOut) {
+          } catch (RequestFailedException timedOut) {
             return false;
           }
         });
@@ -117,7 +121,8 @@ class ProgramThreadsTest {
 
   @Test
   void coversAllPublicTypesWithFutures() throws Exception {
-    Path classes = Path.of(Balsa.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path classes =
+        Path.of(EmbeddedMember.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Set<String> withFutures = new TreeSet<>();
     try (Stream<Path> files = Files.list(classes.resolve("dev/balsa"))) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
@@ -150,7 +155,7 @@ class ProgramThreadsTest {
   @SystemTest
   void timeoutsAndCloseAvoidMemberThreads() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
-      Balsa alone = members.get(1);
+      EmbeddedMember alone = members.get(1);
       setDespiteTimeouts(alone.value("value", Integer.class)); // opens its session
       members.stop(2);
       members.stop(3);
@@ -170,7 +175,7 @@ class ProgramThreadsTest {
   @SystemTest
   void blockingCallbacksDelayNeitherMemberNorClose() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(root, cluster -> cluster.settings(QUICK))) {
-      Replicated<Integer> value = members.get(1).value("value", Integer.class);
+      DistributedValue<Integer> value = members.get(1).value("value", Integer.class);
       setDespiteTimeouts(value);
       members.stop(2);
       members.stop(3);

@@ -5,11 +5,13 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.SystemTest;
@@ -31,8 +33,8 @@ class RecipeThreadsTest {
   @TempDir Path directory;
   private final AtomicInteger inside = new AtomicInteger();
 
-  private boolean work(Balsa member) throws Exception {
-    ReplicatedQueue<Long> queue = member.queue("q", Long.class);
+  private boolean work(EmbeddedMember member) throws Exception {
+    DistributedQueue<Long> queue = member.queue("q", Long.class);
     for (int round = 1; round <= ROUNDS; round++) {
       try (Hold hold = member.lock("l").acquire()) {
         assertThat(inside.incrementAndGet()).isEqualTo(1);
@@ -44,10 +46,10 @@ class RecipeThreadsTest {
         member.transaction(tx -> {
           tx.require(permit);
           tx.done(job);
-          return member.map("m", Long.class).in(tx).putIfAbsent("" + job.value(), 1L);
+          return member.map("m", Long.class).within(tx).putIfAbsent("" + job.value(), 1L);
         });
       }
-      try (Election election = member.election("e")) {
+      try (LeaderElection election = member.election("e")) {
         assertThat(election.waitUntilLeader(Await.TIMEOUT)).isPresent();
       }
       assertThat(member.barrier("b", THREADS).await(Await.TIMEOUT)).isEqualTo(round);
@@ -58,7 +60,7 @@ class RecipeThreadsTest {
   @Test
   void everyThreadMakesProgress() throws Exception {
     try (ThreeMembers members = ThreeMembers.start(directory)) {
-      Balsa first = members.get(1);
+      EmbeddedMember first = members.get(1);
       first
           .map("m", Long.class)
           .listen(change -> first.latch("heard", THREADS * (long) ROUNDS).countDown());
@@ -76,7 +78,7 @@ class RecipeThreadsTest {
   void closeFailsAllWaits() throws Exception {
     List<CompletableFuture<?>> waits = new ArrayList<>();
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
-    try (Balsa member = Clusters.of(1).directory(directory).start(1)) {
+    try (EmbeddedMember member = Clusters.of(1).directory(directory).start(1)) {
       member.lock("l").acquire().onLost(() -> lost.complete(true));
       waits.add(member.async(member.queue("q", Long.class)::take));
       waits.add(member.async(member.queue("q", Long.class)::take));
@@ -87,20 +89,20 @@ class RecipeThreadsTest {
     }
     assertThat(lost).succeedsWithin(Await.TIMEOUT);
     for (CompletableFuture<?> wait : waits) {
-      assertThatThrownBy(() -> Await.result(wait)).hasCauseInstanceOf(NotDone.class);
+      assertThatThrownBy(() -> Await.result(wait)).hasCauseInstanceOf(RejectedException.class);
     }
   }
 
   @Test
   void restartRevokesPreviousLease() throws Exception {
-    Cluster cluster =
+    MemberConfig cluster =
         Clusters.of(1).directory(directory).settings(Clusters.SETTINGS.withLeaseSeconds(600));
-    try (Balsa member = cluster.start(1)) {
+    try (EmbeddedMember member = cluster.start(1)) {
       member.lock("l").acquire();
       // Without its node the member cannot revoke the lease when it closes.
       member.raftNode().close();
     }
-    try (Balsa member = cluster.start(1)) {
+    try (EmbeddedMember member = cluster.start(1)) {
       assertThat(member.lock("l").tryAcquire(Await.TIMEOUT)).isNotNull();
     }
   }

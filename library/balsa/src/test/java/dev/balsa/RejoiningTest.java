@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent;
 import dev.balsa.node.MembershipView;
@@ -32,7 +35,7 @@ class RejoiningTest {
 
   @TempDir Path directory;
   private final StableLeader stableLeader = new StableLeader();
-  private Cluster cluster;
+  private MemberConfig cluster;
 
   @BeforeEach
   void makeCluster() {
@@ -43,7 +46,7 @@ class RejoiningTest {
     return directory.resolve("m" + member);
   }
 
-  private Balsa start(long member) {
+  private EmbeddedMember start(long member) {
     return cluster.directory(data(member)).start(member);
   }
 
@@ -74,7 +77,7 @@ class RejoiningTest {
   }
 
   /** Waits until a member votes with a new directory, and returns its new ID. */
-  private static long awaitSuccessor(Balsa other, long number, long former) {
+  private static long awaitSuccessor(EmbeddedMember other, long number, long former) {
     AtomicLong voter = new AtomicLong(former);
     Await.until(
         "a successor replaces " + MemberId.text(former),
@@ -90,9 +93,9 @@ class RejoiningTest {
   }
 
   /** Wipes a member's directory and restarts it until its replacement requests to join. */
-  private Balsa comeBack(long member) throws Exception {
+  private EmbeddedMember comeBack(long member) throws Exception {
     delete(data(member));
-    try (Balsa blank = start(member)) {
+    try (EmbeddedMember blank = start(member)) {
       assertThatThrownBy(() -> Await.result(blank.terminated()))
           .hasCauseInstanceOf(BalsaStartException.class)
           .hasMessageContaining("this member ID was previously used with another data directory");
@@ -100,7 +103,7 @@ class RejoiningTest {
     return start(member);
   }
 
-  private static void awaitMember3(Balsa one) {
+  private static void awaitMember3(EmbeddedMember one) {
     long successor = awaitSuccessor(one, 3, 3);
     assertThat(MemberId.number(successor)).isEqualTo(3);
     assertThat(one.status().members().configuration().voters()).hasSize(3);
@@ -108,9 +111,9 @@ class RejoiningTest {
 
   @Test
   void corruptLogIsSetAsideAndRebuilt() throws Exception {
-    try (Balsa one = start(1);
-        Balsa two = start(2)) {
-      try (Balsa three = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      try (EmbeddedMember three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
       }
@@ -121,16 +124,16 @@ class RejoiningTest {
         file.seek(200);
         file.write(octet ^ 1);
       }
-      try (Balsa three = start(3)) {
+      try (EmbeddedMember three = start(3)) {
         awaitMember3(one);
         assertThat(Files.exists(data(3).resolve("lost-1").resolve("0000000001.segment"))).isTrue();
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
         assertThat(two.terminated().isDone()).isFalse();
       }
-      try (Balsa again = start(3)) {
+      try (EmbeddedMember again = start(3)) {
         assertThat(again.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(again.self().id()).isEqualTo(3);
-        for (Balsa each : List.of(one, two, again)) {
+        for (EmbeddedMember each : List.of(one, two, again)) {
           assertThat(each.members()).isEqualTo(cluster.members()).contains(each.self());
         }
         Await.until(
@@ -153,13 +156,13 @@ class RejoiningTest {
 
   @Test
   void wipedMemberStopsAndRejoinsOnRestart() throws Exception {
-    try (Balsa one = start(1);
-        Balsa two = start(2)) {
-      try (Balsa three = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      try (EmbeddedMember three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
-      try (Balsa three = comeBack(3)) {
+      try (EmbeddedMember three = comeBack(3)) {
         awaitMember3(one);
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
       }
@@ -168,18 +171,18 @@ class RejoiningTest {
 
   @Test
   void memberRejoinsAfterSecondWipe() throws Exception {
-    try (Balsa one = start(1);
-        Balsa two = start(2)) {
-      try (Balsa three = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      try (EmbeddedMember three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       long second;
-      try (Balsa three = comeBack(3)) {
+      try (EmbeddedMember three = comeBack(3)) {
         second = awaitSuccessor(one, 3, 3);
         assertThat(three.identity().memberId()).isEqualTo(second);
       }
-      try (Balsa three = comeBack(3)) {
+      try (EmbeddedMember three = comeBack(3)) {
         long third = awaitSuccessor(one, 3, second);
         assertThat(three.identity().memberId()).isEqualTo(third);
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
@@ -194,18 +197,18 @@ class RejoiningTest {
   @Test
   void memberRejoinsAfterMembershipChange() throws Exception {
     List<String> addresses = Clusters.addresses(4);
-    Cluster began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader).rejoining();
+    MemberConfig began = Clusters.at(addresses.subList(0, 3)).observing(stableLeader).rejoining();
     cluster = Clusters.at(addresses).observing(stableLeader).rejoining();
-    try (Balsa one = began.directory(data(1)).start(1);
-        Balsa two = began.directory(data(2)).start(2);
-        Balsa four = cluster.joining().directory(data(4)).start(4)) {
-      try (Balsa three = began.directory(data(3)).start(3)) {
+    try (EmbeddedMember one = began.directory(data(1)).start(1);
+        EmbeddedMember two = began.directory(data(2)).start(2);
+        EmbeddedMember four = cluster.joining().directory(data(4)).start(4)) {
+      try (EmbeddedMember three = began.directory(data(3)).start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         ThreeMembers.handOver(one, two, three);
         ThreeMembers.change(now -> now.withVoter(4, addresses.get(3)), one);
         two.map("m", String.class).put("a", "1");
       }
-      try (Balsa three = comeBack(3)) {
+      try (EmbeddedMember three = comeBack(3)) {
         awaitSuccessor(one, 3, 3);
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
         assertThat(four.terminated()).isNotDone();
@@ -219,27 +222,27 @@ class RejoiningTest {
    */
   @Test
   void allMembersLoseDataInTurn() throws Exception {
-    try (Balsa two = start(2);
-        Balsa three = start(3)) {
-      try (Balsa one = start(1)) {
+    try (EmbeddedMember two = start(2);
+        EmbeddedMember three = start(3)) {
+      try (EmbeddedMember one = start(1)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
-      try (Balsa one = comeBack(1)) {
+      try (EmbeddedMember one = comeBack(1)) {
         awaitSuccessor(three, 1, 1);
         assertThat(one.map("m", String.class).get("a")).isEqualTo("1");
       }
     }
-    try (Balsa one = start(1);
-        Balsa three = start(3);
-        Balsa two = comeBack(2)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember three = start(3);
+        EmbeddedMember two = comeBack(2)) {
       awaitSuccessor(one, 2, 2);
       awaitSuccessor(three, 2, 2);
       assertThat(two.map("m", String.class).get("a")).isEqualTo("1");
     }
-    try (Balsa one = start(1);
-        Balsa two = start(2);
-        Balsa three = comeBack(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2);
+        EmbeddedMember three = comeBack(3)) {
       awaitSuccessor(one, 3, 3);
       awaitSuccessor(two, 3, 3);
       assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
@@ -252,20 +255,20 @@ class RejoiningTest {
   @Test
   void rejoinedLeaderReachesMemberThatWasDown() throws Exception {
     cluster = Clusters.of(5).observing(stableLeader).rejoining();
-    try (Balsa one = start(1);
-        Balsa three = start(3);
-        Balsa four = start(4)) {
-      try (Balsa two = start(2);
-          Balsa five = start(5)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember three = start(3);
+        EmbeddedMember four = start(4)) {
+      try (EmbeddedMember two = start(2);
+          EmbeddedMember five = start(5)) {
         assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(five.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
-      try (Balsa two = comeBack(2)) {
+      try (EmbeddedMember two = comeBack(2)) {
         awaitSuccessor(one, 2, 2);
         assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         three.map("m", String.class).put("a", "1");
         ThreeMembers.handOver(two, one, three, four);
-        try (Balsa five = start(5)) {
+        try (EmbeddedMember five = start(5)) {
           assertThat(five.waitUntilReady(Await.TIMEOUT)).isTrue();
           assertThat(five.map("m", String.class).get("a")).isEqualTo("1");
         }
@@ -275,23 +278,23 @@ class RejoiningTest {
 
   @Test
   void outdatedCopyStopsAndRejoinsOnRestart() throws Exception {
-    try (Balsa one = start(1);
-        Balsa two = start(2)) {
-      try (Balsa three = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2)) {
+      try (EmbeddedMember three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
       copy(data(3), directory.resolve("copy"));
-      try (Balsa three = start(3)) {
+      try (EmbeddedMember three = start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         two.map("m", String.class).put("a", "1");
       }
       delete(data(3));
       copy(directory.resolve("copy"), data(3));
-      try (Balsa old = start(3)) {
+      try (EmbeddedMember old = start(3)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
       }
-      try (Balsa three = start(3)) {
+      try (EmbeddedMember three = start(3)) {
         awaitMember3(one);
         assertThat(three.map("m", String.class).get("a")).isEqualTo("1");
       }
@@ -300,18 +303,18 @@ class RejoiningTest {
 
   @Test
   void runningMemberIsNeverReplaced() throws Exception {
-    try (Balsa one = start(1);
-        Balsa two = start(2);
-        Balsa three = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember two = start(2);
+        EmbeddedMember three = start(3)) {
       assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
       String elsewhere = Clusters.addresses(1).getFirst();
       Path other = directory.resolve("mistake");
-      try (Balsa blank = cluster.directory(other).listen(elsewhere).start(3)) {
+      try (EmbeddedMember blank = cluster.directory(other).listen(elsewhere).start(3)) {
         assertThatThrownBy(() -> Await.result(blank.terminated()))
             .hasCauseInstanceOf(BalsaStartException.class);
       }
       List<Long> knocks = new CopyOnWriteArrayList<>();
-      try (Balsa knocking =
+      try (EmbeddedMember knocking =
           cluster
               .directory(other)
               .listen(elsewhere)
@@ -326,7 +329,7 @@ class RejoiningTest {
             () -> knocks.containsAll(List.of(1L, 2L)) && knocks.size() >= 8);
         assertThat(MemberId.isSuccessor(knocking.identity().memberId())).isTrue();
       }
-      for (Balsa each : List.of(one, two, three)) {
+      for (EmbeddedMember each : List.of(one, two, three)) {
         assertThat(each.status().members().configuration().voters()).containsExactly(1L, 2L, 3L);
       }
       one.map("m", String.class).put("a", "1");
@@ -335,9 +338,9 @@ class RejoiningTest {
 
   @Test
   void soleMemberStaysStopped() throws Exception {
-    Cluster alone =
+    MemberConfig alone =
         Clusters.at(List.of("127.0.0.1:1")).rejoining().directory(data(1)).listen("127.0.0.1:0");
-    try (Balsa one = alone.start(1)) {
+    try (EmbeddedMember one = alone.start(1)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
     }
     Files.delete(data(1).resolve("identity.a"));

@@ -4,6 +4,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * pre-votes while its leader is still active. Other elections and leadership transfers are not
  * affected. All members of a cluster share one instance.
  */
-public final class StableLeader implements Cluster.Observing {
+public final class StableLeader implements MemberConfig.Observing {
   /** The terms whose leader has neither stepped down nor stopped. */
   private final Set<Long> activeTerms = ConcurrentHashMap.newKeySet();
 

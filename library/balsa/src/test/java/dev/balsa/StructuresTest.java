@@ -3,9 +3,17 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.LocalRead;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -41,7 +49,7 @@ class StructuresTest {
   }
 
   private static List<String> keys(String prefix) {
-    Balsa balsa = members.get(1);
+    EmbeddedMember balsa = members.get(1);
     assertThat(balsa.value("sync", Integer.class).get()).isNull();
     return balsa.store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs().stream()
         .map(pair -> pair.key().utf8() + "=" + pair.value().utf8())
@@ -51,10 +59,10 @@ class StructuresTest {
   @Test
   void valueIsTheSameOnEveryMember() {
     assertThat(members.get(1).value("point", Point.class).get()).isNull();
-    for (Balsa writer : members.all()) {
+    for (EmbeddedMember writer : members.all()) {
       Point point = new Point((int) writer.self().id(), 7);
       writer.value("point", Point.class).set(point);
-      for (Balsa reader : members.all()) {
+      for (EmbeddedMember reader : members.all()) {
         assertThat(reader.value("point", Point.class).get()).isEqualTo(point);
       }
     }
@@ -66,7 +74,7 @@ class StructuresTest {
 
   @Test
   void compareAndSetComparesValues() {
-    Replicated<Point> point = members.get(2).value("cas", Point.class);
+    DistributedValue<Point> point = members.get(2).value("cas", Point.class);
     assertThat(point.compareAndSet(new Point(1, 1), new Point(2, 2))).isFalse();
     assertThat(point.compareAndSet(null, new Point(1, 1))).isTrue();
     assertThat(point.compareAndSet(null, new Point(3, 3))).isFalse();
@@ -80,8 +88,8 @@ class StructuresTest {
   void concurrentUpdatesAreAllApplied() throws Exception {
     List<CompletableFuture<?>> updates = new ArrayList<>();
     AtomicInteger calls = new AtomicInteger();
-    for (Balsa balsa : members.all()) {
-      Replicated<Integer> counter = balsa.value("counter", Integer.class);
+    for (EmbeddedMember balsa : members.all()) {
+      DistributedValue<Integer> counter = balsa.value("counter", Integer.class);
       for (int i = 0; i < 10; i++) {
         updates.add(
             balsa.async(() ->
@@ -100,7 +108,7 @@ class StructuresTest {
 
   @Test
   void throwingUpdateChangesNothing() {
-    Replicated<Integer> value = members.get(1).value("throws", Integer.class);
+    DistributedValue<Integer> value = members.get(1).value("throws", Integer.class);
     value.set(1);
     assertThatThrownBy(() ->
             value.update(n -> {
@@ -112,8 +120,8 @@ class StructuresTest {
 
   @Test
   void mapStoresEachEntryUnderSeparateKey() {
-    ReplicatedMap<String, Integer> map = members.get(1).map("m", Integer.class);
-    ReplicatedMap<String, Integer> same = members.get(3).map("m", Integer.class);
+    DistributedMap<String, Integer> map = members.get(1).map("m", Integer.class);
+    DistributedMap<String, Integer> same = members.get(3).map("m", Integer.class);
     map.put("b", 2);
     map.put("a/x", 1);
     map.put("", 0);
@@ -137,20 +145,20 @@ class StructuresTest {
 
   @Test
   void r21TwoMapsNeverShareData() {
-    Map<String, ReplicatedMap<String, String>> maps = new HashMap<>();
+    Map<String, DistributedMap<String, String>> maps = new HashMap<>();
     for (String name : List.of("r21", "r21.r21", "r21-", "R21")) {
       maps.put(name, members.get(2).map(name, String.class));
       maps.get(name).put("key", name);
       maps.get(name).put("r21/key", name);
     }
     members.get(1).value("r21", String.class).set("a value of the same name");
-    members.get(1).list("r21", String.class).add("a list of the same name");
+    members.get(1).deque("r21", String.class).add("a list of the same name");
     maps.forEach(
         (name, map) -> assertThat(map.entries()).isEqualTo(Map.of("key", name, "r21/key", name)));
     maps.get("r21").clear();
     assertThat(maps.get("R21").size()).isEqualTo(2);
     assertThat(members.get(1).value("r21", String.class).get()).isNotNull();
-    assertThat(members.get(1).list("r21", String.class).size()).isEqualTo(1);
+    assertThat(members.get(1).deque("r21", String.class).size()).isEqualTo(1);
   }
 
   @Test
@@ -163,7 +171,7 @@ class StructuresTest {
 
   @Test
   void keysMayBeNumbers() {
-    ReplicatedMap<Long, String> map =
+    DistributedMap<Long, String> map =
         members.get(1).map("numbers", Codec.text(Long.class), Codec.utf8());
     map.put(10L, "ten");
     map.put(9L, "nine");
@@ -172,9 +180,9 @@ class StructuresTest {
 
   @Test
   void listKeepsInsertionOrder() throws Exception {
-    ReplicatedList<String> list = members.get(1).list("l", String.class);
-    for (Balsa balsa : members.all()) {
-      balsa.list("l", String.class).add("by " + balsa.self().id());
+    DistributedDeque<String> list = members.get(1).deque("l", String.class);
+    for (EmbeddedMember balsa : members.all()) {
+      balsa.deque("l", String.class).add("by " + balsa.self().id());
     }
     assertThat(list.all()).containsExactly("by 1", "by 2", "by 3");
     assertThat(keys("l:"))
@@ -196,18 +204,18 @@ class StructuresTest {
   @Test
   void concurrentAdditionsAreEachRemovedOnce() throws Exception {
     List<CompletableFuture<?>> additions = new ArrayList<>();
-    for (Balsa balsa : members.all()) {
-      ReplicatedList<String> list = balsa.list("many", String.class);
+    for (EmbeddedMember balsa : members.all()) {
+      DistributedDeque<String> list = balsa.deque("many", String.class);
       for (int i = 0; i < 20; i++) {
         additions.add(list.addAsync(balsa.self().id() + "." + i));
       }
     }
     CompletableFuture.allOf(additions.toArray(CompletableFuture[]::new)).get();
-    assertThat(members.get(1).list("many", String.class).size()).isEqualTo(60);
+    assertThat(members.get(1).deque("many", String.class).size()).isEqualTo(60);
     Set<String> taken = ConcurrentHashMap.newKeySet();
     List<CompletableFuture<?>> takers = new ArrayList<>();
-    for (Balsa balsa : members.all()) {
-      ReplicatedList<String> list = balsa.list("many", String.class);
+    for (EmbeddedMember balsa : members.all()) {
+      DistributedDeque<String> list = balsa.deque("many", String.class);
       for (int i = 0; i < 10; i++) {
         takers.add(
             balsa.async(list::removeFirst).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
@@ -217,7 +225,7 @@ class StructuresTest {
     }
     CompletableFuture.allOf(takers.toArray(CompletableFuture[]::new)).get();
     assertThat(taken).hasSize(60);
-    assertThat(members.get(1).list("many", String.class).all()).isEmpty();
+    assertThat(members.get(1).deque("many", String.class).all()).isEmpty();
   }
 
   @Test
@@ -243,18 +251,18 @@ class StructuresTest {
 
   @Test
   void unreadableElementCanBeRemovedAsBytes() {
-    members.get(1).list("upgrade", New.class).add(New.REFUND);
-    members.get(1).list("upgrade", New.class).add(New.SHIP);
-    ReplicatedList<Old> old = members.get(2).list("upgrade", Old.class);
+    members.get(1).deque("upgrade", New.class).add(New.REFUND);
+    members.get(1).deque("upgrade", New.class).add(New.SHIP);
+    DistributedDeque<Old> old = members.get(2).deque("upgrade", Old.class);
     assertThatThrownBy(old::removeFirst).isInstanceOf(CodecException.class);
-    assertThat(members.get(2).list("upgrade", Codec.bytes()).removeFirst())
+    assertThat(members.get(2).deque("upgrade", Codec.bytes()).removeFirst())
         .isEqualTo(Bytes.utf8("\"REFUND\""));
     assertThat(old.removeFirst()).isEqualTo(Old.SHIP);
   }
 
   @Test
   void rejectsOversizedValue() {
-    Replicated<String> large = members.get(1).value("large", Codec.utf8());
+    DistributedValue<String> large = members.get(1).value("large", Codec.utf8());
     String text = "x".repeat(2_000_000);
     assertThatThrownBy(() -> large.set(text)).isInstanceOf(KvException.class);
     assertThat(large.setAsync(text))
@@ -266,15 +274,15 @@ class StructuresTest {
 
   @Test
   void callbackMayBlockOnCluster() throws Exception {
-    Replicated<Integer> value = members.get(3).value("chain", Integer.class);
+    DistributedValue<Integer> value = members.get(3).value("chain", Integer.class);
     Integer read = value.setAsync(5).thenApply(done -> value.get()).get();
     assertThat(read).isEqualTo(5);
   }
 
   @Test
   void localReadReportsStaleness() throws Exception {
-    Balsa follower = members.get(members.follower());
-    Replicated<Integer> value = follower.value("local", Integer.class);
+    EmbeddedMember follower = members.get(members.follower());
+    DistributedValue<Integer> value = follower.value("local", Integer.class);
     long startNanos = System.nanoTime();
     value.set(1);
     LocalRead<Integer> read = value.local();
@@ -284,18 +292,18 @@ class StructuresTest {
     // The follower has heard from the leader since the write began.
     long elapsedMillis = Math.ceilDiv(System.nanoTime() - startNanos, 1_000_000);
     assertThat(read.ageMillis()).isBetween(0L, elapsedMillis);
-    Balsa leader = members.get(members.leader());
+    EmbeddedMember leader = members.get(members.leader());
     assertThat(leader.map("nothing", Integer.class).local().value()).isEmpty();
-    assertThat(leader.list("nothing", Integer.class).local().value()).isEmpty();
+    assertThat(leader.deque("nothing", Integer.class).local().value()).isEmpty();
     assertThat(leader.map("nothing", Integer.class).local("k").value()).isNull();
   }
 
   @Test
   void interruptedCallerGetsUnknownOutcome() throws Exception {
-    Replicated<Integer> value = members.get(1).value("interrupted", Integer.class);
+    DistributedValue<Integer> value = members.get(1).value("interrupted", Integer.class);
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> value.set(1))
-        .isInstanceOf(dev.balsa.node.RequestException.Unknown.class)
+        .isInstanceOf(UnknownOutcomeException.class)
         .hasMessageContaining("interrupted");
     assertThat(Thread.interrupted()).isTrue();
   }

@@ -3,7 +3,11 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.MembershipTarget;
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 /** Three members in this process, with real connections and real disks. */
 final class ThreeMembers implements AutoCloseable {
 
-  final Cluster cluster;
+  final MemberConfig cluster;
   private final Path root;
-  private final @Nullable Balsa[] running = new @Nullable Balsa[3];
+  private final @Nullable EmbeddedMember[] running = new @Nullable EmbeddedMember[3];
 
-  private ThreeMembers(Path root, Cluster cluster) {
+  private ThreeMembers(Path root, MemberConfig cluster) {
     this.root = root;
     this.cluster = cluster;
   }
 
   /** Starts three members, applying the same configuration changes to each. */
-  static ThreeMembers start(Path root, UnaryOperator<Cluster> changes) throws Exception {
+  static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes) throws Exception {
     ThreeMembers members =
         new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
     for (int member = 1; member <= 3; member++) {
@@ -41,11 +45,11 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** Transfers leadership to a member from whichever of the others is the leader. */
-  static void handOver(Balsa to, Balsa... others) {
+  static void handOver(EmbeddedMember to, EmbeddedMember... others) {
     Await.until(
         "member " + to.self().id() + " leads",
         () -> {
-          for (Balsa other : others) {
+          for (EmbeddedMember other : others) {
             if (other.isLeader()) {
               Await.result(
                   other
@@ -64,7 +68,7 @@ final class ThreeMembers implements AutoCloseable {
    */
   static long ignoreTimeout(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof RequestException.Unknown) {
+    if (cause instanceof UnknownOutcomeException) {
       return 0;
     }
     throw new CompletionException(cause);
@@ -74,11 +78,11 @@ final class ThreeMembers implements AutoCloseable {
    * Changes the membership on the current leader. Retries, because a leader rejects a change if the
    * new voters have not responded within an election timeout, as after a pause.
    */
-  static void change(UnaryOperator<MembershipTarget> change, Balsa... members) {
+  static void change(UnaryOperator<MembershipTarget> change, EmbeddedMember... members) {
     Await.until(
         "a leader accepts the membership change",
         () -> {
-          for (Balsa each : members) {
+          for (EmbeddedMember each : members) {
             if (each.isLeader()) {
               return Await.result(each.changeMembers(change).handle(ThreeMembers::wasAccepted));
             }
@@ -89,7 +93,7 @@ final class ThreeMembers implements AutoCloseable {
 
   private static boolean wasAccepted(@Nullable Object result, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause != null && !(cause instanceof RequestException.NotDone)) {
+    if (cause != null && !(cause instanceof RejectedException)) {
       throw new CompletionException(cause);
     }
     return cause == null;
@@ -99,12 +103,12 @@ final class ThreeMembers implements AutoCloseable {
     return root.resolve("member-" + member);
   }
 
-  Balsa start(int member) {
+  EmbeddedMember start(int member) {
     return start(member, cluster.memberSettings());
   }
 
-  Balsa start(int member, MemberSettings settings) {
-    Balsa balsa = cluster.settings(settings).directory(directory(member)).start(member);
+  EmbeddedMember start(int member, MemberSettings settings) {
+    EmbeddedMember balsa = cluster.settings(settings).directory(directory(member)).start(member);
     running[member - 1] = balsa;
     return balsa;
   }
@@ -114,17 +118,17 @@ final class ThreeMembers implements AutoCloseable {
     running[member - 1] = null;
   }
 
-  Balsa get(int member) {
-    Balsa balsa = running[member - 1];
+  EmbeddedMember get(int member) {
+    EmbeddedMember balsa = running[member - 1];
     if (balsa == null) {
       throw new IllegalStateException("member " + member + " is stopped");
     }
     return balsa;
   }
 
-  List<Balsa> all() {
-    List<Balsa> all = new ArrayList<>();
-    for (Balsa balsa : running) {
+  List<EmbeddedMember> all() {
+    List<EmbeddedMember> all = new ArrayList<>();
+    for (EmbeddedMember balsa : running) {
       if (balsa != null) {
         all.add(balsa);
       }
@@ -139,7 +143,7 @@ final class ThreeMembers implements AutoCloseable {
         "a member leads",
         () -> {
           all().stream()
-              .filter(Balsa::isLeader)
+              .filter(EmbeddedMember::isLeader)
               .forEach(each -> leader.set((int) each.self().id()));
           return leader.get() != 0;
         });
@@ -157,6 +161,6 @@ final class ThreeMembers implements AutoCloseable {
 
   @Override
   public void close() {
-    all().forEach(Balsa::close);
+    all().forEach(EmbeddedMember::close);
   }
 }

@@ -3,7 +3,10 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.balsa.BalsaStartException.Kind;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
@@ -34,9 +37,9 @@ class TlsClusterTest {
     Instant now = Instant.now();
     SelfSignedCa ca = SelfSignedCa.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
     ca.write(directory.resolve("ca.crt"));
-    Cluster cluster = Clusters.of(3).name("safe");
-    try (Balsa one = cluster.directory(directory.resolve("1")).tls(files(ca, 1)).start(1);
-        Balsa two = cluster.directory(directory.resolve("2")).tls(files(ca, 2)).start(2)) {
+    MemberConfig cluster = Clusters.of(3).name("safe");
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).tls(files(ca, 1)).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).tls(files(ca, 2)).start(2)) {
       one.map("m", String.class).put("a", "b");
       assertThat(two.map("m", String.class).get("a")).isEqualTo("b");
     }
@@ -47,7 +50,7 @@ class TlsClusterTest {
     Instant now = Instant.now();
     SelfSignedCa ca = SelfSignedCa.create("ca", now.minusSeconds(60), now.plusSeconds(3600));
     ca.write(directory.resolve("ca.crt"));
-    Cluster cluster =
+    MemberConfig cluster =
         Clusters.of(1).name("another").directory(directory.resolve("1")).tls(files(ca, 1));
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> cluster.start(1))
@@ -57,13 +60,13 @@ class TlsClusterTest {
 
   @Test
   void exposedMemberRequiresTlsOrUnsafeOption() throws Exception {
-    Cluster open = Clusters.of(1).directory(directory.resolve("1")).listen("0.0.0.0:0");
+    MemberConfig open = Clusters.of(1).directory(directory.resolve("1")).listen("0.0.0.0:0");
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> open.start(1))
         .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.INSECURE))
         .withMessageContaining("Member 1 cannot listen for peers on 0.0.0.0:0");
     assertThat(directory.resolve("1")).doesNotExist();
-    try (Balsa one = open.unsafeWithoutTls().start(1)) {
+    try (EmbeddedMember one = open.unsafeWithoutTls().start(1)) {
       one.map("m", String.class).put("a", "b");
       assertThat(one.map("m", String.class).get("a")).isEqualTo("b");
     }

@@ -3,7 +3,9 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -16,22 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 class WitnessMemberTest {
 
   @TempDir Path directory;
-  private Cluster cluster;
+  private MemberConfig cluster;
 
   @BeforeEach
   void makeCluster() {
     cluster = Clusters.of(3);
   }
 
-  private Balsa start(long member) {
-    Cluster part = member == 3 ? cluster.witness() : cluster;
+  private EmbeddedMember start(long member) {
+    MemberConfig part = member == 3 ? cluster.witness() : cluster;
     return part.directory(directory.resolve("m" + member)).start(member);
   }
 
   @Test
   void memberAndWitnessFormQuorum() throws Exception {
-    try (Balsa one = start(1);
-        Balsa witness = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember witness = start(3)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       one.map("m", String.class).put("a", "1");
@@ -43,12 +45,12 @@ class WitnessMemberTest {
 
   @Test
   void witnessReplicatesEntriesToOtherMember() throws Exception {
-    try (Balsa witness = start(3)) {
-      try (Balsa one = start(1)) {
+    try (EmbeddedMember witness = start(3)) {
+      try (EmbeddedMember one = start(1)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
       }
-      try (Balsa two = start(2)) {
+      try (EmbeddedMember two = start(2)) {
         assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(two.map("m", String.class).get("a")).contains("1");
         two.map("m", String.class).put("a", "2");
@@ -59,30 +61,30 @@ class WitnessMemberTest {
 
   @Test
   void witnessRejectsRequests() throws Exception {
-    try (Balsa one = start(1);
-        Balsa witness = start(3)) {
+    try (EmbeddedMember one = start(1);
+        EmbeddedMember witness = start(3)) {
       assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
       assertThatThrownBy(() -> witness.map("m", String.class).get("a"))
-          .isInstanceOf(RequestException.NotDone.class)
+          .isInstanceOf(RejectedException.class)
           .hasMessageContaining("member 3 is a witness");
       assertThatThrownBy(() -> witness.map("m", String.class).local())
-          .isInstanceOf(RequestException.NotDone.class)
+          .isInstanceOf(RejectedException.class)
           .hasMessageContaining("member 3 is a witness");
       assertThatThrownBy(() -> witness.map("m", String.class).put("a", "1"))
-          .isInstanceOf(RequestException.NotDone.class)
+          .isInstanceOf(RejectedException.class)
           .hasMessageContaining("member 3 is a witness");
     }
   }
 
   @Test
   void witnessRestartedAsFullMemberGetsState() throws Exception {
-    try (Balsa one = start(1)) {
-      try (Balsa witness = start(3)) {
+    try (EmbeddedMember one = start(1)) {
+      try (EmbeddedMember witness = start(3)) {
         assertThat(one.waitUntilReady(Await.TIMEOUT)).isTrue();
         one.map("m", String.class).put("a", "1");
         assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       }
-      try (Balsa three = cluster.directory(directory.resolve("m3")).start(3)) {
+      try (EmbeddedMember three = cluster.directory(directory.resolve("m3")).start(3)) {
         assertThat(three.waitUntilReady(Await.TIMEOUT)).isTrue();
         assertThat(three.map("m", String.class).get("a")).contains("1");
       }
@@ -91,7 +93,7 @@ class WitnessMemberTest {
 
   @Test
   void witnessRejectsRecipesInsteadOfWaiting() throws Exception {
-    try (Balsa witness = start(3)) {
+    try (EmbeddedMember witness = start(3)) {
       assertThatThrownBy(witness.lock("l")::acquire).hasMessageContaining("witness");
       assertThatThrownBy(witness.queue("q", Long.class)::take).hasMessageContaining("witness");
       assertThatThrownBy(() -> witness.map("m", Long.class).listen(0, change -> {}))

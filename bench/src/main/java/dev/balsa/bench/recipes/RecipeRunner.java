@@ -1,8 +1,9 @@
 package dev.balsa.bench.recipes;
 
-import dev.balsa.Balsa;
-import dev.balsa.MemberSettings;
 import dev.balsa.bench.framework.InProcessCluster;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,12 +30,12 @@ final class RecipeRunner {
    */
   record Rates(double operations, double puts) {}
 
-  private final List<Balsa> members;
+  private final List<EmbeddedMember> members;
   private double parallelPuts = 1000;
   private double serialPuts = 100;
 
   /** Waits until the members are ready. */
-  RecipeRunner(List<Balsa> members) throws IOException, InterruptedException {
+  RecipeRunner(List<EmbeddedMember> members) throws IOException, InterruptedException {
     this.members = members;
     if (!members.getFirst().waitUntilReady(Duration.ofMinutes(1))) {
       throw new IOException("the members did not elect a leader within a minute");
@@ -42,13 +43,13 @@ final class RecipeRunner {
   }
 
   /** Starts three members with the state machines that the workloads use. */
-  static InProcessCluster<Balsa> startCluster(Path directory, MemberSettings settings)
+  static InProcessCluster<EmbeddedMember> startCluster(Path directory, MemberSettings settings)
       throws Exception {
     return InProcessCluster.start(
         MEMBERS,
         directory,
         config ->
-            Balsa.cluster(config.hostPorts())
+            MemberConfig.at(config.hostPorts())
                 .settings(settings)
                 .machine(Workload.JsonSum::new)
                 .machine(Workload.TextSum::new, Workload.TextSum.CODEC)
@@ -105,7 +106,7 @@ final class RecipeRunner {
     Workload.Operation operation;
     try {
       client.map().clear();
-      client.balsa().list(client.name(), Integer.class).clear();
+      client.balsa().deque(client.name(), Integer.class).clear();
       operation = setup.of(client);
     } finally {
       prepared.countDown();

@@ -1,10 +1,10 @@
 package dev.balsa.bench.recipes;
 
-import dev.balsa.MemberSettings;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import dev.balsa.core.Check;
+import dev.balsa.internal.member.MemberSettings;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,14 +1,14 @@
 package dev.balsa.bench.recipes;
 
-import dev.balsa.Balsa;
-import dev.balsa.Codec;
+import dev.balsa.DistributedMachine;
 import dev.balsa.Machine;
-import dev.balsa.ReplicatedMachine;
-import dev.balsa.ReplicatedMap;
+import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.ReplicatedQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,13 +39,13 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
    * @param name the name of its data structures
    * @param open collects the resources to close after the slice
    */
-  record Client(Balsa balsa, String name, int operations, List<AutoCloseable> open) {
-    ReplicatedMap<String, Integer> map() {
+  record Client(EmbeddedMember balsa, String name, int operations, List<AutoCloseable> open) {
+    DistributedMap<String, Integer> map() {
       return balsa.map(name, Integer.class);
     }
 
-    ReplicatedQueue<Integer> queue(int elements) {
-      ReplicatedQueue<Integer> queue = balsa.queue(name, Integer.class);
+    DistributedQueue<Integer> queue(int elements) {
+      DistributedQueue<Integer> queue = balsa.queue(name, Integer.class);
       IntStream.range(0, elements).forEach(queue::put);
       return queue;
     }
@@ -186,8 +186,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
                 var map = client.map();
                 return i ->
                     client.balsa.transaction(tx -> {
-                      map.in(tx).put("key", i);
-                      return Optional.ofNullable(map.in(tx).get("other"));
+                      map.within(tx).put("key", i);
+                      return Optional.ofNullable(map.within(tx).get("other"));
                     });
               }),
           parallel(
@@ -244,7 +244,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     return PUT.of(client);
   }
 
-  private static Operation adding(ReplicatedMachine<?, JsonSum.Add, Long> machine) {
+  private static Operation adding(DistributedMachine<?, JsonSum.Add, Long> machine) {
     return i -> machine.apply(new JsonSum.Add(i));
   }
 

@@ -1,7 +1,5 @@
 package dev.balsa.bench.snapshot;
 
-import dev.balsa.Balsa;
-import dev.balsa.MemberSettings;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.InProcessCluster;
 import dev.balsa.bench.framework.LoadGenerator;
@@ -10,6 +8,9 @@ import dev.balsa.bench.framework.Row;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.Event;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
@@ -97,7 +98,7 @@ public final class SnapshotBench extends Benchmark {
       Measurement without = measure(awaitLeader(cluster));
       progress("writing during snapshots");
       cluster.restartAll(starter(SnapshotLimits.DEFAULT.withLog(everyBytes, 0)));
-      Balsa leader = awaitLeader(cluster);
+      EmbeddedMember leader = awaitLeader(cluster);
       snapshots.set(0);
       Measurement during = measure(leader);
       long taken = snapshots.get();
@@ -124,9 +125,9 @@ public final class SnapshotBench extends Benchmark {
         .add("p999Micros" + key, "p99.9" + heading, measured.micros(99.9), 0);
   }
 
-  private InProcessCluster.Starter<Balsa> starter(SnapshotLimits limits) {
+  private InProcessCluster.Starter<EmbeddedMember> starter(SnapshotLimits limits) {
     return config ->
-        Balsa.cluster(config.hostPorts())
+        MemberConfig.at(config.hostPorts())
             .directory(config.directory())
             .settings(MemberSettings.DEFAULT.with(limits))
             .observer(event -> {
@@ -138,19 +139,20 @@ public final class SnapshotBench extends Benchmark {
             .start(config.id());
   }
 
-  private static Balsa awaitLeader(InProcessCluster<Balsa> cluster)
+  private static EmbeddedMember awaitLeader(InProcessCluster<EmbeddedMember> cluster)
       throws IOException, InterruptedException {
-    return awaitReady(cluster.awaitLeader(Balsa::isLeader));
+    return awaitReady(cluster.awaitLeader(EmbeddedMember::isLeader));
   }
 
-  private static Balsa awaitReady(Balsa member) throws IOException, InterruptedException {
+  private static EmbeddedMember awaitReady(EmbeddedMember member)
+      throws IOException, InterruptedException {
     if (!member.waitUntilReady(Duration.ofMinutes(2))) {
       throw new IOException("member " + member.self().id() + " is not ready after two minutes");
     }
     return member;
   }
 
-  private void fill(Balsa leader) {
+  private void fill(EmbeddedMember leader) {
     LoadGenerator.sendAll(
         keys,
         1024,
@@ -163,14 +165,14 @@ public final class SnapshotBench extends Benchmark {
   }
 
   /** Filling a large store can cost the leader its leadership on a busy machine. */
-  private CompletableFuture<Void> putWithRetries(Balsa member, int key, int attempts) {
+  private CompletableFuture<Void> putWithRetries(EmbeddedMember member, int key, int attempts) {
     CompletableFuture<Void> put = put(member, key);
     return attempts == 1
         ? put
         : put.exceptionallyComposeAsync(_ -> putWithRetries(member, key, attempts - 1));
   }
 
-  private CompletableFuture<Void> put(Balsa member, long key) {
+  private CompletableFuture<Void> put(EmbeddedMember member, long key) {
     Bytes name = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(key).array());
     Bytes value = Bytes.wrap(ByteBuffer.allocate(bytes).putLong(written.getAndIncrement()).array());
     return member
@@ -179,7 +181,7 @@ public final class SnapshotBench extends Benchmark {
         .thenRun(() -> {});
   }
 
-  private Measurement measure(Balsa leader) throws IOException, InterruptedException {
+  private Measurement measure(EmbeddedMember leader) throws IOException, InterruptedException {
     // Scattered keys make a snapshot in progress copy tree nodes, as it does in real use.
     try (LoadGenerator load =
         LoadGenerator.openLoop(rate, number -> put(leader, number * 7919L % keys))) {
@@ -191,15 +193,15 @@ public final class SnapshotBench extends Benchmark {
   }
 
   /** Restarts a follower, or the only member, and returns the time until it serves a read. */
-  private double restartSeconds(InProcessCluster<Balsa> cluster) throws Exception {
-    Balsa member =
+  private double restartSeconds(InProcessCluster<EmbeddedMember> cluster) throws Exception {
+    EmbeddedMember member =
         cluster.members().stream()
             .filter(each -> !each.isLeader())
             .findFirst()
             .orElse(cluster.members().getFirst());
     member.close();
     long start = System.nanoTime();
-    Balsa restarted = awaitReady(cluster.restart(member, starter(SnapshotLimits.DEFAULT)));
+    EmbeddedMember restarted = awaitReady(cluster.restart(member, starter(SnapshotLimits.DEFAULT)));
     double elapsed = (System.nanoTime() - start) / 1e9;
     long found = restarted.store().keyCount();
     if (found < keys) {

@@ -2,7 +2,7 @@ package dev.balsa.bench.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.backup.Backups;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.internal.backup.Backups;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.server.process.ExitCode;

@@ -1,12 +1,12 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.client.ClientTlsArguments;
 import dev.balsa.cli.client.Endpoints;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.client.ClientException;
+import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.server.migration.EtcdImport;

@@ -1,9 +1,9 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.server.InitialCluster;
+import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.backup.NewMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class NewMemberArguments {
       paramLabel = "NAME",
       description =
           "Name of the new cluster; may be the previous name (default: ${DEFAULT-VALUE}).")
-  private String clusterName = Cluster.NAME_DEFAULT;
+  private String clusterName = MemberConfig.NAME_DEFAULT;
 
   /** Returns the new member, after checking that its directory is empty. */
   NewMember member() throws IOException {
@@ -71,7 +71,7 @@ final class NewMemberArguments {
     NewCluster.createMember(source, cluster(), number(), force);
   }
 
-  private Cluster cluster() {
+  private MemberConfig cluster() {
     List<Member> all = new ArrayList<>();
     if (id == null && members.isEmpty()) {
       all.addAll(initialCluster().members());
@@ -81,7 +81,7 @@ final class NewMemberArguments {
               + "--members");
     }
     members.forEach((each, address) -> all.add(Member.of(each, address)));
-    return Cluster.of(all).name(clusterName).directory(directory);
+    return MemberConfig.of(all).name(clusterName).directory(directory);
   }
 
   private long number() {

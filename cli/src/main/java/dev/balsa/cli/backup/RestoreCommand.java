@@ -1,8 +1,8 @@
 package dev.balsa.cli.backup;
 
-import dev.balsa.backup.FormerClusterRunningException;
-import dev.balsa.backup.NewCluster;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.internal.backup.FormerClusterRunningException;
+import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;

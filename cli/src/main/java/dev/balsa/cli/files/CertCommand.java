@@ -1,9 +1,9 @@
 package dev.balsa.cli.files;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.server.process.ExitCode;
@@ -74,7 +74,7 @@ public final class CertCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description = "Cluster name (default: ${DEFAULT-VALUE}).",
-      defaultValue = Cluster.NAME_DEFAULT)
+      defaultValue = MemberConfig.NAME_DEFAULT)
   private String cluster;
 
   @Option(

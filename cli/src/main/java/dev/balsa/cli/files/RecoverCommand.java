@@ -1,12 +1,12 @@
 package dev.balsa.cli.files;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.QuorumRecovery;
-import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.internal.backup.QuorumRecovery;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.process.ExitCode;
@@ -82,7 +82,7 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description = "Name of the cluster that lost quorum (default: ${DEFAULT-VALUE}).",
-      defaultValue = Cluster.NAME_DEFAULT)
+      defaultValue = MemberConfig.NAME_DEFAULT)
   private String name;
 
   @Option(
@@ -127,7 +127,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (!yes && !confirm(System.console(), chosen, out)) {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
-    Cluster cluster = Cluster.of(List.of(self)).name(chosen).directory(directory);
+    MemberConfig cluster = MemberConfig.of(List.of(self)).name(chosen).directory(directory);
     NewCluster.createMember(new NewCluster.Survivor(name, look), cluster, id, force);
     if (!json) {
       out.println(

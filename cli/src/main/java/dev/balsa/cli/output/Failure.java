@@ -1,7 +1,7 @@
 package dev.balsa.cli.output;
 
-import dev.balsa.BalsaStartException;
 import dev.balsa.etcd.client.ClientException;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.DamagedBackupException;

@@ -1,9 +1,9 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
 import dev.balsa.server.cluster.ClusterDescription;
@@ -124,7 +124,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
             .map(each -> Member.of(MemberId.number(each), now.address(each)))
             .toList();
     return new MemberIdentity(
-        Cluster.nameOf(cluster.clusterId()), MemberId.number(id), members, joins);
+        MemberConfig.nameOf(cluster.clusterId()), MemberId.number(id), members, joins);
   }
 
   /**

@@ -8,7 +8,7 @@ import static dev.balsa.cli.server.Flag.Section.PORTS;
 import static dev.balsa.cli.server.Flag.Section.SECURITY;
 import static dev.balsa.cli.server.Flag.Section.TUNING;
 
-import dev.balsa.Cluster;
+import dev.balsa.internal.member.MemberConfig;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ enum Flag {
   CLUSTER(
       NUMBERED,
       "NAME",
-      Cluster.NAME_DEFAULT,
+      MemberConfig.NAME_DEFAULT,
       "The unique name of the cluster; must be the same on each member."),
   JOIN(
       NUMBERED,

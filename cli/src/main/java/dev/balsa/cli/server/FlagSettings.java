@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.MemberSettings;
 import dev.balsa.core.Configuration;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.ScrubLimits;

@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -118,7 +118,7 @@ public final class Flags {
   /** Rewrites the addresses of a numbered member as URLs, so that both forms share one path. */
   private void expandAddresses() {
     if (!has(Flag.LISTEN) && !has(Flag.LISTEN_PEER_URLS)) {
-      values.put(Flag.LISTEN, Cluster.of(members()).member(id()).address());
+      values.put(Flag.LISTEN, MemberConfig.of(members()).member(id()).address());
     }
     expand(Flag.LISTEN, Flag.LISTEN_PEER_URLS, TlsFlags.PEER);
     if (!has(Flag.CLIENT) && !has(Flag.LISTEN_CLIENT_URLS)) {

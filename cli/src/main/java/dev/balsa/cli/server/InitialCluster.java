@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.cluster.MemberUrl;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +64,6 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
    * default token.
    */
   long clusterId(String token) {
-    return Cluster.id(token + " " + urls);
+    return MemberConfig.id(token + " " + urls);
   }
 }

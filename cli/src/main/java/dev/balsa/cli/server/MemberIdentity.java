@@ -1,16 +1,16 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.BalsaStartException;
-import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.QuorumRecovery;
-import dev.balsa.backup.NewCluster;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.internal.backup.QuorumRecovery;
+import dev.balsa.internal.member.MemberAssembly;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
-import dev.balsa.member.MemberAssembly;
 import dev.balsa.net.Security;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
@@ -48,7 +48,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       }
       return first(flags, security);
     }
-    String name = Cluster.nameOf(stored.identity().clusterId());
+    String name = MemberConfig.nameOf(stored.identity().clusterId());
     long number = MemberId.number(stored.identity().memberId());
     List<Member> alone =
         List.of(
@@ -156,12 +156,12 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     }
     long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
     existing.requireNotBootstrapped(clusterId);
-    return new MemberIdentity(Cluster.nameOf(clusterId), number, initial.members(), false);
+    return new MemberIdentity(MemberConfig.nameOf(clusterId), number, initial.members(), false);
   }
 
-  Cluster cluster(Flags flags, Security security) {
-    Cluster cluster =
-        Cluster.of(members)
+  MemberConfig cluster(Flags flags, Security security) {
+    MemberConfig cluster =
+        MemberConfig.of(members)
             .name(clusterName)
             .directory(flags.dataDirectory())
             .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address());

@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Cluster;
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.server.Advertisement;
@@ -42,7 +42,7 @@ public final class ServerFlags {
     TlsFlags.warnOfSharedCa(
         listeners.stream().map(Listener::security).toList(), peers, ServerLog::warn);
     MemberIdentity identity = MemberIdentity.of(flags, peers);
-    Cluster cluster = identity.cluster(flags, peers).settings(limits);
+    MemberConfig cluster = identity.cluster(flags, peers).settings(limits);
     if (flags.isOn(Flag.REJOIN)) {
       cluster = cluster.rejoining();
     }

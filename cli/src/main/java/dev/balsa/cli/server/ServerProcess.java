@@ -1,6 +1,6 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Balsa;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.Server;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class ServerProcess implements Server.Lifecycle {
     }
   }
 
-  private void describe(Balsa member) {
+  private void describe(EmbeddedMember member) {
     long id = member.identity().memberId();
     ServerLog.info(
         "%s is member %s (%x in etcdctl) of cluster %s; clients at %s, peers at %s, data in %s, pid %d"

@@ -2,13 +2,13 @@ package dev.balsa.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
-import dev.balsa.Cluster;
 import dev.balsa.Machine;
-import dev.balsa.backup.Backups;
 import dev.balsa.cli.Fixture;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.internal.backup.Backups;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -66,8 +66,8 @@ class BackupCommandsTest {
   void restoresApplicationStateMachineAsLargerCluster() throws Exception {
     List<String> at = Ports.reserve(3).stream().map(port -> "127.0.0.1:" + port).toList();
     long revision;
-    try (Balsa former =
-        Balsa.cluster(at.get(0))
+    try (EmbeddedMember former =
+        MemberConfig.at(at.get(0))
             .settings(InProcessMember.SETTINGS)
             .machine(Sum::new)
             .directory(directory.resolve("data"))
@@ -80,8 +80,8 @@ class BackupCommandsTest {
       done("backup", path("backup"), "--data-dir", path("data"));
       former.machine(Sum.class).apply(100L);
     }
-    Cluster cluster =
-        Balsa.cluster(at.get(1), at.get(2)).settings(InProcessMember.SETTINGS).machine(Sum::new);
+    MemberConfig cluster =
+        MemberConfig.at(at.get(1), at.get(2)).settings(InProcessMember.SETTINGS).machine(Sum::new);
     done(
         "restore",
         path("backup"),
@@ -92,8 +92,8 @@ class BackupCommandsTest {
         "--members",
         "1=" + at.get(1) + ",2=" + at.get(2));
     Backups.restore(directory.resolve("backup"), cluster.directory(directory.resolve("2")), 2);
-    try (Balsa one = cluster.directory(directory.resolve("1")).start(1);
-        Balsa two = cluster.directory(directory.resolve("2")).start(2)) {
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2)) {
       assertThat(one.machine(Sum.class).apply(1000L)).isEqualTo(1011);
       assertThat(two.map("names", String.class).get("k")).isEqualTo("saved");
       assertThat(two.store().view().compactRevision()).isGreaterThan(revision + 1_000_000_000);

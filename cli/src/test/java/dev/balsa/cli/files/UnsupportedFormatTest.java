@@ -3,8 +3,6 @@ package dev.balsa.cli.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.balsa.Balsa;
-import dev.balsa.Cluster;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Bytes;
@@ -14,6 +12,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.segments.SegmentedLog;
@@ -43,13 +42,13 @@ class UnsupportedFormatTest {
 
   @TempDir Path folder;
   private Path data;
-  private Cluster cluster;
+  private MemberConfig cluster;
 
   @BeforeEach
   void createDirectory() throws IOException {
     data = folder.resolve("data");
     cluster =
-        Balsa.cluster("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
+        MemberConfig.at("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
             .directory(data)
             .rejoining();
     try (DataDirectory directory =

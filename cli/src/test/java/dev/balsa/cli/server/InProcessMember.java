@@ -1,6 +1,6 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;

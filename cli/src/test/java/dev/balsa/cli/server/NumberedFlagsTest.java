@@ -3,9 +3,9 @@ package dev.balsa.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.net.Security;
@@ -63,7 +63,7 @@ class NumberedFlagsTest {
     ServerConfig config = numbered("--client 127.0.0.1:2");
     assertThat(config.cluster().memberSettings()).isEqualTo(MemberSettings.DEFAULT);
     assertThat(config.settings()).isEqualTo(ServerSettings.DEFAULT);
-    assertThat(config.cluster().name()).isEqualTo(Cluster.NAME_DEFAULT);
+    assertThat(config.cluster().name()).isEqualTo(MemberConfig.NAME_DEFAULT);
     assertThat(config.cluster().network().security()).isEqualTo(new Security.LoopbackOnly());
     assertThat(config.listeners())
         .containsExactly(
@@ -97,7 +97,8 @@ class NumberedFlagsTest {
             + " --auto-compaction-retention 1h --balsa-keep-history --balsa-enable-events";
     for (ServerConfig config : List.of(numbered(line), named(line))) {
       MemberSettings member = config.cluster().memberSettings();
-      assertThat(config.cluster().part()).isEqualTo(new Cluster.Part(false, true, true, List.of()));
+      assertThat(config.cluster().part())
+          .isEqualTo(new MemberConfig.Part(false, true, true, List.of()));
       assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
       assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
       assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);

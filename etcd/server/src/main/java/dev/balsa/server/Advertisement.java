@@ -1,6 +1,6 @@
 package dev.balsa.server;
 
-import dev.balsa.Balsa;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
@@ -27,7 +27,7 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
    * Writes this advertisement and the member's quota to the store, unless the view already has
    * them.
    */
-  void publish(Balsa member, Security peers, StoreView view)
+  void publish(EmbeddedMember member, Security peers, StoreView view)
       throws InterruptedException, ExecutionException {
     long id = member.identity().memberId();
     MemberAttributes old = view.members().get(id);
@@ -47,7 +47,7 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
     }
   }
 
-  private List<String> firstPeerUrls(Balsa member, Security peers) {
+  private List<String> firstPeerUrls(EmbeddedMember member, Security peers) {
     if (!peerUrls.isEmpty()) {
       return peerUrls;
     }

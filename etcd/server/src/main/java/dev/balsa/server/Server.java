@@ -1,10 +1,10 @@
 package dev.balsa.server;
 
-import dev.balsa.Balsa;
-import dev.balsa.BalsaStartException;
-import dev.balsa.Cluster;
-import dev.balsa.MemberSettings;
 import dev.balsa.core.Configuration;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tls.CertificateFilesException;
@@ -32,7 +32,7 @@ public final class Server implements AutoCloseable {
   private static final long READY_POLL_MILLIS = 50;
 
   private final ServerConfig config;
-  private final Balsa member;
+  private final EmbeddedMember member;
   private final ApiServer ports;
   private boolean closed;
 
@@ -55,7 +55,7 @@ public final class Server implements AutoCloseable {
     void stopped(boolean exiting);
   }
 
-  private Server(ServerConfig config, Balsa member, ApiServer ports) {
+  private Server(ServerConfig config, EmbeddedMember member, ApiServer ports) {
     this.config = config;
     this.member = member;
     this.ports = ports;
@@ -99,13 +99,13 @@ public final class Server implements AutoCloseable {
    * @throws UncheckedIOException if a certificate of a client port cannot be used
    */
   public static Server start(ServerConfig config) {
-    Cluster cluster = config.cluster();
+    MemberConfig cluster = config.cluster();
     MemberSettings settings = cluster.memberSettings();
     // A witness has no user database, so it cannot check who may read the keys in its log.
     EventHub events =
         new EventHub(
             config.member(), cluster.part().witness() ? command -> "" : CommandText::summary);
-    Balsa member =
+    EmbeddedMember member =
         cluster
             .settings(settings.with(OpenFiles.fit(settings.net(), OpenFiles.free())))
             .observer(events)
@@ -159,7 +159,7 @@ public final class Server implements AutoCloseable {
   }
 
   /** Returns the running member. */
-  public Balsa member() {
+  public EmbeddedMember member() {
     return member;
   }
 
@@ -232,7 +232,7 @@ public final class Server implements AutoCloseable {
    * is rejected before it receives any entry.
    */
   private boolean canRejoin(BalsaStartException rejected) {
-    Cluster.Part part = config.cluster().part();
+    MemberConfig.Part part = config.cluster().part();
     return rejected.kind() == BalsaStartException.Kind.RETIRED
         && (part.rejoins() || (part.joins() && member.status().lastIndex() == 0));
   }

@@ -1,6 +1,6 @@
 package dev.balsa.server;
 
-import dev.balsa.Cluster;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.Security;
 import dev.balsa.server.config.ServerSettings;
 import java.net.InetSocketAddress;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param advertisement the data to publish in etcd's member list, or null to publish nothing
  */
 public record ServerConfig(
-    Cluster cluster,
+    MemberConfig cluster,
     long member,
     List<Listener> listeners,
     List<InetSocketAddress> peerAddresses,
@@ -63,7 +63,7 @@ public record ServerConfig(
 
   /** Returns a configuration with one plaintext client port on a loopback address. */
   public static ServerConfig of(
-      Cluster cluster, long member, InetSocketAddress clients, ServerSettings settings) {
+      MemberConfig cluster, long member, InetSocketAddress clients, ServerSettings settings) {
     Listener listener = new Listener(Serves.EVERYTHING, clients, new Security.LoopbackOnly());
     return new ServerConfig(cluster, member, List.of(listener), List.of(), settings, null);
   }

@@ -1,8 +1,9 @@
 package dev.balsa.server;
 
-import dev.balsa.Balsa;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
@@ -40,7 +41,7 @@ final class PeerPort implements AutoCloseable {
   private final int port = Ports.reserve();
   private final Map<String, SocketFactory> clients = new HashMap<>();
   private final EventHub events = new EventHub(1, Bytes::utf8);
-  private final Balsa member;
+  private final EmbeddedMember member;
 
   PeerPort(Path directory) throws IOException {
     Instant from = Instant.now().minusSeconds(60);
@@ -53,7 +54,7 @@ final class PeerPort implements AutoCloseable {
     issue(otherCa, "routes", directory, "other-ca");
     issue(ca, "other", directory, "other-cluster");
     member =
-        Balsa.cluster("127.0.0.1:" + port)
+        MemberConfig.at("127.0.0.1:" + port)
             .name("routes")
             .settings(TestSettings.MEMBER)
             .directory(directory.resolve("data"))

@@ -1,7 +1,8 @@
 package dev.balsa.server;
 
-import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
@@ -13,7 +14,7 @@ import java.nio.file.Path;
 
 /** A real single-member cluster in this process, listening on a free client port. */
 public final class RunningMember implements AutoCloseable {
-  public final Balsa member;
+  public final EmbeddedMember member;
   public final ApiServer server;
 
   public RunningMember(Path directory) throws IOException {
@@ -23,7 +24,7 @@ public final class RunningMember implements AutoCloseable {
   public RunningMember(Path directory, ServerSettings settings) throws IOException {
     EventHub events = new EventHub(1, Bytes::utf8);
     member =
-        Balsa.cluster("127.0.0.1:" + Ports.reserve())
+        MemberConfig.at("127.0.0.1:" + Ports.reserve())
             .settings(TestSettings.MEMBER)
             .directory(directory)
             .observer(events)

@@ -3,10 +3,9 @@ package dev.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.BalsaStartException;
-import dev.balsa.Cluster;
-import dev.balsa.MemberSettings;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
@@ -46,7 +45,7 @@ class ServerTest {
         }
       };
 
-  private ServerConfig config(Cluster cluster, long member, String data) {
+  private ServerConfig config(MemberConfig cluster, long member, String data) {
     return ServerConfig.of(
         cluster.directory(directory.resolve(data)),
         member,
@@ -56,8 +55,8 @@ class ServerTest {
 
   @Test
   void rejoiningMemberRestartsOnlyAfterRejection() throws Exception {
-    Cluster cluster =
-        Balsa.cluster("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
+    MemberConfig cluster =
+        MemberConfig.at("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
             .settings(TestSettings.MEMBER.with(MemberSettings.DEFAULT.consensus()));
     try (Server first = Server.start(config(cluster, 1, "1"))) {
       try (Server second = Server.start(config(cluster, 2, "2"))) {

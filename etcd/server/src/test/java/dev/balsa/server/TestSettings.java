@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import dev.balsa.MemberSettings;
 import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;

@@ -1,8 +1,7 @@
 package dev.balsa.codec;
 
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.util.Locale;

@@ -17,6 +17,9 @@ import tools.jackson.databind.jsontype.NamedType;
 public class SealedTypes extends JacksonAnnotationIntrospector {
   private static final long serialVersionUID = 1;
 
+  /** Creates the module. */
+  public SealedTypes() {}
+
   private static final JsonTypeInfo.Value BY_NAME =
       JsonTypeInfo.Value.construct(
           JsonTypeInfo.Id.NAME, JsonTypeInfo.As.WRAPPER_OBJECT, null, null, false, true);

@@ -1,12 +1,11 @@
 package dev.balsa.recipes;
 
-import dev.balsa.CodecException;
-import dev.balsa.Replicated;
-import dev.balsa.Transaction;
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RequestFailedException;
 
 /**
- * An element of a {@link ReplicatedQueue} that this program works on. If the delivery is closed or
+ * An element of a {@link DistributedQueue} that this program works on. If the delivery is closed or
  * lost before it is {@link #done}, the element returns to its old place.
  *
  * @param <T> the type of the element
@@ -27,7 +26,7 @@ public interface Delivery<T> extends Hold {
    * together with other writes.
    *
    * @throws LockLostException if the delivery has ended; nothing was removed
-   * @throws RequestException as {@link Replicated}
+   * @throws RequestFailedException as {@link DistributedValue}
    */
   void done();
 }

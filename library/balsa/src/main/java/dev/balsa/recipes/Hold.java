@@ -1,6 +1,6 @@
 package dev.balsa.recipes;
 
-import dev.balsa.Transaction;
+import dev.balsa.exception.LockLostException;
 
 /**
  * A lock, permits or an element of a queue that this program has. A hold ends when the program

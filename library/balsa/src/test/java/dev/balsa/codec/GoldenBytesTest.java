@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.balsa.Codec;
 import dev.balsa.core.Bytes;
 import java.lang.annotation.RetentionPolicy;
 import java.math.BigDecimal;

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;

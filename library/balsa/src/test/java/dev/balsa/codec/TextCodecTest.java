@@ -3,9 +3,8 @@ package dev.balsa.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

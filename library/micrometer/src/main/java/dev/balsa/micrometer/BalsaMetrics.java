@@ -1,6 +1,7 @@
 package dev.balsa.micrometer;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.node.Counter;
 import dev.balsa.node.RequestException;
 import dev.balsa.telemetry.MemberGauge;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * server's. Spring Boot binds this automatically if it is a bean. Thread-safe.
  */
 public final class BalsaMetrics implements MeterBinder {
-  private final Balsa balsa;
+  private final EmbeddedMember balsa;
   private final Tags tags;
 
   /**
@@ -29,8 +30,8 @@ public final class BalsaMetrics implements MeterBinder {
    * @param tags alternating tag names and values, for an application with several members
    * @throws IllegalArgumentException if the last name has no value
    */
-  public BalsaMetrics(Balsa balsa, String... tags) {
-    this.balsa = balsa;
+  public BalsaMetrics(BalsaMember balsa, String... tags) {
+    this.balsa = (EmbeddedMember) balsa;
     this.tags = Tags.of(tags);
   }
 
@@ -64,7 +65,7 @@ public final class BalsaMetrics implements MeterBinder {
     });
   }
 
-  private static double read(MemberGauge gauge, Balsa member) {
+  private static double read(MemberGauge gauge, EmbeddedMember member) {
     return (double)
         gauge.read(member.status(), member.store().view(), member.memberSettings().store());
   }

@@ -3,9 +3,9 @@ package dev.balsa.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.kv.requests.KvException;
-import dev.balsa.node.RequestException;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -35,15 +35,15 @@ class BalsaMetricsTest {
   @Test
   void requestsAreTimedByOperationAndOutcome(TestCluster cluster) {
     int leader = cluster.leader();
-    Balsa member = cluster.member(leader);
+    BalsaMember member = cluster.member(leader);
     new BalsaMetrics(member).bindTo(registry);
 
     member.counter("hits").add(Long.MAX_VALUE);
     member.counter("hits").get();
-    assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(KvException.class);
+    assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(RejectedException.class);
     cluster.cut(leader);
     assertThatThrownBy(() -> member.counter("hits").add(-1))
-        .isInstanceOf(RequestException.Unknown.class);
+        .isInstanceOf(UnknownOutcomeException.class);
 
     assertThat(
             List.of(

@@ -3,9 +3,10 @@ package dev.balsa.opentelemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.ReplicatedCounter;
-import dev.balsa.node.RequestException;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import io.opentelemetry.api.common.AttributeKey;
@@ -25,7 +26,7 @@ class BalsaTracingTest {
 
   @Test
   void aWriteIsAChildOfTheCallersSpanWithItsThreeEvents(TestCluster cluster) {
-    Balsa follower = traced(cluster.member(cluster.leader() % 3 + 1));
+    BalsaMember follower = traced(cluster.member(cluster.leader() % 3 + 1));
     Span parent = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
 
     Runnable write = () -> follower.counter("hits").add(1);
@@ -38,16 +39,17 @@ class BalsaTracingTest {
         .extracting(EventData::getName)
         .containsExactly("sent", "committed", "applied");
     assertThat(span.getAttributes().get(AttributeKey.longKey("balsa.log.index")))
-        .isEqualTo(follower.store().appliedIndex());
+        .isEqualTo(((EmbeddedMember) follower).store().appliedIndex());
   }
 
   @Test
   void aWriteWithoutAMajorityIsAnErrorThatWasOnlySent(TestCluster cluster) {
-    Balsa leader = traced(cluster.member(cluster.leader()));
+    BalsaMember leader = traced(cluster.member(cluster.leader()));
     leader.counter("hits").add(1);
     cluster.cut(cluster.leader());
 
-    assertThatThrownBy(() -> leader.counter("hits").add(1)).isInstanceOf(RequestException.class);
+    assertThatThrownBy(() -> leader.counter("hits").add(1))
+        .isInstanceOf(RequestFailedException.class);
 
     SpanData span = TELEMETRY.getSpans().getLast();
     assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
@@ -63,7 +65,7 @@ class BalsaTracingTest {
             failure -> {
               throw new IllegalStateException("on purpose");
             });
-    ReplicatedCounter hits = traced(cluster.member(1)).counter("hits");
+    DistributedCounter hits = traced(cluster.member(1)).counter("hits");
 
     assertThat(hits.add(2)).isEqualTo(2);
     assertThat(hits.get()).isEqualTo(2);
@@ -71,7 +73,7 @@ class BalsaTracingTest {
     assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add", "Read");
   }
 
-  private static Balsa traced(Balsa member) {
+  private static BalsaMember traced(BalsaMember member) {
     member.observe(new BalsaTracing(TELEMETRY.getOpenTelemetry()));
     return member;
   }

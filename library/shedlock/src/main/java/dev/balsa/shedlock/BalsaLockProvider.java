@@ -1,9 +1,9 @@
 package dev.balsa.shedlock;
 
 import dev.balsa.Balsa;
-import dev.balsa.Codec;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.node.RequestException;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.recipes.DistributedMap;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * agree. As ShedLock requires, a lock outlives a crashed holder until {@code lockAtMostFor}
  * elapses. Both ShedLock durations may be exceeded by up to 2 s.
  *
- * <p>Every method throws a {@link RequestException} if the cluster does not respond, in which case
- * the task does not run. Thread-safe.
+ * <p>Every method throws a {@link RequestFailedException} if the cluster does not respond, in which
+ * case the task does not run. Thread-safe.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
   private static final Duration SHORTEST = Duration.ofMillis(1);
 
   private final Balsa balsa;
-  private final ReplicatedMap<String, String> owners;
+  private final DistributedMap<String, String> owners;
 
   /** Creates a provider. It sends no request, and never closes the member. */
   public BalsaLockProvider(Balsa balsa) {
@@ -46,7 +46,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
   private Optional<SimpleLock> take(LockConfiguration configuration, @Nullable String from) {
     String name = configuration.getName();
-    String owner = "member " + balsa.self().id() + " " + UUID.randomUUID();
+    String owner = UUID.randomUUID().toString();
     Duration atMost = Collections.max(List.of(configuration.getLockAtMostFor(), SHORTEST));
     return ifOwnedBy(name, from, map -> map.put(name, owner, atMost))
         ? Optional.of(new OwnedLock(configuration, owner))
@@ -58,9 +58,9 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
    * holder.
    */
   private boolean ifOwnedBy(
-      String name, @Nullable String owner, Consumer<ReplicatedMap<String, String>> write) {
+      String name, @Nullable String owner, Consumer<DistributedMap<String, String>> write) {
     return balsa.transaction(transaction -> {
-      ReplicatedMap<String, String> map = owners.in(transaction);
+      DistributedMap<String, String> map = owners.within(transaction);
       boolean owned = Objects.equals(map.get(name), owner);
       if (owned) {
         write.accept(map);

@@ -1,11 +1,10 @@
 package dev.balsa.lab;
 
-import dev.balsa.Balsa;
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
-import dev.balsa.Replicated;
-import dev.balsa.kv.requests.KvException;
-import dev.balsa.node.RequestException;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.recipes.DistributedValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +54,13 @@ public final class DemoClient implements AutoCloseable {
    * @param done called after a write by this client has been committed and applied
    */
   public static DemoClient start(
-      Balsa balsa, long pauseMillis, String name, String first, String second, Runnable done) {
-    Replicated<String> value = balsa.value(name, Codec.utf8());
+      EmbeddedMember balsa,
+      long pauseMillis,
+      String name,
+      String first,
+      String second,
+      Runnable done) {
+    DistributedValue<String> value = balsa.value(name, Codec.utf8());
     Variable variable =
         new Variable() {
           @Override
@@ -136,7 +140,7 @@ public final class DemoClient implements AutoCloseable {
         return true;
       }
       return false;
-    } catch (RequestException | KvException lost) {
+    } catch (RequestFailedException lost) {
       // Leadership was lost or the store rejected the write. The next leader's client will retry.
       return false;
     } catch (CodecException foreign) {

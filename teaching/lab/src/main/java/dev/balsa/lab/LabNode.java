@@ -1,9 +1,9 @@
 package dev.balsa.lab;
 
-import dev.balsa.Balsa;
-import dev.balsa.BalsaStartException;
-import dev.balsa.Cluster;
-import dev.balsa.MemberSettings;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.lab.mirror.ConsoleWording;
 import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
@@ -56,7 +56,7 @@ public final class LabNode implements Server.Lifecycle {
   private final long node;
   private final Assignment assignment;
   private final NodeMirrors mirrors;
-  private volatile @Nullable Balsa balsa;
+  private volatile @Nullable EmbeddedMember balsa;
   private @Nullable DemoClient demo;
   private @Nullable StandbyRecorder recorder;
 
@@ -124,7 +124,7 @@ public final class LabNode implements Server.Lifecycle {
   }
 
   private ServerConfig config(MemberSettings member, ServerSettings server) {
-    Cluster cluster =
+    MemberConfig cluster =
         (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
             .directory(layout.store(node))
             // Stopping a lab node simulates a crash, so disable leadership transfer.
@@ -283,7 +283,7 @@ public final class LabNode implements Server.Lifecycle {
   }
 
   private void cut(Set<Long> members) {
-    Balsa member = balsa;
+    EmbeddedMember member = balsa;
     if (member != null) {
       member.transport().partitionFrom(members);
     }

@@ -1,8 +1,8 @@
 package dev.balsa.lab;
 
-import dev.balsa.Cluster;
 import dev.balsa.core.Entry;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The mirrors and the console log of a node. They start only after the node's log has been opened,
  * so a node that fails to start modifies no file. Thread-safe.
  */
-final class NodeMirrors implements Cluster.Observing, NodeObserver, AutoCloseable {
+final class NodeMirrors implements MemberConfig.Observing, NodeObserver, AutoCloseable {
   private static final int READ_BYTES_MAX = 1 << 20;
 
   /** Enough for more than three hours as the leader of an idle cluster. */

@@ -2,7 +2,7 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,8 +166,7 @@ class DemoClientTest {
   @Test
   void s9_retriesInNextTermAfterRejection() {
     cell.trouble =
-        new RequestException.NotDone(
-            RequestException.NotDone.Reason.NO_LEADER, "there is no leader");
+        new RejectedException(RejectedException.Reason.UNAVAILABLE, "there is no leader");
     try (DemoClient client = client(0)) {
       client.setLeaderTerm(1);
       Await.until("read 1 is made", () -> cell.reads() == 1);

@@ -2,12 +2,12 @@ package dev.balsa.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.MemberSettings;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.workload.Requests;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.LabNodes;

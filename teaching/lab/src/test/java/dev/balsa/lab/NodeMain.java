@@ -1,6 +1,6 @@
 package dev.balsa.lab;
 
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.server.config.ServerSettings;
 import java.util.Arrays;

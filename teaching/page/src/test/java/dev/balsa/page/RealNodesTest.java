@@ -2,9 +2,9 @@ package dev.balsa.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.MemberSettings;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.lab.LabNode;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.Layout;

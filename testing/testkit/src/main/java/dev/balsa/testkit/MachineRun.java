@@ -1,15 +1,15 @@
 package dev.balsa.testkit;
 
-import dev.balsa.Balsa;
-import dev.balsa.Cluster;
-import dev.balsa.CodecException;
-import dev.balsa.DeterminismCheck;
+import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
-import dev.balsa.MachineType;
 import dev.balsa.core.Bytes;
-import dev.balsa.machine.MachineTypes;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.machine.DeterminismCheck;
+import dev.balsa.internal.machine.MachineType;
+import dev.balsa.internal.machine.MachineTypes;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.NodeEvent;
-import dev.balsa.node.RequestException;
 import dev.balsa.simulator.plan.CalmPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
       RandomFaults faults = new RandomFaults(cluster, random);
       for (int fault = 0; fault < FAULTS && broken.isEmpty(); fault++) {
         for (int client = 0; client < clients; client++) {
-          Balsa member = cluster.member(1 + client % cluster.size());
+          BalsaMember member = cluster.member(1 + client % cluster.size());
           long own = random.nextLong();
           var unused = member.async(() -> send(member, new Random(own), broken));
         }
@@ -184,18 +184,18 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     }
   }
 
-  private Cluster named(Cluster cluster) {
+  private MemberConfig named(MemberConfig cluster) {
     return cluster.machine(maker);
   }
 
-  private int send(Balsa member, Random random, List<AssertionError> broken) {
+  private int send(BalsaMember member, Random random, List<AssertionError> broken) {
     Function<RandomGenerator, C> next = command;
     int sent = 0;
     while (next != null && sent < COMMANDS) {
       try {
         sent++;
         member.machine(machineClass).apply(next.apply(random));
-      } catch (RequestException notDoneOrUnknown) {
+      } catch (RequestFailedException notDoneOrUnknown) {
         // Only the state is checked, not the outcome of the request.
       } catch (CodecException unencodable) {
         broken.add(new AssertionError(unencodable.getMessage(), unencodable));

@@ -1,9 +1,9 @@
 package dev.balsa.testkit;
 
 import dev.balsa.Machine;
-import dev.balsa.MachineType;
 import dev.balsa.core.Bytes;
-import dev.balsa.machine.MachineTypes;
+import dev.balsa.internal.machine.MachineType;
+import dev.balsa.internal.machine.MachineTypes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;

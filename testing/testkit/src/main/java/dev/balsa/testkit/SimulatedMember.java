@@ -1,15 +1,15 @@
 package dev.balsa.testkit;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.internal.member.RunningMember;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
-import dev.balsa.machine.CombinedMachine;
-import dev.balsa.member.ApplicationThreads;
-import dev.balsa.member.RunningMember;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
@@ -68,8 +68,8 @@ final class SimulatedMember implements RunningMember {
    */
   void checkRuns(boolean isOwn) {
     if (!isOwn && !isAlive()) {
-      throw new NotDone(
-          NotDone.Reason.STOPPED,
+      throw new RejectedException(
+          RejectedException.Reason.CLOSED,
           "member "
               + id()
               + " has stopped; call start("
@@ -94,7 +94,7 @@ final class SimulatedMember implements RunningMember {
       if (isOwn) {
         throw new ThreadScheduler.Ended();
       }
-      throw new Unknown("member " + id() + " stopped before it responded");
+      throw new UnknownOutcomeException("member " + id() + " stopped before it responded");
     }
   }
 

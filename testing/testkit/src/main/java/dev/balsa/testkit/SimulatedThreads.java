@@ -1,6 +1,6 @@
 package dev.balsa.testkit;
 
-import dev.balsa.member.ApplicationThreads;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.node.sessions.SessionTicker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,10 +1,11 @@
 package dev.balsa.testkit;
 
-import dev.balsa.Balsa;
-import dev.balsa.Cluster;
+import dev.balsa.BalsaMember;
 import dev.balsa.Member;
+import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Store;
-import dev.balsa.machine.CombinedMachine;
 import dev.balsa.simulator.Run;
 import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.machine.Incarnation;
@@ -47,11 +48,11 @@ public final class TestCluster implements AutoCloseable {
   private static final int PORT = 8000;
 
   /** A process and the library instance that runs on it. */
-  private record Running(SimulatedMember member, Balsa balsa) {}
+  private record Running(SimulatedMember member, BalsaMember balsa) {}
 
   private final World world;
   private final ThreadScheduler scheduler;
-  private final Cluster cluster;
+  private final MemberConfig cluster;
   private final @Nullable Running[] running;
   private final Set<Integer> paused = new HashSet<>();
   private Consumer<SimulatedMember> startListener = member -> {};
@@ -72,7 +73,7 @@ public final class TestCluster implements AutoCloseable {
    *
    * @param program names them, as in {@code cluster -> cluster.machine(Bank::new)}
    */
-  public TestCluster(int members, long seed, UnaryOperator<Cluster> program) {
+  public TestCluster(int members, long seed, UnaryOperator<MemberConfig> program) {
     this(members, program, CalmPlan.withDefaults(seed, checked(members)), null);
   }
 
@@ -82,12 +83,15 @@ public final class TestCluster implements AutoCloseable {
    * @param trace receives a line for each event; may be null
    */
   TestCluster(
-      int members, UnaryOperator<Cluster> program, Plan plan, @Nullable Consumer<String> trace) {
+      int members,
+      UnaryOperator<MemberConfig> program,
+      Plan plan,
+      @Nullable Consumer<String> trace) {
     List<Member> all = new ArrayList<>();
     for (int member = 1; member <= members; member++) {
       all.add(Member.of(member, "member-" + member + ".test:" + (PORT + member)));
     }
-    this.cluster = program.apply(Cluster.of(all));
+    this.cluster = program.apply(MemberConfig.of(all));
     this.running = new Running[members];
     this.world = new Run(plan, trace).world();
     this.scheduler = new ThreadScheduler(world);
@@ -116,7 +120,7 @@ public final class TestCluster implements AutoCloseable {
         new SimulatedMember(scheduler, process, Objects.requireNonNull(newest), world);
     startListener.accept(member);
     running[(int) member.id() - 1] =
-        new Running(member, Balsa.on(cluster, member, process::observe));
+        new Running(member, EmbeddedMember.on(cluster, member, process::observe));
   }
 
   /** Sets a listener that is called with each current and future process. */
@@ -159,7 +163,7 @@ public final class TestCluster implements AutoCloseable {
    *
    * @throws IllegalStateException if the member does not run
    */
-  public Balsa member(int member) {
+  public BalsaMember member(int member) {
     Running found = running[index(member)];
     if (found == null || !found.member().isAlive()) {
       throw new IllegalStateException(

@@ -2,7 +2,7 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Subscription;
+import dev.balsa.recipes.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

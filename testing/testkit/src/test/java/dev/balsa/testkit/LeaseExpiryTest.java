@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
@@ -14,10 +15,9 @@ class LeaseExpiryTest {
   @Test
   void newLeaderNeitherShortensNorRestartsLease(TestCluster cluster) {
     int first = cluster.leader();
-    Store other = cluster.member(first % 3 + 1).store();
+    Store other = ((EmbeddedMember) cluster.member(first % 3 + 1)).store();
     var granted =
-        cluster
-            .member(first)
+        ((EmbeddedMember) cluster.member(first))
             .raftNode()
             .propose(Commands.encode(new LeaseGrantRequest(7, 60), StoreLimits.DEFAULT));
     cluster.advance(Duration.ofSeconds(30));

@@ -3,8 +3,8 @@ package dev.balsa.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.Balsa;
-import dev.balsa.Replicated;
+import dev.balsa.BalsaMember;
+import dev.balsa.recipes.DistributedValue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -22,8 +22,8 @@ class OrderNumbersTest {
     assertTrue(cluster.elapsed().compareTo(Duration.ofSeconds(15)) < 0);
   }
 
-  private static int nextOrder(Balsa member) {
-    Replicated<Integer> last = member.value("last-order", Integer.class);
+  private static int nextOrder(BalsaMember member) {
+    DistributedValue<Integer> last = member.value("last-order", Integer.class);
     return last.update(number -> number == null ? 1 : number + 1);
   }
 }

@@ -4,13 +4,14 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.node.RequestException;
 import dev.balsa.node.driver.RaftNode;
-import dev.balsa.recipes.LockLostException;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.testing.Effort;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class RecipeRun implements AutoCloseable {
 
   /** One thread on one process of a member. */
   public final class Program {
-    public final Balsa balsa;
+    public final BalsaMember balsa;
     private final int member;
     private boolean isAlive = true;
     private boolean isFinished;
@@ -64,7 +65,7 @@ public final class RecipeRun implements AutoCloseable {
     public void sleep(int millisMax) {
       try {
         processes
-            .get(balsa.raftNode())
+            .get(((EmbeddedMember) balsa).raftNode())
             .threads()
             .await(new CompletableFuture<>(), ofMillis(random.nextInt(millisMax)).toNanos());
       } catch (InterruptedException e) {
@@ -148,13 +149,9 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   private boolean hasOnlyLeaseNames() {
-    return cluster
-        .member(1)
-        .store()
-        .range(RangeRequest.range(Bytes.utf8("/"), KeyRange.NO_END))
-        .kvs()
-        .stream()
-        .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
+    return ((EmbeddedMember) cluster.member(1))
+        .store().range(RangeRequest.range(Bytes.utf8("/"), KeyRange.NO_END)).kvs().stream()
+            .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
   }
 
   private void strike(Step step) {
@@ -210,7 +207,7 @@ public final class RecipeRun implements AutoCloseable {
       try {
         step.run(program);
         steps++;
-      } catch (RequestException | LockLostException | TimeoutException allowed) {
+      } catch (RequestFailedException | LockLostException | TimeoutException allowed) {
         // Each model accounts for the effects of a failed step.
       } catch (Exception | AssertionError wrong) {
         failures.add(wrong);

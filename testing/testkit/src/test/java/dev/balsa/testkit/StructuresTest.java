@@ -3,14 +3,15 @@ package dev.balsa.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.balsa.Balsa;
-import dev.balsa.IdGenerator;
-import dev.balsa.ReplicatedCounter;
-import dev.balsa.ReplicatedList;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.ReplicatedMultimap;
-import dev.balsa.ReplicatedSet;
+import dev.balsa.BalsaMember;
+import dev.balsa.internal.data.IdBlocks;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedMultimap;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class StructuresTest {
   @Test
   void counterIsStoredAsTextUnderItsName(TestCluster cluster) {
-    ReplicatedCounter hits = cluster.member(1).counter("hits");
+    DistributedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
     assertThat(hits.add(3)).isEqualTo(3);
     assertThat(hits.compareAndSet(2, 9)).isFalse();
@@ -40,23 +41,23 @@ class StructuresTest {
     IdGenerator one = cluster.member(1).ids("orders");
     IdGenerator two = cluster.member(2).ids("orders");
     assertThat(one.next()).isEqualTo(1);
-    assertThat(two.next()).isEqualTo(1 + IdGenerator.BLOCK);
-    for (int id = 2; id <= IdGenerator.BLOCK; id++) {
+    assertThat(two.next()).isEqualTo(1 + IdBlocks.BLOCK);
+    for (int id = 2; id <= IdBlocks.BLOCK; id++) {
       assertThat(one.next()).isEqualTo(id);
     }
-    assertThat(one.next()).isEqualTo(1 + 2 * IdGenerator.BLOCK);
+    assertThat(one.next()).isEqualTo(1 + 2 * IdBlocks.BLOCK);
   }
 
   @Test
   void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
-    ReplicatedSet<String> colors = cluster.member(1).set("colors", String.class);
+    DistributedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
     assertThat(colors.add("blue")).isTrue();
     assertThat(cluster.member(2).set("colors", String.class).all()).containsExactly("blue", "red");
     assertThat(colors.remove("red")).isTrue();
     assertThat(colors.contains("red")).isFalse();
-    ReplicatedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
+    DistributedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
     assertThat(tags.put("a/b", 7)).isTrue();
     assertThat(tags.put("a/b", 7)).isFalse();
     assertThat(tags.put("a/b", 5)).isTrue();
@@ -71,20 +72,20 @@ class StructuresTest {
 
   @Test
   void transactionSeesOwnWritesAndIsAtomic(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, Integer> stock = member.map("stock", Integer.class);
-    ReplicatedList<String> orders = member.list("orders", String.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, Integer> stock = member.map("stock", Integer.class);
+    DistributedDeque<String> orders = member.deque("orders", String.class);
     stock.put("nail", 10);
     stock.put("old", 1);
     int left =
         member.transaction(tx -> {
-          orders.in(tx).add("3 nails");
-          orders.in(tx).add("1 old");
-          assertThat(orders.in(tx).all()).containsExactly("3 nails", "1 old");
+          orders.within(tx).add("3 nails");
+          orders.within(tx).add("1 old");
+          assertThat(orders.within(tx).all()).containsExactly("3 nails", "1 old");
           assertThat(orders.size()).isZero();
-          assertThat(stock.in(tx).remove("old")).isTrue();
-          member.counter("sold").in(tx).add(4);
-          return stock.in(tx).compute("nail", number -> number - 3);
+          assertThat(stock.within(tx).remove("old")).isTrue();
+          member.counter("sold").within(tx).add(4);
+          return stock.within(tx).compute("nail", number -> number - 3);
         });
     assertThat(left).isEqualTo(7);
     assertThat(orders.all()).containsExactly("3 nails", "1 old");
@@ -93,7 +94,7 @@ class StructuresTest {
     assertThatExceptionOfType(ArithmeticException.class)
         .isThrownBy(() ->
             member.transaction(tx -> {
-              stock.in(tx).put("nail", 0);
+              stock.within(tx).put("nail", 0);
               throw new ArithmeticException();
             }));
     assertThat(stock.get("nail")).isEqualTo(7);
@@ -101,19 +102,19 @@ class StructuresTest {
 
   @Test
   void transactionRetriesIfReadKeyChanged(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, Integer> map = member.map("m", Integer.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, Integer> map = member.map("m", Integer.class);
     map.put("b", 1);
     int[] runs = new int[1];
     long size =
         member.transaction(tx -> {
-          long found = map.in(tx).size();
+          long found = map.within(tx).size();
           if (runs[0]++ == 0) {
             map.put("a", 1);
           } else if (runs[0] == 2) {
             map.remove("b");
           }
-          map.in(tx).put("size", (int) found);
+          map.within(tx).put("size", (int) found);
           return found;
         });
     assertThat(runs[0]).isEqualTo(3);
@@ -123,14 +124,14 @@ class StructuresTest {
 
   @Test
   void transactionRetriesIfAbsentKeyWasCreated(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, String> owners = member.map("owners", String.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, String> owners = member.map("owners", String.class);
     String owner =
         member.transaction(tx -> {
-          String found = owners.in(tx).get("desk");
+          String found = owners.within(tx).get("desk");
           if (found == null) {
             owners.put("desk", "ann");
-            owners.in(tx).put("desk", "bob");
+            owners.within(tx).put("desk", "bob");
           }
           return found;
         });
@@ -141,8 +142,8 @@ class StructuresTest {
   @Test
   void nearMapServesFreshReadsLocally(TestCluster cluster) {
     int far = cluster.leader() % cluster.size() + 1;
-    ReplicatedMap<String, Integer> map = cluster.member(far).map("m", Integer.class);
-    ReplicatedMap<String, Integer> near = map.near(Duration.ofSeconds(1));
+    DistributedMap<String, Integer> map = cluster.member(far).map("m", Integer.class);
+    DistributedMap<String, Integer> near = map.near(Duration.ofSeconds(1));
     near.put("x", 1);
     assertThat(near.get("x")).isEqualTo(1);
     Duration before = cluster.elapsed();

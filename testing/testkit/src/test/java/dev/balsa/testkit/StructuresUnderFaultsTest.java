@@ -2,12 +2,12 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
-import dev.balsa.IdGenerator;
-import dev.balsa.ReplicatedCounter;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.IdGenerator;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -44,12 +44,13 @@ class StructuresUnderFaultsTest {
   }
 
   /** Runs an application repeatedly on each member and returns the observed outcomes. */
-  private static Outcomes run(TestCluster cluster, long seed, BiConsumer<Balsa, Outcomes> program) {
+  private static Outcomes run(
+      TestCluster cluster, long seed, BiConsumer<BalsaMember, Outcomes> program) {
     Outcomes outcomes = new Outcomes();
     Random random = new Random(seed);
     for (int round = 0; round < 15; round++) {
       for (int member = 1; member <= MEMBERS; member++) {
-        Balsa balsa = cluster.member(member);
+        BalsaMember balsa = cluster.member(member);
         var unused = balsa.async(() -> repeat(balsa, outcomes, program));
       }
       int victim = 1 + random.nextInt(MEMBERS);
@@ -79,14 +80,14 @@ class StructuresUnderFaultsTest {
   }
 
   private static Outcomes repeat(
-      Balsa balsa, Outcomes outcomes, BiConsumer<Balsa, Outcomes> program) {
+      BalsaMember balsa, Outcomes outcomes, BiConsumer<BalsaMember, Outcomes> program) {
     for (int i = 0; i < 20; i++) {
       try {
         program.accept(balsa, outcomes);
         outcomes.done++;
-      } catch (NotDone nothingHappened) {
+      } catch (RejectedException nothingHappened) {
         // The request had no effect.
-      } catch (Unknown unknown) {
+      } catch (UnknownOutcomeException unknown) {
         outcomes.unknown++;
       } catch (RuntimeException | AssertionError wrong) {
         outcomes.failures.add(wrong);
@@ -103,7 +104,7 @@ class StructuresUnderFaultsTest {
   void everyAcknowledgedAdditionCountsOnce(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Outcomes outcomes = run(cluster, seed, (balsa, any) -> balsa.counter("hits").add(1));
-      ReplicatedCounter hits = cluster.member(1).counter("hits");
+      DistributedCounter hits = cluster.member(1).counter("hits");
       assertThat(outcomes.done).as("seed %d", seed).isGreaterThan(100);
       assertThat(hits.get())
           .as("seed %d", seed)
@@ -115,7 +116,7 @@ class StructuresUnderFaultsTest {
   @MethodSource("seeds")
   void generatedIdsAreUnique(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
-      Map<Balsa, IdGenerator> generators = new HashMap<>();
+      Map<BalsaMember, IdGenerator> generators = new HashMap<>();
       Outcomes outcomes =
           run(
               cluster,
@@ -139,7 +140,7 @@ class StructuresUnderFaultsTest {
   void transfersPreserveTotalBalance(long seed) {
     try (TestCluster cluster = new TestCluster(MEMBERS, seed)) {
       Random random = new Random(seed);
-      ReplicatedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);
+      DistributedMap<String, Integer> accounts = cluster.member(1).map("a", Integer.class);
       for (int account = 0; account < 4; account++) {
         accounts.put("" + account, 100);
       }
@@ -151,7 +152,7 @@ class StructuresUnderFaultsTest {
                 String from = "" + random.nextInt(4);
                 String to = "" + random.nextInt(4);
                 balsa.transaction(tx -> {
-                  ReplicatedMap<String, Integer> own = balsa.map("a", Integer.class).in(tx);
+                  DistributedMap<String, Integer> own = balsa.map("a", Integer.class).within(tx);
                   own.compute(from, cents -> cents - 1);
                   return own.compute(to, cents -> cents + 1);
                 });

@@ -3,11 +3,11 @@ package dev.balsa.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.balsa.Balsa;
-import dev.balsa.Replicated;
-import dev.balsa.ReplicatedList;
-import dev.balsa.node.RequestException;
-import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ class TestClusterTest {
     cluster.kill(first);
     int second = cluster.leader();
     assertThat(second).isNotEqualTo(first);
-    Replicated<Integer> same = cluster.member(second).value("count", Integer.class);
+    DistributedValue<Integer> same = cluster.member(second).value("count", Integer.class);
     assertThat(same.update(value -> value + 1)).isEqualTo(42);
     assertThat(cluster.elapsed()).isLessThan(Duration.ofSeconds(20));
   }
@@ -46,14 +46,14 @@ class TestClusterTest {
 
   @Test
   void callsOnKilledMemberFail(TestCluster cluster) throws Exception {
-    Balsa alone = cluster.member(1);
+    BalsaMember alone = cluster.member(1);
     cluster.cut(1);
     CompletableFuture<Void> open = alone.value("x", Integer.class).setAsync(1);
     cluster.kill(1);
-    assertThatExceptionOfType(RequestException.Unknown.class)
+    assertThatExceptionOfType(UnknownOutcomeException.class)
         .isThrownBy(open::join)
         .withMessageContaining("member 1 stopped");
-    assertThatExceptionOfType(NotDone.class)
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> alone.value("x", Integer.class).set(2))
         .withMessageContaining("start(1)");
     assertThatExceptionOfType(IllegalStateException.class)
@@ -89,7 +89,7 @@ class TestClusterTest {
     try (ExecutorService executor = Executors.newFixedThreadPool(3)) {
       List<Future<?>> done = new ArrayList<>();
       for (int member = 1; member <= cluster.size(); member++) {
-        Replicated<Integer> count = cluster.member(member).value("count", Integer.class);
+        DistributedValue<Integer> count = cluster.member(member).value("count", Integer.class);
         done.add(
             executor.submit(() -> {
               for (int i = 0; i < 10; i++) {
@@ -107,10 +107,10 @@ class TestClusterTest {
   /** The late response must not schedule a thread that is no longer waiting. */
   @Test
   void interruptedCallFailsAndLaterCallsSucceed(TestCluster cluster) {
-    Replicated<Integer> value = cluster.member(1).value("x", Integer.class);
+    DistributedValue<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);
     Thread.currentThread().interrupt();
-    assertThatExceptionOfType(RequestException.Unknown.class)
+    assertThatExceptionOfType(UnknownOutcomeException.class)
         .isThrownBy(() -> value.set(2))
         .withMessageContaining("interrupted");
     assertThat(Thread.interrupted()).isTrue();
@@ -126,16 +126,16 @@ class TestClusterTest {
   /** Returns the order in which the callbacks of three members append, and the elapsed time. */
   private static String run(long seed) {
     try (TestCluster cluster = new TestCluster(3, seed)) {
-      ReplicatedList<Integer> list = cluster.member(1).list("list", Integer.class);
+      DistributedDeque<Integer> list = cluster.member(1).deque("list", Integer.class);
       List<CompletableFuture<?>> all = new ArrayList<>();
       for (int i = 0; i < 30; i++) {
         int next = i;
-        Balsa member = cluster.member(1 + i % 3);
+        BalsaMember member = cluster.member(1 + i % 3);
         all.add(
             member
-                .list("list", Integer.class)
+                .deque("list", Integer.class)
                 .addAsync(i)
-                .thenRun(() -> member.list("list", Integer.class).add(100 + next)));
+                .thenRun(() -> member.deque("list", Integer.class).add(100 + next)));
       }
       all.forEach(CompletableFuture::join);
       return list.all() + " in " + cluster.elapsed();
@@ -145,7 +145,7 @@ class TestClusterTest {
   @Test
   @BalsaTest(members = 1)
   void slowDiskDelaysWrites(TestCluster cluster) {
-    Replicated<Integer> value = cluster.member(1).value("x", Integer.class);
+    DistributedValue<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);
     Duration before = cluster.elapsed();
     cluster.slowDisk(1, Duration.ofMillis(200));

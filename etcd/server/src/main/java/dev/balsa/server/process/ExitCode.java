@@ -1,6 +1,6 @@
 package dev.balsa.server.process;
 
-import dev.balsa.BalsaStartException;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;

@@ -1,6 +1,6 @@
 package dev.balsa.server.rpc;
 
-import dev.balsa.Balsa;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
@@ -46,7 +46,7 @@ public record ServedMember(
    *
    * @param events must have been registered as an observer before the member started
    */
-  public static ServedMember of(Balsa member, EventHub events) {
+  public static ServedMember of(EmbeddedMember member, EventHub events) {
     return new ServedMember(
         member::identity,
         member.raftNode(),

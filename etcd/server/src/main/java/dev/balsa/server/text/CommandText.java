@@ -1,6 +1,7 @@
 package dev.balsa.server.text;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AuthRequest;
@@ -19,7 +20,6 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.machine.MachineCommand;
 import dev.balsa.node.sessions.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

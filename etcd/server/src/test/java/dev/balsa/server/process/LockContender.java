@@ -1,8 +1,9 @@
 package dev.balsa.server.process;
 
-import dev.balsa.Balsa;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.LockLostException;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
@@ -21,11 +22,11 @@ final class LockContender {
   public static void main(String[] args) throws Exception {
     int id = Integer.parseInt(args[0]);
     var cluster =
-        Balsa.cluster("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
+        MemberConfig.at("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
             .directory(Path.of("member-" + id));
     var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
     try (var server = Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.DEFAULT))) {
-      Balsa balsa = server.member();
+      EmbeddedMember balsa = server.member();
       if (args.length == 1) {
         balsa.election("scheduler", "java-" + id);
         server.await();
@@ -36,13 +37,13 @@ final class LockContender {
     }
   }
 
-  private static void runLocked(Balsa balsa, ProcessBuilder command) throws Exception {
+  private static void runLocked(EmbeddedMember balsa, ProcessBuilder command) throws Exception {
     try (Hold hold = balsa.lock("nightly").acquire()) {
       hold.onLost(() -> System.out.println("onLost ran"));
       command.start().waitFor();
       balsa.transaction(tx -> {
         tx.require(hold);
-        return balsa.counter("guarded").in(tx).add(1);
+        return balsa.counter("guarded").within(tx).add(1);
       });
     } catch (LockLostException lost) {
       System.out.println("write rejected: " + lost.getMessage());

@@ -3,6 +3,7 @@ package dev.balsa.server.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.Compare;
@@ -14,7 +15,6 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.machine.MachineCommand;
 import dev.balsa.node.sessions.SessionCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package dev.balsa.lab.mirror;
 
-import dev.balsa.Cluster;
 import dev.balsa.Member;
 import dev.balsa.core.Check;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.MemberId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,8 +51,8 @@ public record Layout(Path directory, int size, int basePort) {
   }
 
   /** Returns the cluster that consists of these nodes. */
-  public Cluster cluster() {
-    return Cluster.of(nodes().stream().map(id -> Member.of(id, address(id))).toList())
+  public MemberConfig cluster() {
+    return MemberConfig.of(nodes().stream().map(id -> Member.of(id, address(id))).toList())
         .name(CLUSTER_NAME);
   }
 

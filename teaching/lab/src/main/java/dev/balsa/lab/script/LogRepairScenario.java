@@ -1,10 +1,10 @@
 package dev.balsa.lab.script;
 
-import dev.balsa.Cluster;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
@@ -69,7 +69,7 @@ final class LogRepairScenario {
       Bytes command = Commands.encode(put, StoreLimits.DEFAULT);
       entries.add(new Entry(index, term, EntryKind.COMMAND, command));
     }
-    Cluster cluster = layout.cluster();
+    MemberConfig cluster = layout.cluster();
     try (DataDirectory directory =
             DataDirectory.open(layout.store(node), cluster.clusterId(), node, cluster.bootstrap());
         SegmentedLog log = directory.openLog(LogSettings.DEFAULT)) {

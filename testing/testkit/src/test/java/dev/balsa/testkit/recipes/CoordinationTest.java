@@ -6,9 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.recipes.DistributedLatch;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -25,14 +25,14 @@ class CoordinationTest {
   @Test
   void resigningLeaderIsNotifiedFirstAndCampaignsAgain(TestCluster cluster) throws Exception {
     List<String> calls = new ArrayList<>();
-    Election ann = cluster.member(1).election("e", "ann");
+    LeaderElection ann = cluster.member(1).election("e", "ann");
     ann.onFollower(token -> {
       cluster.advance(ofMillis(500));
       calls.add("ann follows");
     });
     ann.onLeader(token -> calls.add("ann leads"));
     long first = ann.waitUntilLeader(ofSeconds(9)).orElseThrow();
-    Election bob = cluster.member(2).election("e");
+    LeaderElection bob = cluster.member(2).election("e");
     bob.onFollower(token -> calls.add("bob follows"));
     bob.onLeader(token -> calls.add("bob leads"));
     assertThat(bob.waitUntilLeader(ofSeconds(1))).isEmpty();
@@ -72,7 +72,7 @@ class CoordinationTest {
     assertThat(waiter.join()).isTrue();
   }
 
-  private static CompletableFuture<Long> party(Balsa member) {
+  private static CompletableFuture<Long> party(BalsaMember member) {
     return member.async(() -> member.barrier("b", 2).await(ofMinutes(1)));
   }
 
@@ -94,7 +94,7 @@ class CoordinationTest {
 
   @Test
   void largestBarrierFitsInOneTransaction(TestCluster cluster) {
-    Balsa member = cluster.member(1);
+    BalsaMember member = cluster.member(1);
     var all =
         Stream.generate(() -> member.async(() -> member.barrier("b", 127).await(ofMinutes(1))))
             .limit(127)

@@ -4,14 +4,15 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
-import dev.balsa.MapChange;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.ReplicatedSet;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.MapChange;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
@@ -54,7 +55,7 @@ class DataSeedsTest {
             .as("each call counts once, in real-time order")
             .isBetween(before + 1, begun);
         assertThat(answered.add(place)).as("sequence numbers are unique").isTrue();
-      } catch (NotDone nothingHappened) {
+      } catch (RejectedException nothingHappened) {
         begun--;
         throw nothingHappened;
       }
@@ -62,8 +63,9 @@ class DataSeedsTest {
   }
 
   static Stream<Change> history(RecipeRun run, String prefix) {
-    return run.cluster.member(1).store().view().history().from(1).stream()
-        .filter(change -> change.key().utf8().startsWith(prefix));
+    return ((EmbeddedMember) run.cluster.member(1))
+        .store().view().history().from(1).stream()
+            .filter(change -> change.key().utf8().startsWith(prefix));
   }
 
   @ParameterizedTest
@@ -95,7 +97,7 @@ class DataSeedsTest {
           places.take(() -> {
             long known = places.answered.last();
             return program.balsa.transaction(tx -> {
-              ReplicatedSet<Long> claimed = program.balsa.set("s", Long.class).in(tx);
+              DistributedSet<Long> claimed = program.balsa.set("s", Long.class).within(tx);
               assertThat(known == 0 || claimed.contains(known))
                   .as("acknowledged writes are visible")
                   .isTrue();
@@ -106,7 +108,7 @@ class DataSeedsTest {
               program
                   .balsa
                   .multimap("m", Long.class)
-                  .in(tx)
+                  .within(tx)
                   .put("" + number, names.incrementAndGet());
               program.sleep(50);
               return number;
@@ -126,7 +128,7 @@ class DataSeedsTest {
       AtomicInteger unanswered = new AtomicInteger();
       List<Long> taken = new ArrayList<>();
       run.play(program -> {
-        ReplicatedQueue<Long> queue = program.balsa.queue("q", Long.class);
+        DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextBoolean()) {
           queue.put(next.incrementAndGet());
         } else {
@@ -157,7 +159,7 @@ class DataSeedsTest {
     try (RecipeRun run = new RecipeRun(seed)) {
       AtomicLong names = new AtomicLong();
       run.play(program -> {
-        ReplicatedMap<String, Long> map = program.balsa.map("m", Long.class);
+        DistributedMap<String, Long> map = program.balsa.map("m", Long.class);
         String key = "" + names.incrementAndGet();
         Duration timeToLive = ofMillis(run.random.nextInt(1, 6000));
         Duration earliest = run.cluster.elapsed().plus(timeToLive);
@@ -179,9 +181,11 @@ class DataSeedsTest {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Program, Heard> heard = new LinkedHashMap<>();
       run.play(program -> {
-        ReplicatedMap<String, Integer> map = program.balsa.map("m", Integer.class);
+        DistributedMap<String, Integer> map = program.balsa.map("m", Integer.class);
         if (!heard.containsKey(program)) {
-          long after = Math.max(0, program.balsa.store().revision() - run.random.nextInt(3));
+          long after =
+              Math.max(
+                  0, ((EmbeddedMember) program.balsa).store().revision() - run.random.nextInt(3));
           Heard own = new Heard(after, new ArrayList<>());
           heard.put(program, own);
           map.listen(after, change -> own.changes.add(change.toString()));
@@ -217,8 +221,8 @@ class DataSeedsTest {
   @MethodSource(RecipeRun.SEEDS)
   void nearCache(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Map<Balsa, ReplicatedMap<String, Long>> caches = new HashMap<>();
-      Map<Balsa, Long> seen = new HashMap<>();
+      Map<BalsaMember, DistributedMap<String, Long>> caches = new HashMap<>();
+      Map<BalsaMember, Long> seen = new HashMap<>();
       TreeMap<Duration, Long> answered = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
       run.cluster.member(1).map("m", Long.class).put("x", 0L);
       run.play(program -> {

@@ -2,7 +2,7 @@ package dev.balsa.testkit.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ class FairnessTest {
   }
 
   private CompletableFuture<Integer> updateRepeatedly(TestCluster cluster, int number) {
-    Balsa member = cluster.member(number);
+    BalsaMember member = cluster.member(number);
     return member.async(() -> {
       int updates = 0;
       for (; total.getAndIncrement() < UPDATES; updates++) {

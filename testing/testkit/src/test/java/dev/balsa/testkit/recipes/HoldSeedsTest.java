@@ -3,13 +3,13 @@ package dev.balsa.testkit.recipes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
-import dev.balsa.recipes.Election;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
@@ -118,7 +118,7 @@ class HoldSeedsTest {
           program.balsa.transaction(tx -> {
             tx.require(hold);
             program.work();
-            program.balsa.counter("token").in(tx).set(hold.token());
+            program.balsa.counter("token").within(tx).set(hold.token());
             return true;
           });
         }
@@ -136,7 +136,7 @@ class HoldSeedsTest {
   @MethodSource(RecipeRun.SEEDS)
   void election(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Map<Program, Election> standing = new LinkedHashMap<>();
+      Map<Program, LeaderElection> standing = new LinkedHashMap<>();
       AtomicInteger terms = new AtomicInteger();
       run.always(() ->
           run.check(
@@ -148,7 +148,7 @@ class HoldSeedsTest {
       run.play(program -> {
         AtomicLong told = new AtomicLong();
         AtomicBoolean isInCallback = new AtomicBoolean();
-        try (Election election = program.balsa.election("e")) {
+        try (LeaderElection election = program.balsa.election("e")) {
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));
@@ -211,7 +211,7 @@ class HoldSeedsTest {
       List<Long> answered = new ArrayList<>();
       Map<Long, Holders> holders = new HashMap<>();
       run.play(program -> {
-        ReplicatedQueue<Long> queue = program.balsa.queue("q", Long.class);
+        DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextInt(5) < 2) {
           long element = next.incrementAndGet();
           queue.put(element);
@@ -228,7 +228,7 @@ class HoldSeedsTest {
           }
         }
       });
-      Balsa member = run.cluster.member(1);
+      BalsaMember member = run.cluster.member(1);
       List<Long> found = new ArrayList<>(member.map("shipped", Long.class).entries().values());
       for (Long left; (left = member.queue("q", Long.class).poll(Duration.ZERO)) != null; ) {
         found.add(left);
@@ -242,7 +242,7 @@ class HoldSeedsTest {
 
   private static void ship(Program program, Delivery<Long> job) {
     program.balsa.transaction(tx -> {
-      program.balsa.map("shipped", Long.class).in(tx).put("" + job.token(), job.value());
+      program.balsa.map("shipped", Long.class).within(tx).put("" + job.token(), job.value());
       tx.done(job);
       program.work();
       return true;

@@ -5,9 +5,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.MemberSettings;
+import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -17,12 +21,9 @@ import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
-import dev.balsa.node.RequestException;
-import dev.balsa.node.RequestException.Unknown;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.LockLostException;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -40,21 +41,20 @@ class LockFaultsTest {
   }
 
   private static CompletableFuture<Hold> waiter(TestCluster cluster, int member) {
-    Balsa balsa = cluster.member(member);
+    BalsaMember balsa = cluster.member(member);
     CompletableFuture<Hold> hold = balsa.async(balsa.lock("l")::acquire);
     cluster.advance(ofMillis(100));
     return hold;
   }
 
-  static List<KeyValue> keys(Balsa member, String prefix) {
-    return member.store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
+  static List<KeyValue> keys(BalsaMember member, String prefix) {
+    return ((EmbeddedMember) member).store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
   }
 
   /** Writes directly to the store, as an external client would. */
   static void write(TestCluster cluster, Request request) {
     var response =
-        cluster
-            .member(cluster.leader())
+        ((EmbeddedMember) cluster.member(cluster.leader()))
             .raftNode()
             .propose(Commands.encode(request, StoreLimits.DEFAULT));
     cluster.advance(ofMillis(200));
@@ -92,14 +92,14 @@ class LockFaultsTest {
 
   @Test
   void pausedHolderDetectsLossAndLateWriteIsRejected(TestCluster cluster) throws Exception {
-    Balsa holder = cluster.member(1);
+    BalsaMember holder = cluster.member(1);
     AtomicInteger losses = new AtomicInteger();
     Hold first = holder.lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = waiter(cluster, 2);
     assertThatThrownBy(() ->
             holder.transaction(tx -> {
               tx.require(first);
-              holder.counter("c").in(tx).set(1);
+              holder.counter("c").within(tx).set(1);
               cluster.pause(1);
               cluster.advance(ofSeconds(30));
               assertThat(losses).hasValue(0);
@@ -122,7 +122,7 @@ class LockFaultsTest {
   @Test
   void isolatedHolderIsNotifiedBeforeNextAcquires(TestCluster cluster) throws Exception {
     int holder = follower(cluster);
-    Balsa other = cluster.member(cluster.leader());
+    BalsaMember other = cluster.member(cluster.leader());
     AtomicInteger losses = new AtomicInteger();
     Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
@@ -132,7 +132,8 @@ class LockFaultsTest {
     assertThat(losses).hasValue(1);
     assertThat(first.isHeld()).isFalse();
     assertThat(next).isNotDone().succeedsWithin(ofSeconds(2));
-    assertThat(call.exceptionNow().toString()).containsAnyOf("NotDone", "Unknown");
+    assertThat(call.exceptionNow().toString())
+        .containsAnyOf("RejectedException", "UnknownOutcomeException");
   }
 
   @Test
@@ -162,7 +163,7 @@ class LockFaultsTest {
     cluster.advance(ofSeconds(30));
     assertThat(first.isHeld()).isFalse();
     assertThatThrownBy(() -> cluster.member(3).lock("l").tryAcquire(ofSeconds(1)))
-        .isInstanceOf(RequestException.class);
+        .isInstanceOf(RequestFailedException.class);
     assertThat(next).isNotDone();
     assertThat(keys(cluster.member(2), "/lock/l/")).as("no lease has expired").hasSize(2);
     cluster.heal();
@@ -173,7 +174,7 @@ class LockFaultsTest {
   @Test
   void timedOutOrInterruptedWaiterLeavesQueue(TestCluster cluster) throws Exception {
     cluster.member(1).lock("l").acquire();
-    Balsa member = cluster.member(2);
+    BalsaMember member = cluster.member(2);
     assertThat(member.lock("l").tryAcquire(Duration.ZERO)).isNull();
     assertThat(member.lock("l").tryAcquire(ofSeconds(2))).isNull();
     Thread waiter = Thread.currentThread();
@@ -198,11 +199,11 @@ class LockFaultsTest {
   void acquireWithUnknownOutcomeLeavesNoLock() throws Exception {
     try (TestCluster cluster = withLongLeases()) {
       int slow = follower(cluster);
-      Balsa other = cluster.member(cluster.leader());
+      BalsaMember other = cluster.member(cluster.leader());
       cluster.member(slow).lock("l").acquire().close();
       cluster.slowDisk(slow, ofSeconds(15));
       assertThatThrownBy(() -> cluster.member(slow).lock("l").tryAcquire(Duration.ZERO))
-          .isInstanceOf(Unknown.class);
+          .isInstanceOf(UnknownOutcomeException.class);
       assertThat(keys(other, "/lock/l/")).hasSize(1);
       cluster.slowDisk(slow, Duration.ZERO);
       assertThat(other.lock("l").tryAcquire(ofSeconds(20))).isNotNull();
@@ -247,14 +248,14 @@ class LockFaultsTest {
   void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
     MemberSettings small = MemberSettings.DEFAULT.with(StoreLimits.DEFAULT.withStoreBytes(8192));
     try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
-      Balsa member = cluster.member(1);
+      BalsaMember member = cluster.member(1);
       Hold hold = member.lock("l").acquire();
-      ReplicatedQueue<Integer> queue = member.queue("q", Integer.class);
+      DistributedQueue<Integer> queue = member.queue("q", Integer.class);
       assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put))
           .isInstanceOf(KvException.class);
       assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
       assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
-      Election election = cluster.member(2).election("e");
+      LeaderElection election = cluster.member(2).election("e");
       cluster.advance(ofSeconds(30));
       hold.close();
       for (int i = 0; i < 20; i++) {

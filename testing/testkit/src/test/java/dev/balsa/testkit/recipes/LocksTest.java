@@ -5,15 +5,16 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.LockLostException;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -32,13 +33,13 @@ class LocksTest {
     cluster.kill(1);
     cluster.start(1);
     cluster.advance(ofSeconds(10));
-    assertThat(cluster.member(1).store().view().leases().size()).isZero();
-    assertThat(cluster.member(1).store().view().logTimeMillis()).isZero();
+    assertThat(((EmbeddedMember) cluster.member(1)).store().view().leases().size()).isZero();
+    assertThat(((EmbeddedMember) cluster.member(1)).store().view().logTimeMillis()).isZero();
   }
 
   @Test
   void holdsUseEtcdKeyLayoutAndShareOneLease(TestCluster cluster) throws Exception {
-    Balsa member = cluster.member(1);
+    BalsaMember member = cluster.member(1);
     Hold hold = member.lock("l").acquire();
     member.lock("/billing/nightly").acquire();
     KeyValue key = keys(member, "/lock/").getFirst();
@@ -62,7 +63,7 @@ class LocksTest {
 
   @Test
   void lockIsReentrantAcrossInstances(TestCluster cluster) {
-    Balsa member = cluster.member(1);
+    BalsaMember member = cluster.member(1);
     member.lock("l").lock();
     Hold hold = member.lock("l").current();
     assertThat(member.lock("l").tryLock()).isTrue();
@@ -86,7 +87,7 @@ class LocksTest {
 
   @Test
   void recipesCannotBlockInTransaction(TestCluster cluster) throws Exception {
-    Balsa member = cluster.member(1);
+    BalsaMember member = cluster.member(1);
     List<ThrowingCallable> waits =
         List.of(
             member.lock("l")::acquire,

@@ -5,10 +5,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.MapChange;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.Subscription;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class MapTest {
   private final List<MapChange<String, Integer>> heard = new ArrayList<>();
 
-  private static ReplicatedMap<String, Integer> map(TestCluster cluster, int member) {
+  private static DistributedMap<String, Integer> map(TestCluster cluster, int member) {
     return cluster.member(member).map("m", Integer.class);
   }
 
@@ -33,11 +34,11 @@ class MapTest {
 
   @Test
   void entryExpiresUnlessOverwrittenWithoutTtl(TestCluster cluster) {
-    ReplicatedMap<String, Integer> map = map(cluster, cluster.leader());
+    DistributedMap<String, Integer> map = map(cluster, cluster.leader());
     cluster
         .member(1)
         .transaction(tx -> {
-          map(cluster, 1).in(tx).put("a", 1, ofSeconds(5));
+          map(cluster, 1).within(tx).put("a", 1, ofSeconds(5));
           return true;
         });
     map.put("b", 2, ofSeconds(5));
@@ -59,7 +60,8 @@ class MapTest {
     for (int i = 0; i < 50; i++) {
       map(cluster, member).put("hot", i, ofMinutes(60));
     }
-    assertThat(cluster.member(member).store().view().leases().size()).isEqualTo(1);
+    assertThat(((EmbeddedMember) cluster.member(member)).store().view().leases().size())
+        .isEqualTo(1);
   }
 
   @Test

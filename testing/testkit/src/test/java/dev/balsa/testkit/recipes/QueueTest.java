@@ -5,12 +5,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.CodecException;
-import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.LockLostException;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 @BalsaTest
 class QueueTest {
-  private static ReplicatedQueue<String> queue(TestCluster cluster, int member) {
+  private static DistributedQueue<String> queue(TestCluster cluster, int member) {
     return cluster.member(member).queue("q", String.class);
   }
 
@@ -47,11 +47,11 @@ class QueueTest {
     assertThat(losses).hasValue(0);
   }
 
-  private static boolean ship(Balsa member) throws InterruptedException {
+  private static boolean ship(BalsaMember member) throws InterruptedException {
     try (Delivery<String> job = member.queue("q", String.class).receive(ofSeconds(3))) {
       return job != null
           && member.transaction(tx -> {
-            member.queue("shipped", String.class).in(tx).put(job.value());
+            member.queue("shipped", String.class).within(tx).put(job.value());
             tx.done(job);
             return true;
           });
@@ -61,7 +61,7 @@ class QueueTest {
   @Test
   void elementTakesEffectOnceDespiteConsumerCrash(TestCluster cluster) throws Exception {
     int victim = LockFaultsTest.follower(cluster);
-    Balsa other = cluster.member(cluster.leader());
+    BalsaMember other = cluster.member(cluster.leader());
     List<String> all = new ArrayList<>();
     for (boolean isDone = false; !isDone; ) {
       all.add("job " + all.size());
@@ -72,7 +72,7 @@ class QueueTest {
       cluster.kill(victim);
       cluster.start(victim);
       ship(other);
-      assertThat(other.list("shipped", String.class).all()).isEqualTo(all);
+      assertThat(other.deque("shipped", String.class).all()).isEqualTo(all);
     }
     assertThat(all).hasSizeGreaterThan(8);
   }
@@ -90,7 +90,7 @@ class QueueTest {
   private static void arrivesLate(TestCluster cluster, Consumer<Delivery<String>> end)
       throws Exception {
     int late = LockFaultsTest.follower(cluster);
-    ReplicatedQueue<String> other = queue(cluster, cluster.leader());
+    DistributedQueue<String> other = queue(cluster, cluster.leader());
     other.put("a");
     Delivery<String> first = queue(cluster, late).receive(Duration.ZERO);
     cluster.cut(late);
@@ -111,7 +111,7 @@ class QueueTest {
       queue(cluster, slow).receive(Duration.ZERO).close();
       cluster.slowDisk(slow, ofSeconds(15));
       assertThatThrownBy(() -> queue(cluster, slow).receive(Duration.ZERO))
-          .isInstanceOf(Unknown.class);
+          .isInstanceOf(UnknownOutcomeException.class);
       cluster.slowDisk(slow, Duration.ZERO);
       assertThat(queue(cluster, cluster.leader()).receive(ofSeconds(30)).attempt()).isEqualTo(3);
     }
@@ -119,8 +119,8 @@ class QueueTest {
 
   @Test
   void putCostsOneRequestRegardlessOfWaiters(TestCluster cluster) {
-    Balsa member = cluster.member(cluster.leader());
-    ReplicatedQueue<String> queue = member.queue("q", String.class);
+    BalsaMember member = cluster.member(cluster.leader());
+    DistributedQueue<String> queue = member.queue("q", String.class);
     var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
     cluster.advance(ofSeconds(1));
     long before = member.status().appliedIndex();
@@ -143,14 +143,14 @@ class QueueTest {
 
   @Test
   void elementReplacingLastOneStartsAtAttemptOne(TestCluster cluster) throws Exception {
-    ReplicatedQueue<String> queue = queue(cluster, 1);
+    DistributedQueue<String> queue = queue(cluster, 1);
     queue.put("a");
     Delivery<String> job = queue.receive(Duration.ZERO);
     cluster
         .member(1)
         .transaction(tx -> {
           tx.done(job);
-          List.of("b", "c").forEach(queue.in(tx)::put);
+          List.of("b", "c").forEach(queue.within(tx)::put);
           return true;
         });
     assertThat(queue.size()).isEqualTo(2);
@@ -165,6 +165,7 @@ class QueueTest {
     cluster
         .member(1)
         .transaction(tx ->
-            assertThatThrownBy(queue(cluster, 1).in(tx)::take).hasMessageContaining("cannot wait"));
+            assertThatThrownBy(queue(cluster, 1).within(tx)::take)
+                .hasMessageContaining("cannot wait"));
   }
 }

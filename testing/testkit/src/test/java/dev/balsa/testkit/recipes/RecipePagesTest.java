@@ -4,20 +4,20 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
-import dev.balsa.MapChange;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.ReplicatedSet;
-import dev.balsa.Subscription;
+import dev.balsa.BalsaMember;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedLatch;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.DistributedReadWriteLock;
 import dev.balsa.recipes.DistributedSemaphore;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @BalsaTest
 class RecipePagesTest {
   private final List<String> done = new ArrayList<>();
-  private Balsa balsa;
+  private BalsaMember balsa;
 
   @BeforeEach
   void start(TestCluster cluster) {
@@ -77,7 +77,7 @@ class RecipePagesTest {
       export(hold.token()); // the receiver must refuse tokens below the greatest that it has seen
       balsa.transaction(tx -> {
         tx.require(hold); // the write happens only if the hold exists when it is applied
-        return balsa.counter("reports").in(tx).add(1);
+        return balsa.counter("reports").within(tx).add(1);
       });
     }
     // end
@@ -149,7 +149,7 @@ class RecipePagesTest {
   @Test
   void election(TestCluster cluster) {
     // election.md
-    Election election = balsa.election("scheduler");
+    LeaderElection election = balsa.election("scheduler");
     election.onFollower(token -> stopScheduler());
     election.onLeader(token -> startScheduler(token));
     // end
@@ -183,15 +183,15 @@ class RecipePagesTest {
   @Test
   void queue() throws Exception {
     // queue.md
-    ReplicatedQueue<String> orders = balsa.queue("orders", String.class);
-    ReplicatedSet<String> shipped = balsa.set("shipped", String.class);
+    DistributedQueue<String> orders = balsa.queue("orders", String.class);
+    DistributedSet<String> shipped = balsa.set("shipped", String.class);
     orders.put("4711");
 
     try (Delivery<String> order = orders.receive(Duration.ofSeconds(30))) {
       if (order != null) {
         balsa.transaction(tx -> {
           tx.done(order); // both happen, or neither
-          return shipped.in(tx).add(order.value());
+          return shipped.within(tx).add(order.value());
         });
       }
     }
@@ -203,7 +203,7 @@ class RecipePagesTest {
   @Test
   void timeToLive(TestCluster cluster) {
     // time-to-live.md
-    ReplicatedMap<String, String> codes = balsa.map("login-codes", String.class);
+    DistributedMap<String, String> codes = balsa.map("login-codes", String.class);
     codes.put("ann", "381 204", Duration.ofSeconds(30));
     // end
     cluster.advance(ofSeconds(32));
@@ -214,7 +214,7 @@ class RecipePagesTest {
   void listeners(TestCluster cluster) {
     Map<String, Long> index = new HashMap<>();
     // listeners.md
-    ReplicatedMap<String, Long> prices = balsa.map("prices", Long.class);
+    DistributedMap<String, Long> prices = balsa.map("prices", Long.class);
     Subscription subscription =
         prices.listen(change -> {
           switch (change) {

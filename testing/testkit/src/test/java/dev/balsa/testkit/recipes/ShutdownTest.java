@@ -4,10 +4,10 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.Balsa;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.recipes.Election;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -31,7 +31,7 @@ class ShutdownTest {
     SEMAPHORE,
     DELIVERY;
 
-    Hold acquire(Balsa member) throws InterruptedException {
+    Hold acquire(BalsaMember member) throws InterruptedException {
       return switch (this) {
         case LOCK -> member.lock("l").acquire();
         case WRITE_LOCK -> member.readWriteLock("rw").writeLock().acquire();
@@ -44,8 +44,8 @@ class ShutdownTest {
 
   private TestCluster cluster;
   private int closingId;
-  private Balsa closing;
-  private Balsa other;
+  private BalsaMember closing;
+  private BalsaMember other;
 
   @BeforeEach
   void start(TestCluster started) throws InterruptedException {
@@ -56,7 +56,7 @@ class ShutdownTest {
     other.queue("q", String.class).put("a");
   }
 
-  private CompletableFuture<Hold> waiter(Balsa member, Recipe recipe) {
+  private CompletableFuture<Hold> waiter(BalsaMember member, Recipe recipe) {
     CompletableFuture<Hold> hold = member.async(() -> recipe.acquire(member));
     cluster.advance(ofMillis(100));
     return hold;
@@ -110,8 +110,9 @@ class ShutdownTest {
     CompletableFuture<Hold> next = waiter(other, Recipe.LOCK);
     CompletableFuture<Object> closed = closeInBackground();
     cluster.advance(ofMillis(100));
-    assertThat(canceled.exceptionNow()).isInstanceOf(NotDone.class);
-    assertThat(waiter(closing, Recipe.WRITE_LOCK).exceptionNow()).isInstanceOf(NotDone.class);
+    assertThat(canceled.exceptionNow()).isInstanceOf(RejectedException.class);
+    assertThat(waiter(closing, Recipe.WRITE_LOCK).exceptionNow())
+        .isInstanceOf(RejectedException.class);
     first.close();
     assertThat(next).succeedsWithin(ofMillis(100));
     kept.close();
@@ -135,7 +136,7 @@ class ShutdownTest {
   @ParameterizedTest
   @EnumSource
   void nextLeaderWaitsForOnFollower(Exit exit) throws Exception {
-    Election election = closing.election("e");
+    LeaderElection election = closing.election("e");
     var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(60)));
     election.onFollower(token -> stopped.join());
     assertThat(election.waitUntilLeader(ofSeconds(1))).isPresent();
@@ -155,7 +156,7 @@ class ShutdownTest {
   }
 
   private CompletableFuture<Long> successor() {
-    Election candidate = other.election("e");
+    LeaderElection candidate = other.election("e");
     cluster.advance(ofMillis(100));
     return other.async(() -> candidate.waitUntilLeader(ofSeconds(60)).orElseThrow());
   }

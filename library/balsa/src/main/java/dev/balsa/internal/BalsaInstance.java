@@ -1,0 +1,200 @@
+package dev.balsa.internal;
+
+import dev.balsa.Balsa;
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.data.CounterRecipe;
+import dev.balsa.internal.data.DequeRecipe;
+import dev.balsa.internal.data.IdBlocks;
+import dev.balsa.internal.data.MapRecipe;
+import dev.balsa.internal.data.MultimapRecipe;
+import dev.balsa.internal.data.SetRecipe;
+import dev.balsa.internal.data.Transactions;
+import dev.balsa.internal.data.ValueRecipe;
+import dev.balsa.internal.locks.BarrierRecipe;
+import dev.balsa.internal.locks.ElectionRecipe;
+import dev.balsa.internal.locks.LatchRecipe;
+import dev.balsa.internal.locks.LockRecipe;
+import dev.balsa.internal.locks.MemberLease;
+import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.ReadWriteLockRecipe;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SemaphoreRecipe;
+import dev.balsa.internal.locks.WaitQueue;
+import dev.balsa.internal.queue.QueueRecipe;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.recipes.DistributedBarrier;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedLatch;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedMultimap;
+import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.DistributedSemaphore;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.IdGenerator;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Transaction;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the recipes of a member or a client on top of its backend. */
+public abstract class BalsaInstance implements Balsa {
+  protected final Requests requests;
+  protected final RecipeContext recipes;
+
+  /**
+   * Creates an instance without sending a request.
+   *
+   * @param leasePrefix the prefix of the keys that record the leases of this instance
+   * @param address identifies this instance in the keys of its locks
+   */
+  protected BalsaInstance(Backend backend, Bytes leasePrefix, int leaseSeconds, String address) {
+    this.requests = new Requests(backend);
+    this.recipes =
+        new RecipeContext(requests, new MemberLease(requests, leasePrefix, leaseSeconds), address);
+  }
+
+  @Override
+  public <T> DistributedValue<T> value(String name, Class<T> type) {
+    return value(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedValue<T> value(String name, Codec<T> codec) {
+    return new ValueRecipe<>(new KeyHandle<>(requests, KeyLayout.value(name), codec));
+  }
+
+  @Override
+  public <V> DistributedMap<String, V> map(String name, Class<V> type) {
+    return map(name, Codec.utf8(), Codec.json(type));
+  }
+
+  @Override
+  public <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
+    return new MapRecipe<>(requests, KeyLayout.map(name), keys, values);
+  }
+
+  @Override
+  public <T> DistributedDeque<T> deque(String name, Class<T> type) {
+    return deque(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedDeque<T> deque(String name, Codec<T> codec) {
+    return new DequeRecipe<>(requests, KeyLayout.list(name), codec);
+  }
+
+  @Override
+  public DistributedCounter counter(String name) {
+    return new CounterRecipe(requests, KeyLayout.value(name));
+  }
+
+  @Override
+  public IdGenerator ids(String name) {
+    return new IdBlocks(requests, KeyLayout.value(name));
+  }
+
+  @Override
+  public <T> DistributedSet<T> set(String name, Class<T> type) {
+    return set(name, Codec.text(type));
+  }
+
+  @Override
+  public <T> DistributedSet<T> set(String name, Codec<T> codec) {
+    return new SetRecipe<>(map(name, codec, Codec.bytes()));
+  }
+
+  @Override
+  public <V> DistributedMultimap<String, V> multimap(String name, Class<V> type) {
+    return multimap(name, Codec.utf8(), Codec.text(type));
+  }
+
+  @Override
+  public <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values) {
+    return new MultimapRecipe<>(requests, KeyLayout.map(name), keys, values);
+  }
+
+  @Override
+  public DistributedLock lock(String name) {
+    return new LockRecipe(new WaitQueue(recipes, KeyLayout.lock(name)));
+  }
+
+  @Override
+  public DistributedReadWriteLock readWriteLock(String name) {
+    return new ReadWriteLockRecipe(new WaitQueue(recipes, KeyLayout.readWriteLock(name)));
+  }
+
+  @Override
+  public DistributedSemaphore semaphore(String name, int permits) {
+    return new SemaphoreRecipe(new WaitQueue(recipes, KeyLayout.semaphore(name)), permits);
+  }
+
+  @Override
+  public LeaderElection election(String name) {
+    return election(name, recipes.address());
+  }
+
+  @Override
+  public LeaderElection election(String name, String text) {
+    return ElectionRecipe.start(new WaitQueue(recipes, KeyLayout.election(name)), text);
+  }
+
+  @Override
+  public DistributedLatch latch(String name, long count) {
+    return new LatchRecipe(recipes, KeyLayout.latch(name), count);
+  }
+
+  @Override
+  public DistributedBarrier barrier(String name, int parties) {
+    WaitQueue queue = new WaitQueue(recipes, KeyLayout.barrier(name));
+    return new BarrierRecipe(queue, parties, requests.backend().txnOpsMax());
+  }
+
+  @Override
+  public <T> DistributedQueue<T> queue(String name, Class<T> type) {
+    return queue(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedQueue<T> queue(String name, Codec<T> codec) {
+    var consumer = new QueueConsumer(recipes, KeyLayout.list(name), KeyLayout.taken(name));
+    return new QueueRecipe<>(deque(name, codec), codec, consumer);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
+    boolean isOutermost = recipes.inTransaction().add(Thread.currentThread());
+    try {
+      return new Transactions(requests).run(body);
+    } finally {
+      if (isOutermost) {
+        recipes.inTransaction().remove(Thread.currentThread());
+      }
+    }
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
+    return requests
+        .threads()
+        .run(() -> {
+          try {
+            return call.call();
+          } catch (RuntimeException unchecked) {
+            throw unchecked;
+          } catch (Exception checked) {
+            throw new CompletionException(checked);
+          }
+        });
+  }
+}

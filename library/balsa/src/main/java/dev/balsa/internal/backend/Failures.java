@@ -1,0 +1,82 @@
+package dev.balsa.internal.backend;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.node.RequestException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the engine's failures to the exceptions of the API. */
+public final class Failures {
+  private Failures() {}
+
+  /**
+   * Returns the exception to throw for a failed request. It is created on the calling thread, so it
+   * has the caller's stack trace, and the original failure is its cause.
+   *
+   * @throws Error if the failure is one
+   */
+  public static RuntimeException convert(Throwable thrown) {
+    Throwable failure =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
+    String message = String.valueOf(failure.getMessage());
+    return switch (failure) {
+      case RequestException.NotDone e -> new RejectedException(reason(e.reason()), message, e);
+      case RequestException.Unknown e -> new UnknownOutcomeException(message, e);
+      case KvException e ->
+          new RejectedException(
+              reason(e.error()), message.replaceFirst("^(etcdserver|balsa): (mvcc: )?", ""), e);
+      case RejectedException e -> new RejectedException(e.reason(), message, root(e));
+      case UnknownOutcomeException e -> new UnknownOutcomeException(message, root(e));
+      case RuntimeException e -> e;
+      case Error e -> throw e;
+      default -> new IllegalStateException(failure);
+    };
+  }
+
+  private static Throwable root(RequestFailedException failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : cause;
+  }
+
+  /** Returns the error with which the store rejected a request, or null for any other failure. */
+  public static @Nullable KvError storeError(RequestFailedException failure) {
+    return failure.getCause() instanceof KvException rejected ? rejected.error() : null;
+  }
+
+  /** Rethrows a failure unless the store rejected the request with the expected error. */
+  public static void throwUnless(RequestFailedException failure, KvError expected) {
+    if (storeError(failure) != expected) {
+      throw failure;
+    }
+  }
+
+  private static Reason reason(RequestException.NotDone.Reason reason) {
+    return switch (reason) {
+      case NO_LEADER, LOST, SESSION_EXPIRED -> Reason.UNAVAILABLE;
+      case OVERLOADED -> Reason.OVERLOADED;
+      case NO_SPACE -> Reason.NO_SPACE;
+      case TOO_LARGE -> Reason.TOO_LARGE;
+      case NOT_LEADER, REFUSED -> Reason.FAILED_PRECONDITION;
+      case OLDER_MEMBER -> Reason.UNSUPPORTED;
+      case STOPPED -> Reason.CLOSED;
+    };
+  }
+
+  private static Reason reason(KvError error) {
+    return switch (error) {
+      case NO_SPACE -> Reason.NO_SPACE;
+      case TOO_LARGE, TOO_MANY_OPS, RESPONSE_TOO_LARGE, TOO_MANY_KEYS -> Reason.TOO_LARGE;
+      case COMPACTED -> Reason.COMPACTED;
+      case USER_EMPTY, AUTH_FAILED, AUTH_OLD_REVISION, PERMISSION_DENIED, INVALID_AUTH_TOKEN ->
+          Reason.PERMISSION_DENIED;
+      default -> Reason.FAILED_PRECONDITION;
+    };
+  }
+}

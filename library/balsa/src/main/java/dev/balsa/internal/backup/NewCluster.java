@@ -1,0 +1,204 @@
+package dev.balsa.internal.backup;
+
+import dev.balsa.Member;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.internal.member.MemberAssembly;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.log.backup.LogBackup;
+import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.net.tcp.PeerCalls;
+import dev.balsa.node.driver.SnapshotContent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Creates the members of a new cluster from existing data. Restores, imports, and recoveries all
+ * use {@link #createMember}. Thread-safe.
+ *
+ * <p>The new cluster draws a random id when a majority of its members first meet, so it never mixes
+ * with the former cluster or with another one created from the same data. Its term, revision, and
+ * auth revision start beyond those of all these clusters, provided that the wall clock is correct.
+ */
+public final class NewCluster {
+  private static final int PROBE_MILLIS = 1000;
+  private static final Bytes RESTORE = Commands.encode(new RestoreRequest(), StoreLimits.DEFAULT);
+
+  /** The data that a new cluster starts with. */
+  public sealed interface Source {}
+
+  /**
+   * A backup.
+   *
+   * @param toIndex the last entry to restore, from the backup's snapshot to its last entry
+   */
+  public record Backup(LogBackup backup, long toIndex) implements Source {}
+
+  /**
+   * A store that was read from etcd. Its former members are unknown, and are not checked.
+   *
+   * @param keepsRevisions whether to keep the history and continue at the store's revision, which
+   *     is safe only if no cluster has ever gone beyond this state
+   */
+  public record Imported(StoreView view, boolean keepsRevisions) implements Source {}
+
+  /**
+   * The data directory of a stopped member, which becomes the only voter. It keeps all its entries,
+   * including those that were never acknowledged.
+   *
+   * @param formerName the name of the cluster that the directory belongs to
+   * @param data the contents of the directory
+   */
+  public record Survivor(String formerName, DirectorySummary data) implements Source {}
+
+  private NewCluster() {}
+
+  /**
+   * Prepares the data directory of one member. Call it for each member with the same source and the
+   * same list of members, and then start them.
+   *
+   * @param cluster the new cluster; its directory must be missing or empty, or the survivor's
+   * @param force whether to proceed while the former cluster is running
+   * @throws FormerClusterRunningException if a majority of the former voters accept connections; a
+   *     survivor counts as one of them
+   * @throws IllegalArgumentException if the directory is not empty, or the cluster lacks the member
+   * @throws IOException if the disk fails; the call may be repeated
+   */
+  public static void createMember(Source source, MemberConfig cluster, long member, boolean force)
+      throws IOException {
+    NewMember target = member(cluster, member);
+    List<String> running = force ? List.of() : runningMajority(source, cluster, target);
+    if (!running.isEmpty()) {
+      throw new FormerClusterRunningException(running);
+    }
+    switch (source) {
+      case Backup(LogBackup backup, long toIndex) ->
+          target.restore(backup, toIndex, List.of(RESTORE));
+      case Imported(StoreView view, boolean keepsRevisions) ->
+          target.beginWith(
+              SnapshotContent.of(view)::writeTo,
+              view.stateHash(),
+              keepsRevisions ? List.of() : List.of(RESTORE));
+      case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
+    }
+  }
+
+  /**
+   * Describes a member of a new cluster without creating it.
+   *
+   * @throws IllegalArgumentException if the cluster has no directory, or lacks this member
+   */
+  public static NewMember member(MemberConfig cluster, long member) {
+    Path directory = cluster.directory();
+    if (directory == null) {
+      throw new IllegalArgumentException("no data directory is set; call directory(path)");
+    }
+    List<Address> voters =
+        cluster.members().stream().map(each -> new Address(each.id(), each.address())).toList();
+    return new NewMember(
+        directory,
+        cluster.clusterId(),
+        cluster.member(member).id(),
+        voters,
+        cluster.memberSettings().log());
+  }
+
+  /** Returns the other voters of a stopped member's cluster that accept connections. */
+  public static List<Long> listeningVoters(DirectorySummary data) {
+    return data.members().electorate().parallelStream()
+        .filter(each -> each != data.identity().memberId() && listens(data.address(each)))
+        .toList();
+  }
+
+  /** Returns the addresses of the running former voters, or none unless they are a majority. */
+  private static List<String> runningMajority(
+      Source source, MemberConfig cluster, NewMember target) {
+    return switch (source) {
+      case Backup(LogBackup backup, long toIndex) -> {
+        long id = target.unformedId(backup, toIndex);
+        // Members that were restored before this one may already run at the former addresses.
+        List<String> running =
+            backup.voterAddresses().parallelStream()
+                .filter(address -> listens(address) && !hasOrigin(address, id, cluster))
+                .toList();
+        yield 2 * running.size() > backup.voterAddresses().size() ? running : List.of();
+      }
+      case Survivor survivor -> {
+        DirectorySummary data = survivor.data();
+        List<Long> running = listeningVoters(data);
+        long self = data.identity().memberId();
+        yield data.members().isQuorum(each -> each == self || running.contains(each))
+            ? running.stream().map(data::address).toList()
+            : List.of();
+      }
+      case Imported imported -> List.of();
+    };
+  }
+
+  private static boolean listens(String address) {
+    if (address.isEmpty()) {
+      return false;
+    }
+    Member member = Member.of(1, address);
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(member.host(), member.port()), PROBE_MILLIS);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
+  private static boolean hasOrigin(String address, long unformedId, MemberConfig cluster) {
+    Member member = Member.of(1, address);
+    try {
+      Bytes reply =
+          new PeerCalls(cluster.network().security(), 0)
+              .call(member.host(), member.port(), PeerCalls.BOOTSTRAP_ID, 5 * PROBE_MILLIS);
+      return reply.length() == Long.BYTES
+          && Bootstrap.haveSameOrigin(unformedId, ByteBuffer.wrap(reply.toArray()).getLong());
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  /**
+   * Recovers a survivor in a crash-safe order. The identity changes first, so the former members
+   * reject this one from then on. The configuration is written last, so the member cannot become
+   * leader before the restore is in its log; after a crash, the recovery can be repeated.
+   */
+  private static void recover(MemberConfig former, NewMember target) throws IOException {
+    String address = former.member(target.member()).address();
+    try (DataDirectory directory = MemberAssembly.openDirectory(former, target.member());
+        SegmentedLog log = MemberAssembly.openLog(directory, former)) {
+      long self = directory.identity().memberId();
+      long term = log.recovered().hardState().term() + 1;
+      long index = log.recovered().lastIndex() + 1;
+      Configuration alone =
+          new Configuration(
+              List.of(self), List.of(), List.of(), List.of(), List.of(new Address(self, address)));
+      directory.recover(target.clusterId());
+      log.append(
+          new HardState(term, self),
+          List.of(
+              new Entry(index, term, EntryKind.COMMAND, RESTORE),
+              Entry.of(index + 1, term, alone)));
+      log.sync();
+    }
+  }
+}

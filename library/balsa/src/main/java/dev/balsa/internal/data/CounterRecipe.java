@@ -1,0 +1,61 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.StoreRequests;
+import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.Transaction;
+import java.util.concurrent.CompletableFuture;
+
+/** Implements {@link DistributedCounter}. */
+public final class CounterRecipe implements DistributedCounter {
+  private final StoreRequests requests;
+  private final KeyHandle<Long> handle;
+
+  public CounterRecipe(StoreRequests requests, Bytes key) {
+    this.requests = requests;
+    this.handle = new KeyHandle<>(requests, key, Codec.text(Long.class));
+  }
+
+  @Override
+  public long add(long delta) {
+    return addition(delta).await();
+  }
+
+  @Override
+  public CompletableFuture<Long> addAsync(long delta) {
+    return addition(delta).async();
+  }
+
+  private PendingResult<?, Long> addition(long delta) {
+    return requests
+        .write(new AddRequest(handle.key(), delta), AddResponse.class)
+        .as(AddResponse::sum);
+  }
+
+  @Override
+  public long get() {
+    Long value = handle.get().await();
+    return value == null ? 0 : value;
+  }
+
+  @Override
+  public void set(long value) {
+    handle.put(value).await();
+  }
+
+  @Override
+  public boolean compareAndSet(long expected, long update) {
+    return handle.compareAndSet(expected, update)
+        || (expected == 0 && handle.compareAndSet(null, update));
+  }
+
+  @Override
+  public DistributedCounter within(Transaction transaction) {
+    return new CounterRecipe(((TransactionAttempt) transaction).requests(), handle.key());
+  }
+}

@@ -1,0 +1,50 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.recipes.Transaction;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a transaction body, and retries it until it commits without a conflict. */
+public record Transactions(Requests requests) {
+  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final int PAUSE_DOUBLINGS_MAX = 7;
+
+  public <R extends @Nullable Object> R run(Function<Transaction, R> body) {
+    long deadlineNanos = requests.deadlineNanos();
+    for (int lost = 0; ; lost++) {
+      var own = new TransactionAttempt(new TransactionRequests(requests, requests.state().await()));
+      R result = body.apply(own);
+      if (own.commit()) {
+        return result;
+      }
+      if (requests.isOver(deadlineNanos)) {
+        throw new RejectedException(
+            RejectedException.Reason.CONFLICT,
+            "the transaction kept conflicting with concurrent writes; it is safe to retry");
+      }
+      pause(lost);
+    }
+  }
+
+  /** Sleeps for a randomized, exponentially increasing time to resolve repeated conflicts. */
+  private void pause(int lost) {
+    long nowNanos = requests.threads().nanos();
+    long longest = PAUSE_NANOS_MIN << Math.min(lost, PAUSE_DOUBLINGS_MAX);
+    try {
+      requests
+          .threads()
+          .await(new CompletableFuture<>(), new SplittableRandom(nowNanos).nextLong(longest));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new RejectedException(
+          RejectedException.Reason.UNAVAILABLE,
+          "interrupted between attempts; no changes were made");
+    }
+  }
+}

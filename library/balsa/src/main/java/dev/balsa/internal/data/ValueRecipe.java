@@ -1,0 +1,70 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.LocalRead;
+import dev.balsa.recipes.Transaction;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link DistributedValue}. */
+public final class ValueRecipe<T> implements DistributedValue<T> {
+  private final KeyHandle<T> handle;
+
+  public ValueRecipe(KeyHandle<T> handle) {
+    this.handle = handle;
+  }
+
+  @Override
+  public @Nullable T get() {
+    return handle.get().await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable T> getAsync() {
+    return handle.get().async();
+  }
+
+  @Override
+  public LocalRead<@Nullable T> local() {
+    return handle.local();
+  }
+
+  @Override
+  public void set(T value) {
+    handle.put(value).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> setAsync(T value) {
+    return handle.put(value).<@Nullable Void>as(done -> null).async();
+  }
+
+  @Override
+  public boolean compareAndSet(@Nullable T expected, T update) {
+    return handle.compareAndSet(expected, update);
+  }
+
+  @Override
+  public @Nullable T update(UnaryOperator<@Nullable T> function) {
+    return handle.update(function);
+  }
+
+  @Override
+  public boolean delete() {
+    return handle.delete().await();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> deleteAsync() {
+    return handle.delete().async();
+  }
+
+  @Override
+  public DistributedValue<T> within(Transaction transaction) {
+    return new ValueRecipe<>(
+        new KeyHandle<>(
+            ((TransactionAttempt) transaction).requests(), handle.key(), handle.codec()));
+  }
+}

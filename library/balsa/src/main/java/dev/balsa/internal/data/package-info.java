@@ -1,0 +1,5 @@
+/** Values, maps, sets, counters and transactions. */
+@NullMarked
+package dev.balsa.internal.data;
+
+import org.jspecify.annotations.NullMarked;

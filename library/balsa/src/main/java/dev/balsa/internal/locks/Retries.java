@@ -1,0 +1,90 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Retries requests while the cluster is unavailable. */
+public final class Retries {
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private Retries() {}
+
+  /**
+   * Runs requests at least once, and retries until they succeed.
+   *
+   * @throws RequestFailedException under the conditions of {@link #pauseOrThrow}
+   */
+  public static <T> T until(Deadline deadline, Supplier<T> requests) throws InterruptedException {
+    throwIfInterrupted();
+    while (true) {
+      try {
+        return requests.get();
+      } catch (RequestFailedException failure) {
+        pauseOrThrow(failure, deadline);
+      }
+    }
+  }
+
+  /**
+   * Pauses before the next attempt.
+   *
+   * @throws RequestFailedException the given failure, if it is permanent or the deadline has passed
+   */
+  public static void pauseOrThrow(RequestFailedException failure, Deadline deadline)
+      throws InterruptedException {
+    throwIfInterrupted();
+    if (deadline.hasExpired() || isPermanent(failure)) {
+      throw failure;
+    }
+    deadline
+        .threads()
+        .await(new CompletableFuture<>(), Math.min(PAUSE_NANOS, deadline.remainingNanos()));
+  }
+
+  /** Throws if the interrupt status is set, as it is after an interrupted request. */
+  public static void throwIfInterrupted() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+
+  private static boolean isPermanent(RequestFailedException failure) {
+    return failure instanceof RejectedException rejected
+        && (Failures.storeError(rejected) != null
+            || switch (rejected.reason()) {
+              case UNAVAILABLE, OVERLOADED, CONFLICT, NO_SPACE -> false;
+              default -> true;
+            });
+  }
+
+  /**
+   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the member
+   * stops.
+   */
+  static void inBackground(
+      ApplicationThreads threads, BooleanSupplier isNeeded, Runnable requests) {
+    threads
+        .callbacks()
+        .execute(() -> {
+          try {
+            until(
+                Deadline.never(threads),
+                () -> {
+                  if (isNeeded.getAsBoolean()) {
+                    requests.run();
+                  }
+                  return true;
+                });
+          } catch (InterruptedException | RequestFailedException stopped) {
+            // The lease of a stopped member expires, which deletes its keys.
+          }
+        });
+  }
+}

@@ -1,0 +1,125 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.LogRateLimiter;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.NetEvent;
+import dev.balsa.net.NetEvent.Direction;
+import dev.balsa.net.NetEvent.Rejected;
+import dev.balsa.net.NetListener;
+import dev.balsa.node.admission.RejectionReason;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Logs connection problems that operators must fix, such as rejected handshakes and unusable
+ * certificates, and forwards all events. A repeated rejection is logged only once until the peer
+ * connects. Any host can cause inbound rejections, so at most one is logged every ten seconds.
+ */
+final class ConnectionLog implements NetListener {
+  private static final System.Logger LOG =
+      AsyncLogger.of(ConnectionLog.class.getPackageName() + ".net");
+
+  /** Limits the remembered rejections, because untrusted clients can claim any member ID. */
+  private static final int REMEMBERED_MAX = 100;
+
+  private final long self;
+  private final List<NetListener> next;
+  private final LongSupplier nanoClock;
+  private final Consumer<String> warnings;
+  private final Map<String, String> rejections = new HashMap<>();
+  private final Set<Long> lost = new HashSet<>();
+  private final LogRateLimiter unidentified = new LogRateLimiter();
+  private final LogRateLimiter named = new LogRateLimiter();
+
+  /** Creates a log that forwards events to the listeners in the given order. */
+  ConnectionLog(long self, NetListener... next) {
+    this(self, System::nanoTime, line -> LOG.log(Level.WARNING, line), next);
+  }
+
+  /** Creates a log with a custom clock and warning sink. */
+  ConnectionLog(long self, LongSupplier nanoClock, Consumer<String> warnings, NetListener... next) {
+    this.nanoClock = nanoClock;
+    this.warnings = warnings;
+    this.self = self;
+    this.next = List.of(next);
+  }
+
+  @Override
+  public void on(NetEvent event) {
+    switch (event) {
+      case NetEvent.Connected made -> {
+        rejections.remove(made.direction() + " " + made.member());
+        if (made.direction() == Direction.OUTBOUND) {
+          boolean again = lost.remove(made.member());
+          LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
+        }
+      }
+      case NetEvent.Disconnected gone -> {
+        if (gone.direction() == Direction.OUTBOUND) {
+          lost.add(gone.member());
+          LOG.log(Level.INFO, line("lost its connection to", gone.member()) + ": " + gone.text());
+        }
+      }
+      case NetEvent.Rejected rejected -> log(rejected);
+      case NetEvent.Fenced fenced ->
+          LOG.log(Level.ERROR, "member " + self + " " + fenced.fencedDirectory().text());
+      case NetEvent.CertificatesLoaded loaded ->
+          LOG.log(Level.INFO, "member " + self + ": " + loaded.text());
+      case NetEvent.CertificateReloadFailed kept ->
+          LOG.log(Level.ERROR, "member " + self + ": " + kept.text());
+      case NetEvent.Failed failed ->
+          LOG.log(Level.ERROR, "member " + self + ": " + failed.text(), failed.cause());
+      default -> {}
+    }
+    next.forEach(listener -> listener.on(event));
+  }
+
+  private String line(String what, long other) {
+    return "member " + self + " " + what + " member " + MemberId.text(other);
+  }
+
+  private void log(Rejected rejected) {
+    if (rejected.reason() == RejectionReason.NOT_FORMED
+        && rejected.direction() == Direction.INBOUND) {
+      // This happens in every restore, and must not use up the rate limit for real rejections.
+      return;
+    }
+    String key = rejected.direction() + " " + rejected.member();
+    if (rejected.text().equals(rejections.get(key))) {
+      return;
+    }
+    String line = text(rejected);
+    if (rejected.direction() == Direction.INBOUND) {
+      // Use separate limits, so that unidentified peers cannot hide the rejection of a known
+      // member.
+      line = (rejected.member() == 0 ? unidentified : named).pass(line, nanoClock.getAsLong());
+    }
+    if (line != null) {
+      if (rejections.size() >= REMEMBERED_MAX) {
+        rejections.clear();
+      }
+      rejections.put(key, rejected.text());
+      warnings.accept(line);
+    }
+  }
+
+  private String text(Rejected rejected) {
+    String other =
+        (rejected.member() == 0
+                ? "an unidentified peer"
+                : "member " + MemberId.text(rejected.member()))
+            + (rejected.remote() == null ? "" : " at " + rejected.remote());
+    String who =
+        rejected.byPeer()
+            ? other + " rejected member " + self
+            : "member " + self + " rejected " + other;
+    return who + ": " + rejected.text();
+  }
+}

@@ -1,0 +1,333 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.BalsaMember;
+import dev.balsa.DistributedMachine;
+import dev.balsa.Machine;
+import dev.balsa.Member;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.MembershipTarget;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.machine.MachineType;
+import dev.balsa.internal.machine.MachineTypes;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.RequestObservers;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.kv.Store;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.EntriesLostException;
+import dev.balsa.node.MembershipView;
+import dev.balsa.node.NodeObserver;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
+import dev.balsa.telemetry.RequestObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** An embedded member, with access to its components for the server and the test kit. */
+public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
+  private static final long CALLBACKS_CLOSE_MILLIS = 1000;
+  private static final long READY_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final MemberConfig cluster;
+  private final RunningMember member;
+  private final LeaderCallbacks leadership;
+  private final LocalBackend backend;
+  private final RequestObservers observers;
+  private final KnownCommands known;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+
+  private EmbeddedMember(
+      MemberConfig cluster,
+      RunningMember member,
+      Leadership leadership,
+      RequestObservers observers,
+      LocalBackend backend) {
+    super(
+        backend,
+        KeyLayout.leases(member.identity().memberId()),
+        cluster.memberSettings().leaseSeconds(),
+        cluster.member(MemberId.number(member.identity().memberId())).address());
+    this.cluster = cluster;
+    this.member = member;
+    this.leadership = leadership.callbacks();
+    this.backend = backend;
+    this.observers = observers;
+    this.known = new KnownCommands(requests, member, this::members);
+  }
+
+  private static EmbeddedMember create(
+      MemberConfig cluster,
+      RunningMember member,
+      Leadership leadership,
+      RequestObservers observers) {
+    var backend = new LocalBackend(member, cluster.memberSettings(), observers);
+    return new EmbeddedMember(cluster, member, leadership, observers, backend).begin();
+  }
+
+  /**
+   * Converts a linkage error caused by Netty to an exception that explains the fix.
+   *
+   * @throws LinkageError the given error, if it is unrelated to Netty
+   */
+  private static BalsaStartException explain(long member, LinkageError unusable) {
+    String what = String.valueOf(unusable.getMessage());
+    if (!what.contains("io/netty/") && !what.contains("io.netty.")) {
+      throw unusable;
+    }
+    return new BalsaStartException(
+        BalsaStartException.Kind.NETTY_UNUSABLE,
+        "Member "
+            + member
+            + " cannot start: Netty is missing or incompatible ("
+            + what
+            + "). Put the same version (4.1 or 4.2) of netty-handler and "
+            + "netty-transport-classes-epoll on the class path",
+        unusable);
+  }
+
+  static EmbeddedMember start(MemberConfig cluster, long member) {
+    Leadership leadership = new Leadership(member, RealThreads.INSTANCE);
+    RequestObservers observers = new RequestObservers(RealThreads.INSTANCE);
+    MemberAssembly parts;
+    try {
+      rejectIfInterrupted(member, null);
+      parts = MemberAssembly.start(cluster, member, leadership, observers);
+    } catch (LinkageError unusable) {
+      throw explain(member, unusable);
+    } catch (BalsaStartException failed) {
+      rejectIfInterrupted(member, failed);
+      throw failed;
+    }
+    return create(cluster, parts, leadership, observers);
+  }
+
+  /**
+   * The structures of a member that runs already, for test kits; programs use {@link
+   * MemberConfig#start}.
+   *
+   * @param observed takes an observer, which must see all events of the node
+   */
+  public static EmbeddedMember on(
+      MemberConfig cluster, RunningMember member, Consumer<NodeObserver> observed) {
+    Leadership leadership =
+        new Leadership(MemberId.number(member.identity().memberId()), member.threads());
+    RequestObservers observers = new RequestObservers(member.threads());
+    observed.accept(leadership);
+    observed.accept(observers);
+    return create(cluster, member, leadership, observers);
+  }
+
+  private EmbeddedMember begin() {
+    watch();
+    leadership.start();
+    DutyProposer.start(member, cluster.memberSettings());
+    recipes.lease().revokeEarlier(member.node());
+    known.announce(cluster.part().machines());
+    return this;
+  }
+
+  /**
+   * Fails early if the thread is interrupted, because an interrupt closes any file channel that the
+   * thread uses and would make startup fail at an arbitrary point.
+   */
+  private static void rejectIfInterrupted(long member, @Nullable BalsaStartException failed) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new BalsaStartException(
+          BalsaStartException.Kind.INTERRUPTED,
+          "Member " + member + " was not started: the starting thread is interrupted",
+          failed);
+    }
+  }
+
+  /**
+   * Completes {@link #terminated} when the member stops. A fenced member is closed, and a member
+   * that has lost entries is prevented from running again.
+   */
+  private void watch() {
+    var unused =
+        CompletableFuture.allOf(
+            member
+                .fenced()
+                .whenCompleteAsync(
+                    (nothing, rejected) -> {
+                      member.threads().start("balsa-retirement", this::close);
+                      terminated.completeExceptionally(rejected);
+                    },
+                    member.threads().callbacks()),
+            member
+                .node()
+                .terminated()
+                .whenCompleteAsync(
+                    (nothing, failure) -> {
+                      recipes.stop();
+                      backend.stop();
+                      if (failure == null) {
+                        terminated.complete(null);
+                      } else if (failure.getCause() instanceof EntriesLostException lost) {
+                        member.entriesLost(lost);
+                      } else {
+                        terminated.completeExceptionally(failure);
+                      }
+                    },
+                    member.threads().callbacks()));
+  }
+
+  @Override
+  public <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
+      DistributedMachine<M, C, R> machine(Class<M> type) {
+    MachineType<C, R, S> found = MachineTypes.find(cluster.part().machines(), type);
+    return new MachineHandle<>(requests, found, () -> member.machines().machine(type), known);
+  }
+
+  @Override
+  public void onLeader(LongConsumer term) {
+    leadership.onLeader(term);
+  }
+
+  @Override
+  public void onFollower(LongConsumer term) {
+    leadership.onFollower(term);
+  }
+
+  @Override
+  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
+    return leadership.await(timeout);
+  }
+
+  @Override
+  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    ApplicationThreads threads = member.threads();
+    long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+    long deadlineNanos = threads.nanos() + timeoutNanos;
+    for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
+      if (member.node().status().witness()) {
+        if (leader().isPresent()) {
+          return true;
+        }
+        threads.await(new CompletableFuture<>(), READY_POLL_NANOS / 10);
+        continue;
+      }
+      CompletableFuture<Object> response = member.node().read(Object::new);
+      boolean ended = threads.await(response, Math.min(left, READY_POLL_NANOS));
+      if (ended && !response.isCompletedExceptionally()) {
+        return true;
+      }
+      if (member.node().status().phase() != NodeStatus.Phase.RUNNING) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return leadership.term() != 0;
+  }
+
+  @Override
+  public Optional<Member> leader() {
+    long leader = MemberId.number(member.node().status().leader());
+    return members().stream().filter(member -> member.id() == leader).findAny();
+  }
+
+  @Override
+  public Member self() {
+    return cluster.member(MemberId.number(member.identity().memberId()));
+  }
+
+  @Override
+  public List<Member> members() {
+    Configuration now = member.node().status().members().configuration();
+    return now.isNone() ? cluster.members() : MemberNumbers.of(now);
+  }
+
+  @Override
+  public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
+    return new MemberChange(
+            member.node(),
+            member.threads(),
+            now -> {
+              MemberNumbers numbers = new MemberNumbers(now);
+              MembershipTarget changed = change.apply(numbers.withNumbers());
+              changed.addresses().forEach(each -> Member.of(each.member(), each.address()));
+              return numbers.withIds(changed);
+            })
+        .request();
+  }
+
+  @Override
+  public CompletableFuture<Long> transferLeadership(long to) {
+    Configuration now = member.node().status().members().configuration();
+    long id = now.isNone() ? to : new MemberNumbers(MembershipTarget.from(now)).id(to);
+    return member.threads().after(member.node().transferLeadership(id), MemberId::number);
+  }
+
+  @Override
+  public void observe(RequestObserver observer) {
+    observers.add(observer);
+  }
+
+  @Override
+  public String clusterName() {
+    return cluster.name();
+  }
+
+  /** The times and bounds of this member. */
+  public MemberSettings memberSettings() {
+    return cluster.memberSettings();
+  }
+
+  @Override
+  public NodeStatus status() {
+    return member.node().status();
+  }
+
+  /** The identity of this member, on disk and for its peers. */
+  public Identity identity() {
+    return member.identity();
+  }
+
+  /**
+   * The node below the structures, for other commands. Its futures end on threads of the member, so
+   * callbacks without an executor must be short and must not wait.
+   */
+  public RaftNode raftNode() {
+    return member.node();
+  }
+
+  /** The state of this member, for reading. */
+  public Store store() {
+    return member.store();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return terminated.copy();
+  }
+
+  /** The connections to the other members. */
+  public TcpTransport transport() {
+    return member.transport();
+  }
+
+  @Override
+  public void close() {
+    leadership.close(CALLBACKS_CLOSE_MILLIS);
+    recipes.close();
+    backend.close();
+    member.close();
+  }
+}

@@ -1,0 +1,175 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.requests.KeyWatches;
+import dev.balsa.internal.requests.RequestObservers;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.LeaseRenewResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.ClientSession;
+import dev.balsa.node.sessions.SessionCommand;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The backend of an embedded member, which sends requests to its own node. */
+public final class LocalBackend implements Backend {
+  /** The maximum time that closing waits for the cluster to close the session. */
+  private static final long SESSION_END_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final RaftNode node;
+  private final Store store;
+  private final ApplicationThreads threads;
+  private final StoreLimits limits;
+  private final int timeoutMillis;
+
+  /** Applies writes in call order and exactly once, even if they are resent. */
+  private final ClientSession session;
+
+  private final RequestObservers observers;
+  private final KeyWatches watches;
+  private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+  LocalBackend(RunningMember member, MemberSettings settings, RequestObservers observers) {
+    this.node = member.node();
+    this.store = member.store();
+    this.threads = member.threads();
+    this.timeoutMillis = settings.node().timeouts().requestTimeoutMillis();
+    int payloadBytesMax = settings.store().commandBytesMax() - SessionCommand.OVERHEAD_BYTES;
+    this.limits =
+        settings.store().withCommandBytes(Math.max(StoreLimits.COMMAND_BYTES_MIN, payloadBytesMax));
+    NodeSettings nodeSettings = node.settings();
+    this.session =
+        new ClientSession(
+            node::propose,
+            settings.sessions(),
+            nodeSettings.limits(),
+            threads,
+            threads.ticker(
+                "balsa-" + nodeSettings.member() + "-session",
+                nodeSettings.limits().timeouts().retryMillis()));
+    this.observers = observers;
+    this.watches = new KeyWatches(store);
+  }
+
+  @Override
+  public CompletableFuture<Response> write(Request request) {
+    return decoded(() -> observers.write(session, request, Commands.encode(request, limits)));
+  }
+
+  @Override
+  public CompletableFuture<Response> writeIdempotent(Request request) {
+    return decoded(() -> node.propose(Commands.encode(request, limits)));
+  }
+
+  private static CompletableFuture<Response> decoded(Supplier<CompletableFuture<Bytes>> proposal) {
+    try {
+      return proposal.get().thenApply(result -> Commands.decodeResponse(result).as(Response.class));
+    } catch (RuntimeException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
+  }
+
+  /** Proposes a write at least once. It has no result, so it also works on a witness. */
+  public CompletableFuture<?> writeWithoutResult(Request request) {
+    return node.proposeWithoutResult(Commands.encode(request, limits));
+  }
+
+  @Override
+  public CompletableFuture<Bytes> apply(String machine, Bytes command) {
+    return observers.command(session, new MachineCommand(machine, command).encode());
+  }
+
+  /** Runs a linearizable read on the applier thread. */
+  public <T extends @Nullable Object> CompletableFuture<T> query(Supplier<T> query) {
+    return observers.read(() -> node.read(query));
+  }
+
+  @Override
+  public CompletableFuture<TxnResponse> read(TxnRequest ranges, ReadMode mode) {
+    StoreView local = store.view();
+    if (mode instanceof ReadMode.AtLeast(long revision)
+        && local.revision() >= revision
+        && !node.status().witness()
+        && !stopped.isDone()) {
+      return CompletableFuture.completedFuture(local)
+          .thenApply(view -> view.txn(ranges, RequestBudget.unlimited()));
+    }
+    return query(store::view).thenApply(view -> view.txn(ranges, RequestBudget.unlimited()));
+  }
+
+  @Override
+  public CompletableFuture<Long> renew(long lease) {
+    return writeIdempotent(new LeaseRenewRequest(List.of(lease)))
+        .thenApply(
+            response -> Math.max(0, response.as(LeaseRenewResponse.class).ttlSeconds().getFirst()));
+  }
+
+  @Override
+  public Watch watch(KeyRange keys, long afterRevision, WatchListener listener) {
+    return new LocalWatch(watches, keys, afterRevision, listener);
+  }
+
+  public KeyWatches watches() {
+    return watches;
+  }
+
+  public RaftNode node() {
+    return node;
+  }
+
+  @Override
+  public ApplicationThreads threads() {
+    return threads;
+  }
+
+  @Override
+  public int requestTimeoutMillis() {
+    return timeoutMillis;
+  }
+
+  @Override
+  public int txnOpsMax() {
+    return limits.txnOpsMax();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> stopped() {
+    return stopped;
+  }
+
+  /** Ends all watches. Never blocks. */
+  void stop() {
+    stopped.complete(null);
+    watches.close();
+  }
+
+  @Override
+  public void close() {
+    stop();
+    try {
+      threads.await(session.closeAsync(), SESSION_END_NANOS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

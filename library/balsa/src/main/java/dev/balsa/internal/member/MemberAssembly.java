@@ -1,0 +1,289 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.HostPort;
+import dev.balsa.Member;
+import dev.balsa.core.Configuration;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.kv.Store;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.DataDirectoryException.Problem;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.net.InsecureListenException;
+import dev.balsa.net.NetSettings;
+import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.net.PeerStore;
+import dev.balsa.net.tcp.AddressInUseException;
+import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.net.tls.CertificateFilesException;
+import dev.balsa.node.EntriesLostException;
+import dev.balsa.node.NodeObserver;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.Transport;
+import dev.balsa.node.Witness;
+import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The components of a member in production. */
+public record MemberAssembly(
+    DataDirectory directory,
+    SegmentedLog log,
+    TcpTransport transport,
+    Store store,
+    CombinedMachine machines,
+    RaftNode node,
+    PeerStore peerStore)
+    implements RunningMember {
+  /** The maximum time that closing waits for a blocked logger. */
+  private static final long LOG_FLUSH_MILLIS_MAX = 200;
+
+  /** Assembles and starts a member. If a component fails, those already opened are closed. */
+  public static MemberAssembly start(MemberConfig cluster, long member, NodeObserver... first) {
+    Member self = cluster.member(member);
+    InetSocketAddress bind = bind(cluster, self);
+    if (bind.isUnresolved()) {
+      throw new BalsaStartException(
+          Kind.ADDRESS_UNUSABLE,
+          "Member %s cannot listen on %s:%s: cannot resolve the host name"
+              .formatted(member, bind.getHostString(), bind.getPort()),
+          null);
+    }
+    try {
+      cluster.network().security().check(bind, "peers");
+    } catch (InsecureListenException e) {
+      throw new BalsaStartException(Kind.INSECURE, "Member " + member + " " + e.getMessage(), e);
+    }
+    try (Rollback rollback = new Rollback()) {
+      OpenedDirectory opened = OpenedDirectory.of(cluster, member);
+      DataDirectory directory = opened.directory();
+      rollback.add(directory);
+      SegmentedLog log = opened.log();
+      rollback.add(log);
+      MemberList.check(opened, cluster, member);
+      List<NodeObserver> observers = new ArrayList<>(List.of(first));
+      observers.add(new MemberLog(member));
+      cluster.observers().forEach(observing -> observers.add(observing.of(log)));
+      boolean mayStartOver = cluster.part().rejoins() || cluster.part().joins();
+      PeerStore keeper = new PeerStore(directory, mayStartOver && opened.isBlank());
+      rollback.add(keeper);
+      ReplacementHandler replacementHandler =
+          new ReplacementHandler(cluster.memberSettings().consensus());
+      TcpTransport transport =
+          TcpTransport.of(
+              netSettings(cluster, directory.identity(), bind).withKnown(directory.knownPeers()),
+              new ConnectionLog(member, keeper, replacementHandler, cluster.network().listener()));
+      rollback.add(transport);
+      opened.configurations(cluster).forEach(transport::members);
+      Transport through = transport;
+      for (MemberConfig.Observing observing : cluster.observers()) {
+        through = observing.between(through);
+      }
+      Store store =
+          new Store(
+              MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
+              cluster.memberSettings().store());
+      CombinedMachine machines = new CombinedMachine(store, cluster.part().machines());
+      RaftNode node =
+          RaftNode.start(
+              nodeSettings(cluster, directory.identity().memberId(), opened.initial(cluster)),
+              log,
+              through,
+              cluster.part().witness() ? new Witness() : new Sessions(machines),
+              observers.toArray(NodeObserver[]::new));
+      replacementHandler.of(node);
+      rollback.forget();
+      return new MemberAssembly(directory, log, transport, store, machines, node, keeper);
+    } catch (UncheckedIOException e) {
+      String what = String.valueOf(e.getMessage());
+      if (e.getCause() instanceof CertificateFilesException) {
+        throw new BalsaStartException(
+            Kind.CERTIFICATES_UNUSABLE, "Member " + member + " cannot start: " + what, e);
+      }
+      Kind kind =
+          e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_BUSY : Kind.ADDRESS_UNUSABLE;
+      throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
+    }
+  }
+
+  /** Reads the identity on each call, because a joining member receives its bootstrap ID later. */
+  @Override
+  public Identity identity() {
+    return directory.identity();
+  }
+
+  @Override
+  public ApplicationThreads threads() {
+    return RealThreads.INSTANCE;
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> fenced() {
+    CompletableFuture<@Nullable Void> fenced = new CompletableFuture<>();
+    var unused =
+        peerStore
+            .fenced()
+            .thenAccept(cause -> {
+              Kind kind = cause.isDirectoryGone() ? Kind.DIRECTORY_GONE : Kind.RETIRED;
+              fenced.completeExceptionally(
+                  new BalsaStartException(kind, String.valueOf(cause.getMessage()), null));
+            });
+    return fenced;
+  }
+
+  @Override
+  public void entriesLost(EntriesLostException lost) {
+    peerStore.entriesLost(lost);
+  }
+
+  @Override
+  public boolean isConnected(long other) {
+    return transport.status().values().stream()
+        .filter(link -> MemberId.number(link.member()) == other)
+        .anyMatch(link -> link.inbound() || link.state() == PeerConnectionStatus.State.CONNECTED);
+  }
+
+  @Override
+  public boolean hasMet(long other) {
+    return directory.knownPeers().stream()
+        .anyMatch(peer -> MemberId.number(peer.memberId()) == other);
+  }
+
+  /** The open components that must be closed if startup fails. */
+  private static final class Rollback implements AutoCloseable {
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    void add(AutoCloseable part) {
+      open.add(part);
+    }
+
+    void forget() {
+      open.clear();
+    }
+
+    @Override
+    public void close() {
+      for (AutoCloseable part : open.reversed()) {
+        closeQuietly(part);
+      }
+    }
+  }
+
+  public static DataDirectory openDirectory(MemberConfig cluster, long member) {
+    Path path = cluster.directory();
+    if (path == null) {
+      throw new IllegalArgumentException(
+          "no data directory is set for member " + member + "; call directory(path)");
+    }
+    try {
+      return DataDirectory.open(path, cluster.clusterId(), member, cluster.bootstrap());
+    } catch (DataDirectoryException e) {
+      throw new BalsaStartException(kind(e), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  public static Kind kind(DataDirectoryException e) {
+    return switch (e.problem()) {
+      case Problem.Locked locked -> Kind.DIRECTORY_LOCKED;
+      case Problem.WrongCluster wrong -> Kind.WRONG_IDENTITY;
+      case Problem.WrongMember wrong -> Kind.WRONG_IDENTITY;
+      case Problem.Fenced fenced -> Kind.RETIRED;
+      case Problem.Damaged damaged -> Kind.DAMAGED;
+      case Problem.IdentityMissing missing -> Kind.DAMAGED;
+      case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
+      case Problem.LogMissing missing -> Kind.DAMAGED;
+      case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;
+      case Problem.NotWritable unusable -> Kind.DIRECTORY_UNUSABLE;
+    };
+  }
+
+  public static SegmentedLog openLog(DataDirectory directory, MemberConfig cluster) {
+    Path path = cluster.directory();
+    try {
+      return directory.openLog(cluster.memberSettings().log());
+    } catch (DamagedLogException e) {
+      if (e.getCause() instanceof UnsupportedFormatException format) {
+        throw new BalsaStartException(
+            Kind.UNSUPPORTED_FORMAT,
+            "cannot read the log in " + path + ": " + format.getMessage(),
+            e);
+      }
+      throw new BalsaStartException(Kind.DAMAGED, e.getMessage() + " (in " + path + ")", e);
+    } catch (IOException e) {
+      throw new BalsaStartException(
+          Kind.DIRECTORY_UNUSABLE, "cannot open the log in " + path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static InetSocketAddress bind(MemberConfig cluster, Member self) {
+    String listen = cluster.network().listen();
+    return listen == null
+        ? new InetSocketAddress(self.host(), self.port())
+        : new InetSocketAddress(HostPort.host(listen), HostPort.port(listen));
+  }
+
+  private static NetSettings netSettings(
+      MemberConfig cluster, Identity identity, InetSocketAddress bind) {
+    Map<Long, InetSocketAddress> peers = new TreeMap<>();
+    cluster.members().forEach(member -> peers.put(member.id(), member.socketAddress()));
+    return NetSettings.of(identity, bind, peers, cluster.network().security(), cluster.name())
+        .withLimits(cluster.memberSettings().net());
+  }
+
+  private static NodeSettings nodeSettings(
+      MemberConfig cluster, long member, Configuration initial) {
+    return NodeSettings.of(member, initial, new SecureRandom().nextLong())
+        .withConsensus(
+            cluster.part().witness()
+                ? cluster.memberSettings().consensus().withPriority(0)
+                : cluster.memberSettings().consensus())
+        .withLimits(cluster.memberSettings().node())
+        .withSnapshots(cluster.memberSettings().snapshots())
+        .withScrub(cluster.memberSettings().scrub());
+  }
+
+  /**
+   * Closes all components. The node closes its log and transport; the directory is released only
+   * when no thread can write to it.
+   */
+  @Override
+  public void close() {
+    closeQuietly(node);
+    closeQuietly(peerStore);
+    // A thread that is blocked in disk I/O may still write to the log.
+    if (log.isClosed()) {
+      closeQuietly(directory);
+    }
+    // Flush now, so that the last lines are not lost if the process exits.
+    AsyncLogger.flush(LOG_FLUSH_MILLIS_MAX);
+  }
+
+  static void closeQuietly(AutoCloseable part) {
+    try {
+      part.close();
+    } catch (Exception e) {
+      AsyncLogger.of(MemberAssembly.class)
+          .log(System.Logger.Level.WARNING, "failed to close a component", e);
+    }
+  }
+}

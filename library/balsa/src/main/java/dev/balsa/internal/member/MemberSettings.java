@@ -1,0 +1,313 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.core.Check;
+import dev.balsa.core.Settings;
+import dev.balsa.kv.AutoCompaction;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.log.LogSettings;
+import dev.balsa.net.NetLimits;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.ScrubLimits;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.sessions.SessionLimits;
+
+/**
+ * Every time and bound of a member, by the part it belongs to. The standard ones fit machines in
+ * one building.
+ *
+ * @param consensus election and heartbeat times, sizes of batches and windows
+ * @param node bounds of the clients' waiting requests, and the request timeout
+ * @param log sizes of segments and records; its owner and group are filled in by the member
+ * @param net frames, queues and reconnects between members
+ * @param snapshots when snapshots are taken, how much log is kept beside them, how they travel
+ * @param store bounds of one request, and the quota
+ * @param compaction which old revisions this member keeps while it leads
+ * @param scrub how fast and how often the disk is read again
+ * @param sessions how long a program that uses structures may be silent, and how many results are
+ *     kept so that its writes are applied once
+ * @param leaseSeconds how long the locks and other holds of this member outlive its last renewal; 2
+ *     to 600, and 10 in the standard
+ */
+public record MemberSettings(
+    Settings consensus,
+    NodeLimits node,
+    LogSettings log,
+    NetLimits net,
+    SnapshotLimits snapshots,
+    StoreLimits store,
+    AutoCompaction compaction,
+    ScrubLimits scrub,
+    SessionLimits sessions,
+    int leaseSeconds) {
+  /*
+   * A stored byte uses one byte of heap, as counted by KeyValue.heapBytes, and two while a snapshot
+   * is written or restored, because the snapshot's state stays in memory while all of it may be
+   * overwritten. A store of a quarter of the heap may therefore need half of it. Each kind of queue
+   * (entries, commands, messages, results) gets 1/32 of the heap, and at least 2 MiB.
+   */
+
+  /** The default store quota is the heap size divided by this value. */
+  private static final int STORE_HEAP_DIVISOR = 4;
+
+  /**
+   * On a small heap, the quota is limited to the heap size divided by this value, so that snapshots
+   * fit.
+   */
+  private static final int STORE_HEAP_DIVISOR_MIN = 3;
+
+  /** Each kind of queue is limited to the heap size divided by this value. */
+  private static final int QUEUE_HEAP_DIVISOR = 32;
+
+  private static final long QUEUE_BYTES_MIN = 2 << 20;
+
+  /** The memory used by one snapshot fingerprint, in bytes. */
+  private static final int FINGERPRINT_BYTES = 44;
+
+  private static final int LEASE_SECONDS_MIN = 2;
+  private static final int LEASE_SECONDS_DEFAULT = 10;
+  private static final int LEASE_SECONDS_MAX = 600;
+
+  /** The standard of every part, as far as the heap of this program has room for it. */
+  public static final MemberSettings DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
+
+  /**
+   * Checks that the parts fit together.
+   *
+   * @throws IllegalArgumentException if a command that one part takes is too large for the next, or
+   *     the lease is out of its range
+   */
+  public MemberSettings {
+    if (leaseSeconds < LEASE_SECONDS_MIN || leaseSeconds > LEASE_SECONDS_MAX) {
+      throw new IllegalArgumentException(
+          "leaseSeconds is %d; it must be from %d to %d"
+              .formatted(leaseSeconds, LEASE_SECONDS_MIN, LEASE_SECONDS_MAX));
+    }
+    atMost(
+        "commandBytesMax of the store",
+        store.commandBytesMax(),
+        "commandBytesMax of the consensus settings",
+        consensus.commandBytesMax());
+    atMost(
+        "commandBytesMax of the consensus settings",
+        consensus.commandBytesMax(),
+        "recordBytesMax of the log",
+        log.recordBytesMax());
+    atMost(
+        "commandBytesMax of the consensus settings",
+        consensus.commandBytesMax(),
+        "messageBytesMax of the transport",
+        net.sizes().messageBytesMax());
+  }
+
+  /**
+   * Returns the default settings for a heap of the given size. The memory limits scale with the
+   * heap and reach their maximums between 4 and 8 GiB.
+   */
+  public static MemberSettings forHeap(long heapBytes) {
+    long waitingBytes = Math.max(heapBytes / QUEUE_HEAP_DIVISOR, QUEUE_BYTES_MIN);
+    long cacheBytes = Math.max(waitingBytes / arrayInflation(heapBytes), QUEUE_BYTES_MIN);
+    Settings core = Settings.DEFAULT;
+    NodeLimits.Queues queues = NodeLimits.DEFAULT.queues();
+    LogSettings log = LogSettings.DEFAULT;
+    SessionLimits sessions = SessionLimits.DEFAULT;
+    return new MemberSettings(
+        new Settings(
+            core.electionTimeoutMillis(),
+            core.heartbeatMillis(),
+            core.commandBytesMax(),
+            core.appendBytesMax(),
+            Math.min(core.windowBytesMax(), waitingBytes),
+            Math.min(core.uncommittedBytesMax(), waitingBytes),
+            Math.min(core.recentBytesMax(), cacheBytes),
+            core.readsMax()),
+        new NodeLimits(
+            new NodeLimits.Queues(
+                Math.min(queues.proposalBytesMax(), waitingBytes),
+                queues.readsMax(),
+                queues.peerMessagesMax(),
+                Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
+            NodeLimits.DEFAULT.applyBytesMax(),
+            NodeLimits.DEFAULT.timeouts()),
+        new LogSettings(
+            log.segmentBytes(),
+            log.recordBytesMax(),
+            log.batchBytesMax(),
+            Math.min(log.tailBytesMax(), cacheBytes),
+            log.group(),
+            log.owner(),
+            log.snapshotChunkBytes(),
+            (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
+        NetLimits.DEFAULT,
+        SnapshotLimits.DEFAULT,
+        StoreLimits.DEFAULT
+            .withStoreBytes(
+                Math.min(StoreLimits.DEFAULT.storeBytesMax(), heapBytes / STORE_HEAP_DIVISOR))
+            .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes)),
+        AutoCompaction.DEFAULT,
+        ScrubLimits.DEFAULT,
+        new SessionLimits(
+            sessions.sessionsMax(),
+            sessions.resultsMax(),
+            sessions.resultBytesMax(),
+            Math.min(sessions.bytesMax(), 2 * waitingBytes),
+            sessions.timeoutMillis()),
+        LEASE_SECONDS_DEFAULT);
+  }
+
+  /**
+   * Returns the worst-case ratio of a log entry's heap usage to its length. ZGC allocates 2 MiB for
+   * an array that is too large for its medium pages, whose size depends on the heap; G1 at most
+   * doubles an array.
+   */
+  private static int arrayInflation(long heapBytes) {
+    return heapBytes < 128 << 20 ? 8 : heapBytes < 256 << 20 ? 4 : 2;
+  }
+
+  /**
+   * The largest quota for a heap, in bytes: a third of a small one. The queues stop growing, so a
+   * large one needs room for the state twice and 1 GiB.
+   */
+  public static long quotaBytesMax(long heapBytes) {
+    return Math.max(heapBytes / STORE_HEAP_DIVISOR_MIN, (heapBytes - (1L << 30)) / 2);
+  }
+
+  /**
+   * Checks the quota of the store against a heap.
+   *
+   * @throws IllegalArgumentException if it is above {@link #quotaBytesMax}
+   */
+  public static void checkQuota(long storeBytesMax, long heapBytes) {
+    long most = quotaBytesMax(heapBytes);
+    if (storeBytesMax > most) {
+      throw new IllegalArgumentException(
+          "the store quota is %,d bytes, but a heap of %,d bytes can hold at most %,d; lower the quota"
+                  .formatted(storeBytesMax, heapBytes, most)
+              + " or increase the heap size with -Xmx");
+    }
+  }
+
+  /** The same settings with other times and bounds of the consensus core. */
+  public MemberSettings with(Settings newConsensus) {
+    return new MemberSettings(
+        newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of the node. */
+  public MemberSettings with(NodeLimits newNode) {
+    return new MemberSettings(
+        consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of the log. */
+  public MemberSettings with(LogSettings newLog) {
+    return new MemberSettings(
+        consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of the transport. */
+  public MemberSettings with(NetLimits newNet) {
+    return new MemberSettings(
+        consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of snapshots. */
+  public MemberSettings with(SnapshotLimits newSnapshots) {
+    return new MemberSettings(
+        consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of the store. */
+  public MemberSettings with(StoreLimits newStore) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of compaction. */
+  public MemberSettings with(AutoCompaction newCompaction) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of reading again. */
+  public MemberSettings with(ScrubLimits newScrub) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, newScrub, sessions, leaseSeconds);
+  }
+
+  /** The same settings with others of sessions. */
+  public MemberSettings with(SessionLimits newSessions) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, scrub, newSessions, leaseSeconds);
+  }
+
+  /**
+   * The same settings with another length of the longest command. Each bound that a command passes
+   * on its way grows as far as it must.
+   *
+   * @param bytes 64 to 32 MiB; the same on all members
+   */
+  public MemberSettings withCommandBytes(int bytes) {
+    Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_MIN, 32 << 20);
+    // Leave space for the headers around a command.
+    int room = bytes + (64 << 10);
+    NodeLimits.Queues queues = node.queues();
+    NetLimits.Sizes sizes = net.sizes();
+    return new MemberSettings(
+        new Settings(
+            consensus.electionTimeoutMillis(),
+            consensus.heartbeatMillis(),
+            Math.max(consensus.commandBytesMax(), bytes),
+            consensus.appendBytesMax(),
+            consensus.windowBytesMax(),
+            Math.max(consensus.uncommittedBytesMax(), room),
+            consensus.recentBytesMax(),
+            consensus.readsMax(),
+            consensus.priority(),
+            consensus.leaseDriftPermille()),
+        new NodeLimits(
+            new NodeLimits.Queues(
+                Math.max(queues.proposalBytesMax(), room),
+                queues.readsMax(),
+                queues.peerMessagesMax(),
+                Math.max(queues.peerBytesMax(), 2L * room)),
+            node.applyBytesMax(),
+            node.timeouts()),
+        new LogSettings(
+            Math.max(log.segmentBytes(), 4 * Integer.highestOneBit(room)),
+            Math.max(log.recordBytesMax(), room),
+            log.batchBytesMax(),
+            log.tailBytesMax(),
+            log.group(),
+            log.owner(),
+            log.snapshotChunkBytes(),
+            log.snapshotFingerprintsMax()),
+        new NetLimits(
+            new NetLimits.Sizes(
+                sizes.frameBytesMax(),
+                Math.max(sizes.messageBytesMax(), 2 * room),
+                Math.max(sizes.bulkBytesMax(), 4L * room),
+                sizes.urgentBytesMax()),
+            net.timeouts(),
+            net.retries(),
+            net.handshakes()),
+        snapshots,
+        store.withCommandBytes(bytes),
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
+  }
+
+  /** The same settings with another length of the lease. */
+  public MemberSettings withLeaseSeconds(int seconds) {
+    return new MemberSettings(
+        consensus, node, log, net, snapshots, store, compaction, scrub, sessions, seconds);
+  }
+
+  private static void atMost(String name, int value, String bound, int boundValue) {
+    if (value > boundValue) {
+      throw new IllegalArgumentException(
+          name + " is " + value + "; it must not exceed " + bound + ", which is " + boundValue);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.Member;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.Recovered;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.listing.LogScanner;
+import dev.balsa.log.segments.SegmentedLog;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The opened data of a member that is about to start.
+ *
+ * @param isBlank whether the log is empty and no peers are known
+ */
+public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean isBlank) {
+  private static final System.Logger LOG = AsyncLogger.of(OpenedDirectory.class);
+
+  /**
+   * Opens the data directory. If the data is corrupt, outdated or missing and rejoining is enabled,
+   * moves it aside and starts empty.
+   *
+   * @throws BalsaStartException if the directory cannot be used
+   */
+  static OpenedDirectory of(MemberConfig cluster, long member) {
+    try {
+      return open(cluster, member);
+    } catch (BalsaStartException lost) {
+      Path path = cluster.directory();
+      // A sole voter has no peer to recover its data from.
+      if (path == null
+          || !(cluster.part().rejoins() || reusesNumber(cluster, path, lost))
+          || cluster.members().size() == 1
+          || !isDataLoss(lost)) {
+        throw lost;
+      }
+      String text =
+          lost.getMessage()
+              + " Member "
+              + member
+              + " is rejoining cluster "
+              + cluster.name()
+              + " with an empty directory; its previous data was moved to ";
+      try {
+        LOG.log(Level.WARNING, text + DataDirectory.setAside(path));
+      } catch (IOException e) {
+        lost.addSuppressed(e);
+        throw lost;
+      }
+      return open(cluster, member);
+    }
+  }
+
+  /** Returns the initial configuration. Only the addresses come from the current member list. */
+  Configuration initial(MemberConfig cluster) {
+    List<Long> voters = directory.bootstrap().voters();
+    List<Address> addresses = new ArrayList<>();
+    for (Member each : cluster.members()) {
+      if (voters.contains(each.id())) {
+        addresses.add(new Address(each.id(), each.address()));
+      }
+    }
+    return new Configuration(voters, List.of(), List.of(), List.of(), addresses);
+  }
+
+  /** Returns whether the log or a snapshot records a membership change since bootstrap. */
+  public boolean hasChangedMembers() {
+    Recovered recovered = log.recovered();
+    return !recovered.configurations().isEmpty()
+        || (recovered.snapshot() != null
+            && !recovered
+                .snapshot()
+                .configuration()
+                .electorate()
+                .equals(directory.bootstrap().voters()));
+  }
+
+  /** Returns the configurations stored on this member, oldest first. */
+  public List<Configuration> configurations(MemberConfig cluster) {
+    Recovered recovered = log.recovered();
+    SnapshotMeta snapshot = recovered.snapshot();
+    List<Configuration> known = new ArrayList<>();
+    known.add(snapshot == null ? initial(cluster) : snapshot.configuration());
+    recovered.configurations().forEach(each -> known.add(each.configuration()));
+    return known;
+  }
+
+  private static OpenedDirectory open(MemberConfig cluster, long member) {
+    DataDirectory directory = MemberAssembly.openDirectory(cluster, member);
+    boolean isBlank = directory.knownPeers().isEmpty();
+    SegmentedLog log = null;
+    try {
+      log = MemberAssembly.openLog(directory, cluster);
+      return new OpenedDirectory(directory, log, isBlank && log.recovered().lastIndex() == 0);
+    } finally {
+      if (log == null) {
+        MemberAssembly.closeQuietly(directory);
+      }
+    }
+  }
+
+  /**
+   * Returns whether a joining member with an empty log was rejected because its number was used
+   * before.
+   */
+  private static boolean reusesNumber(
+      MemberConfig cluster, Path path, BalsaStartException failure) {
+    if (!cluster.part().joins() || failure.kind() != Kind.RETIRED) {
+      return false;
+    }
+    try {
+      return LogScanner.of(path).verify().lastIndex() == 0;
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      return false;
+    }
+  }
+
+  /** Returns whether the failure indicates data loss, as opposed to a directory that is in use. */
+  private static boolean isDataLoss(BalsaStartException failure) {
+    return failure.kind() == Kind.DAMAGED || failure.kind() == Kind.RETIRED;
+  }
+}

@@ -1,0 +1,49 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Uninterruptibly;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Blocks the calling thread until a response arrives.
+ *
+ * @param timeoutMillis the maximum time to wait for one response
+ */
+public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
+  /** Returns the response, or throws the exception with which the request failed. */
+  public <A> A join(CompletableFuture<A> response) {
+    return result(response, () -> hasEnded(response));
+  }
+
+  /** Like {@link #join}, but keeps waiting after an interrupt and restores the interrupt status. */
+  <A> A joinUninterruptibly(CompletableFuture<A> response) {
+    return result(response, () -> Uninterruptibly.await(() -> hasEnded(response)));
+  }
+
+  private boolean hasEnded(CompletableFuture<?> response) throws InterruptedException {
+    return threads.await(response, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+  }
+
+  private <A> A result(CompletableFuture<A> response, Uninterruptibly.Wait wait) {
+    try {
+      if (!wait.run()) {
+        throw new UnknownOutcomeException(
+            "no response within "
+                + timeoutMillis
+                + " ms; read the state to find out whether the request was applied");
+      }
+      return response.join();
+    } catch (CompletionException e) {
+      throw Failures.convert(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnknownOutcomeException(
+          "interrupted while waiting for the response; read the state to find out "
+              + "whether the request was applied");
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.watch.WatchHub;
+import dev.balsa.kv.watch.WatchLimits;
+import dev.balsa.kv.watch.WatchRequest;
+import dev.balsa.kv.watch.WatchResponse;
+import dev.balsa.kv.watch.WatchSink;
+import dev.balsa.kv.watch.WatchStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link WatchHub} for a member's data structures. The applier thread drives it and only wakes
+ * other threads. The hub is created on first use. Thread-safe: this object is the lock for the hub
+ * and its streams.
+ */
+public final class KeyWatches {
+  /** Unlimited, because only the embedding application creates these watchers. */
+  private static final WatchLimits LIMITS = WatchLimits.DEFAULT.withWatcherBytesMax(Long.MAX_VALUE);
+
+  /** Runs an action after each change to a key range, until it is closed. */
+  public final class Watch implements AutoCloseable {
+    private final KeyRange keys;
+    private final Runnable action;
+    private final WatchStream stream;
+
+    private Watch(KeyRange keys, Runnable action) {
+      this.keys = keys;
+      this.action = action;
+      this.stream = open(this::on, action);
+    }
+
+    private void on(WatchResponse response) {
+      if (response instanceof WatchResponse.Compacted) {
+        stream.create(WatchRequest.of(keys, 0));
+      }
+      if (!(response instanceof WatchResponse.Created)) {
+        action.run();
+      }
+    }
+
+    @Override
+    public void close() {
+      end(stream);
+    }
+  }
+
+  private final Store store;
+  private final Map<WatchStream, Runnable> closeActions = new LinkedHashMap<>();
+  private @Nullable WatchHub hub;
+  private boolean isDraining;
+  private volatile boolean isClosed;
+
+  public KeyWatches(Store store) {
+    this.store = store;
+  }
+
+  /** Returns the current local state. A caller that watches before reading misses no change. */
+  public StoreView view() {
+    return store.view();
+  }
+
+  /**
+   * Starts watching a key range.
+   *
+   * @param action runs after a change, possibly spuriously, and when the member stops; must not
+   *     block
+   */
+  public synchronized Watch watch(KeyRange keys, Runnable action) {
+    Watch watch = new Watch(keys, action);
+    watch.stream.create(WatchRequest.of(keys, 0));
+    return watch;
+  }
+
+  public synchronized WatchStream open(WatchSink sink, Runnable onClose) {
+    WatchStream stream = hub().open(sink);
+    closeActions.put(stream, onClose);
+    return stream;
+  }
+
+  public synchronized void end(WatchStream stream) {
+    if (closeActions.remove(stream) != null) {
+      stream.close();
+    }
+  }
+
+  public synchronized WatchHub hub() {
+    if (hub == null) {
+      store.addListener(this::advance);
+      hub = new WatchHub(store.view(), LIMITS);
+    }
+    return hub;
+  }
+
+  private synchronized void advance(StoreView view) {
+    isDraining = true;
+    try {
+      hub().advance(view, 0);
+    } finally {
+      isDraining = false;
+    }
+    drain();
+  }
+
+  public synchronized void drain() {
+    // A listener may open or resume a watch, but the hub is not reentrant.
+    if (isDraining) {
+      return;
+    }
+    isDraining = true;
+    try {
+      WatchHub open = hub();
+      while (open.hasWork()) {
+        open.turn();
+      }
+    } finally {
+      isDraining = false;
+    }
+  }
+
+  /**
+   * Checks that the member is still running.
+   *
+   * @throws RejectedException if the member has stopped
+   */
+  public void requireOpen() {
+    if (isClosed) {
+      throw new RejectedException(RejectedException.Reason.CLOSED, "the member has stopped");
+    }
+  }
+
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Wakes all threads that wait for changes. */
+  public synchronized void close() {
+    isClosed = true;
+    List.copyOf(closeActions.values()).forEach(Runnable::run);
+  }
+}

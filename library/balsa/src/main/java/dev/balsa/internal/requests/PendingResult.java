@@ -1,0 +1,69 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An unsent request, and a function that maps its response. {@link #await} and {@link #async} send
+ * the request.
+ *
+ * @param <A> the response type
+ * @param <T> the mapped result type
+ */
+public final class PendingResult<A, T extends @Nullable Object> {
+  private final Supplier<CompletableFuture<A>> request;
+  private final Function<A, T> mapper;
+  private final BlockingCall blockingCall;
+
+  public PendingResult(
+      Supplier<CompletableFuture<A>> request, Function<A, T> meaning, BlockingCall blockingCall) {
+    this.request = request;
+    this.mapper = meaning;
+    this.blockingCall = blockingCall;
+  }
+
+  /** Returns the same request with an additional mapping of its result. */
+  public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
+    return new PendingResult<>(
+        request, response -> next.apply(mapper.apply(response)), blockingCall);
+  }
+
+  /** Sends the request and waits. The mapping runs on the calling thread. */
+  public T await() {
+    return mapper.apply(blockingCall.join(request.get()));
+  }
+
+  /** Like {@link #await}, for a response that must not be lost to an interrupt. */
+  public T awaitUninterruptibly() {
+    return mapper.apply(blockingCall.joinUninterruptibly(request.get()));
+  }
+
+  /**
+   * Sends the request. The future completes on a node thread, so it must not be exposed to
+   * applications.
+   */
+  public CompletableFuture<T> send() {
+    return converted(request.get()).thenApply(mapper);
+  }
+
+  /**
+   * Sends the request. The mapping and the caller's callbacks run on {@link
+   * ApplicationThreads#callbacks}.
+   */
+  public CompletableFuture<T> async() {
+    try {
+      return blockingCall.threads().after(converted(request.get()), mapper);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(Failures.convert(e));
+    }
+  }
+
+  private CompletableFuture<A> converted(CompletableFuture<A> response) {
+    return response.exceptionallyCompose(
+        failure -> CompletableFuture.failedFuture(Failures.convert(failure)));
+  }
+}

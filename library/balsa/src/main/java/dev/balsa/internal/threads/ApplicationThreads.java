@@ -1,0 +1,92 @@
+package dev.balsa.internal.threads;
+
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.sessions.SessionTicker;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threading environment of the application: how calls wait, where callbacks run, and which
+ * clock they read. Production uses real threads and time; the test kit supplies simulated ones.
+ * Thread-safe.
+ */
+public interface ApplicationThreads extends NanoClock {
+  /*
+   * The node's futures complete on its own threads, and so do any stages chained to them. A slow
+   * stage would stall the state machine, and one that waits for another response would deadlock.
+   * Applications therefore only get futures that complete on the callback executor, which uses one
+   * thread per response so that a blocked callback delays no other.
+   * CompletableFuture.thenApplyAsync is not sufficient, because it propagates failures on the
+   * thread that completes the source.
+   */
+
+  /**
+   * Waits until a future completes, normally or exceptionally.
+   *
+   * @param nanos the maximum time to wait
+   * @return whether the future has completed
+   */
+  boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
+
+  /**
+   * Returns the wall-clock time in milliseconds. It may jump, and it advances while the machine is
+   * suspended.
+   */
+  long wallMillis();
+
+  /** Returns a positive random 63-bit number. */
+  long randomId();
+
+  /** Returns an executor that runs each task on a dedicated thread, so tasks may block. */
+  Executor callbacks();
+
+  /** Starts a daemon thread that may block. */
+  Thread start(String name, Runnable task);
+
+  /** Returns a new future that the application can safely block on. */
+  <T extends @Nullable Object> CompletableFuture<T> future();
+
+  /** Returns a ticker that runs a short task periodically on a thread with the given name. */
+  SessionTicker ticker(String name, int pauseMillis);
+
+  /**
+   * Maps a result on a thread of {@link #callbacks}.
+   *
+   * @param mapper the mapping function; if it throws, the returned future fails with that exception
+   * @return a future for the mapped result, which fails with the same exception as the source
+   */
+  default <A extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> after(
+      CompletableFuture<A> source, Function<A, T> mapper) {
+    CompletableFuture<T> mapped = future();
+    var unused =
+        source.whenCompleteAsync(
+            (result, failure) -> {
+              if (failure != null) {
+                mapped.completeExceptionally(cause(failure));
+                return;
+              }
+              try {
+                mapped.complete(mapper.apply(result));
+              } catch (Throwable thrown) {
+                mapped.completeExceptionally(thrown);
+              }
+            },
+            callbacks());
+    return mapped;
+  }
+
+  /** Runs a multi-request task on a thread of {@link #callbacks}. */
+  default <T extends @Nullable Object> CompletableFuture<T> run(Supplier<T> work) {
+    return after(CompletableFuture.completedFuture(true), begin -> work.get());
+  }
+
+  /** Unwraps a {@link CompletionException}. */
+  private static Throwable cause(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause == null ? failure : cause;
+  }
+}

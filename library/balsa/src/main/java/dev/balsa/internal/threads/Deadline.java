@@ -1,0 +1,29 @@
+package dev.balsa.internal.threads;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A deadline measured by a member's clock.
+ *
+ * @param lengthNanos the duration, or {@link Long#MAX_VALUE} for no deadline
+ */
+public record Deadline(ApplicationThreads threads, long startNanos, long lengthNanos) {
+  /** Returns a deadline that expires after the given time. A negative time is treated as zero. */
+  public static Deadline after(ApplicationThreads threads, Duration time) {
+    return new Deadline(threads, threads.nanos(), Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
+  }
+
+  public static Deadline never(ApplicationThreads threads) {
+    return new Deadline(threads, threads.nanos(), Long.MAX_VALUE);
+  }
+
+  /** Returns the remaining time, which is zero or negative once the deadline has passed. */
+  public long remainingNanos() {
+    return lengthNanos - (threads.nanos() - startNanos);
+  }
+
+  public boolean hasExpired() {
+    return remainingNanos() <= 0;
+  }
+}

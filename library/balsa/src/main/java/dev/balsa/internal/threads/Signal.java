@@ -1,0 +1,20 @@
+package dev.balsa.internal.threads;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Wakes one thread, so that it checks its condition again. Any thread may raise it. */
+public final class Signal {
+  private volatile CompletableFuture<Boolean> raised = new CompletableFuture<>();
+
+  /** Wakes the current waiter, or makes the next wait return immediately. Never blocks. */
+  public void raise() {
+    raised.complete(true);
+  }
+
+  /** Waits until the signal is raised or the deadline passes. */
+  public void await(Deadline deadline) throws InterruptedException {
+    deadline.threads().await(raised, deadline.remainingNanos());
+    // A signal raised before this line is not lost, because the caller rechecks its condition.
+    raised = new CompletableFuture<>();
+  }
+}

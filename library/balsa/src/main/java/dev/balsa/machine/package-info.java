@@ -1,5 +1,0 @@
-/** Support for application state machines that run alongside the store. */
-@NullMarked
-package dev.balsa.machine;
-
-import org.jspecify.annotations.NullMarked;

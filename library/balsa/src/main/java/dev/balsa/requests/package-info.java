@@ -1,5 +1,0 @@
-/** Routes the requests of data structures to the log, the local state, or a transaction. */
-@NullMarked
-package dev.balsa.requests;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package dev.balsa.internal.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.net.NetEvent;
+import dev.balsa.net.NetEvent.Direction;
+import dev.balsa.net.NetEvent.Rejected;
+import dev.balsa.node.admission.RejectionReason;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Tests the rate limiting of log lines for rejected connections, with a fake clock. */
+class ConnectionLogTest {
+  private final List<String> lines = new ArrayList<>();
+  private long nowNanos = 42;
+
+  private final ConnectionLog log = new ConnectionLog(1, () -> nowNanos, lines::add);
+
+  private void reject(Direction direction, long member, String text) {
+    InetSocketAddress remote = new InetSocketAddress("10.0.0.9", 1 + lines.size());
+    log.on(new Rejected(direction, false, member, remote, RejectionReason.MALFORMED, text));
+  }
+
+  @Test
+  void randomHandshakesWriteOneLineInTenSeconds() {
+    Random random = new Random(7);
+    for (int i = 0; i < 6_000; i++) {
+      reject(Direction.INBOUND, 0, "byte " + random.nextInt() + " is no handshake");
+      nowNanos += TimeUnit.MILLISECONDS.toNanos(5);
+    }
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(1)).endsWith("(1999 similar messages suppressed in the last 10 s)");
+  }
+
+  @Test
+  void handshakesWithRandomMemberIdsAreAlsoLimited() {
+    Random random = new Random(8);
+    for (int i = 0; i < 6_000; i++) {
+      reject(Direction.INBOUND, 1 + random.nextInt(1_000_000), "cluster " + random.nextInt());
+      nowNanos += TimeUnit.MILLISECONDS.toNanos(5);
+    }
+    assertThat(lines).hasSize(3);
+  }
+
+  @Test
+  void unidentifiedPeersDoNotHideMisconfiguredMember() {
+    reject(Direction.INBOUND, 0, "noise");
+    reject(Direction.INBOUND, 2, "another cluster");
+    reject(Direction.OUTBOUND, 2, "another cluster");
+    reject(Direction.OUTBOUND, 3, "another cluster");
+    assertThat(lines).hasSize(4);
+    nowNanos += TimeUnit.SECONDS.toNanos(60);
+    reject(Direction.INBOUND, 2, "another cluster");
+    assertThat(lines).as("a repeated rejection is logged once").hasSize(4);
+    log.on(new NetEvent.Connected(2, Direction.INBOUND, null));
+    reject(Direction.INBOUND, 2, "another cluster");
+    assertThat(lines).hasSize(5);
+  }
+}
