@@ -27,7 +27,7 @@
     <url>https://balsa.dev</url>
   </scm>
 
-  <!-- The main code of a directory depends only on the directories above it. -->
+  <!-- The main code of a module depends only on modules above it. -->
   <modules>
     <module>engine/core</module>
     <module>engine/log</module>
@@ -35,14 +35,15 @@
     <module>engine/net</module>
     <module>engine/kv</module>
     <module>engine/groups</module>
+    <module>etcd/api</module>
+    <module>etcd/client</module>
     <module>library/bom</module>
     <module>library/balsa</module>
+    <module>library/client</module>
     <module>library/micrometer</module>
     <module>library/opentelemetry</module>
     <module>library/shedlock</module>
     <module>library/spring-integration</module>
-    <module>etcd/api</module>
-    <module>etcd/client</module>
     <module>etcd/server</module>
     <module>testing/support</module>
     <module>testing/simulator</module>
@@ -142,6 +143,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -69,6 +69,21 @@
       </dependency>
       <dependency>
         <groupId>dev.balsa</groupId>
+        <artifactId>balsa-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-etcd-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-etcd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -11,6 +11,7 @@ module dev.balsa {
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
 
+  uses dev.balsa.ClientBuilder;
   uses dev.balsa.MemberBuilder;
 
   provides dev.balsa.MemberBuilder with

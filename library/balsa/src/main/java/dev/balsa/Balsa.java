@@ -37,6 +37,37 @@ public interface Balsa extends AutoCloseable {
   }
 
   /**
+   * Connects to a Balsa or etcd cluster with the default settings.
+   *
+   * @param endpoints the client addresses of one or more members, such as {@code localhost:2379}
+   * @return the client, which the caller must close
+   * @throws dev.balsa.exception.BalsaStartException if no endpoint responds in time
+   * @throws IllegalArgumentException if there is no endpoint or one is malformed
+   * @throws IllegalStateException if the artifact {@code dev.balsa:balsa-client} is missing
+   */
+  static Balsa connect(String... endpoints) {
+    return client(endpoints).connect();
+  }
+
+  /**
+   * Returns a new builder for a client of a Balsa or etcd cluster.
+   *
+   * @param endpoints the client addresses of one or more members, such as {@code localhost:2379}
+   * @return the builder
+   * @throws IllegalArgumentException if there is no endpoint or one is malformed
+   * @throws IllegalStateException if the artifact {@code dev.balsa:balsa-client} is missing
+   */
+  static ClientBuilder client(String... endpoints) {
+    return ServiceLoader.load(ClientBuilder.class, Balsa.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "connecting to a cluster requires the artifact dev.balsa:balsa-client;"
+                    + " add it to the application's dependencies"))
+        .endpoints(endpoints);
+  }
+
+  /**
    * The value of a name, as JSON; see {@link Codec#json}.
    *
    * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; also the key the value lives under

@@ -14,11 +14,36 @@ import org.junit.jupiter.api.Test;
 /** The dependencies between directories, modules and packages, as ARCHITECTURE.md shows them. */
 final class LayersTest {
   private static final List<String> LAYERS =
-      List.of("engine", "library", "etcd", "testing", "teaching", "cli", "bench");
+      List.of(
+          "engine",
+          "etcd/api",
+          "etcd/client",
+          "library",
+          "etcd/server",
+          "testing",
+          "teaching",
+          "cli",
+          "bench");
 
   @Test
   void everyModuleIsInALayer() {
-    assertThat(Modules.ALL).allMatch(module -> LAYERS.contains(module.replaceFirst("/.*", "")));
+    assertThat(Modules.ALL).allMatch(module -> LAYERS.stream().anyMatch(module::startsWith));
+  }
+
+  /** Embedded users do not pay for gRPC, and the launcher does not build the library's client. */
+  @Test
+  void onlyTheClientBringsGrpcToTheLibrary() {
+    noClasses()
+        .that(in("library/balsa"))
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("dev.balsa.etcd..", "io.grpc..", "com.google.protobuf.."))
+        .check(MAIN);
+    noClasses()
+        .that(in("etcd", "testing", "teaching", "cli"))
+        .should()
+        .dependOnClassesThat(in("library/client"))
+        .check(MAIN);
   }
 
   @Test

@@ -1,0 +1,123 @@
+package dev.balsa;
+
+import dev.balsa.exception.BalsaStartException;
+import java.nio.file.Path;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Configures and connects a client of a Balsa or etcd cluster. A client offers the same API as an
+ * embedded member, but has no data directory and no vote. It requires the artifact {@code
+ * dev.balsa:balsa-client}.
+ *
+ * {@snippet :
+ * try (Balsa client =
+ *     Balsa.client("balsa-0:2379", "balsa-1:2379", "balsa-2:2379")
+ *         .tls(Path.of("ca.pem"))
+ *         .credentials("orders", System.getenv("BALSA_PASSWORD"))
+ *         .connect()) {
+ *   client.counter("visits").increment();
+ * }
+ * }
+ *
+ * <p>A builder is not thread-safe.
+ *
+ * @see Balsa#client
+ */
+public interface ClientBuilder {
+  /**
+   * Replaces the endpoints. The client uses one at a time, starting with a random one, and resolves
+   * its host name each time it connects.
+   *
+   * @param endpoints the client addresses of one or more members of one cluster, each as {@code
+   *     host:port}, {@code http://host:port} or {@code https://host:port}. Without other TLS
+   *     settings, {@code https} trusts the JVM's default CAs
+   * @return this builder
+   * @throws IllegalArgumentException if there is no endpoint or one is malformed
+   */
+  ClientBuilder endpoints(String... endpoints);
+
+  /**
+   * Enables TLS without a client certificate. When the file changes, new connections use the new
+   * content.
+   *
+   * @param trustedCa a PEM file with the CAs that sign the members' certificates
+   * @return this builder
+   */
+  ClientBuilder tls(Path trustedCa);
+
+  /**
+   * Enables TLS with a client certificate. Without {@link #credentials}, the certificate's common
+   * name is the user. When the files change, new connections use the new content.
+   *
+   * @param certificate a PEM file with the client's certificate chain
+   * @param key a PEM file with the unencrypted private key
+   * @param trustedCa a PEM file with the CAs that sign the members' certificates
+   * @return this builder
+   */
+  ClientBuilder tls(Path certificate, Path key, Path trustedCa);
+
+  /**
+   * Enables TLS with the application's own context, instead of PEM files.
+   *
+   * @param context an initialized context. A member's certificate must match its endpoint's host
+   * @return this builder
+   */
+  ClientBuilder sslContext(SSLContext context);
+
+  /**
+   * Logs in with a password, and again whenever the token expires. The credentials are ignored
+   * while the cluster has authentication disabled.
+   *
+   * @param user the name of the user
+   * @param password the password, which is sent in plaintext unless TLS is enabled
+   * @return this builder
+   */
+  ClientBuilder credentials(String user, String password);
+
+  /**
+   * Sets how long a request, including its retries, waits for a response. It also limits {@link
+   * #connect}. The default is 10 seconds.
+   *
+   * @param timeout from 1 millisecond to 1 hour
+   * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  ClientBuilder requestTimeout(Duration timeout);
+
+  /**
+   * Sets how long the client's locks outlive its last contact with the cluster. The default is 10
+   * seconds.
+   *
+   * @param ttl whole seconds, from 2 seconds to 1 hour
+   * @return this builder
+   * @throws IllegalArgumentException if the TTL is out of range or has a fraction of a second
+   */
+  ClientBuilder leaseTtl(Duration ttl);
+
+  /**
+   * Makes {@link #connect} fail if the cluster cannot apply a resent write exactly once, which is
+   * the case with etcd. By default, the client logs this and does not resend writes.
+   *
+   * @return this builder
+   */
+  ClientBuilder requireExactlyOnce();
+
+  /**
+   * Adds the client URLs that the members advertise to the endpoints, and keeps them up to date. By
+   * default, the client uses only the given endpoints, because advertised URLs are often
+   * unreachable from behind a proxy or a load balancer.
+   *
+   * @return this builder
+   */
+  ClientBuilder discoverEndpoints();
+
+  /**
+   * Connects to the cluster and logs in. Each call creates an independent client.
+   *
+   * @return the client, which the caller must close
+   * @throws BalsaStartException if no endpoint responds within the request timeout, a TLS file is
+   *     invalid, the login fails, or {@link #requireExactlyOnce} is not satisfied
+   */
+  Balsa connect();
+}
