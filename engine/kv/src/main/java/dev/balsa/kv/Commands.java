@@ -85,6 +85,29 @@ public final class Commands {
     return command;
   }
 
+  /**
+   * Encodes a request without limits or a caller, for a client to send. The member that receives it
+   * adds both.
+   */
+  public static Bytes encodeRequest(Request request) {
+    ByteWriter out = new ByteWriter(RequestCodec.sizeHint(request));
+    out.octet(FORMAT);
+    RequestCodec.write(request, out);
+    return out.written();
+  }
+
+  /**
+   * Decodes the result of {@link #encodeRequest}. The request shares the given bytes.
+   *
+   * @throws MalformedBytesException if the bytes are not a valid request in this format
+   */
+  public static Request decodeRequest(Bytes encoded) {
+    ByteReader in = start("a request", encoded);
+    Request request = RequestCodec.read(in);
+    in.end();
+    return request;
+  }
+
   /** Returns whether the first byte is a different format version. */
   static boolean isOfAnotherFormat(Bytes encoded) {
     return !encoded.isEmpty() && encoded.at(0) != FORMAT;
