@@ -3,7 +3,6 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.codec.Codec;
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedValue;
@@ -42,7 +41,7 @@ class ConflictsTest {
     boolean[] done = {false};
     return Codec.of(
         Codec.utf8()::encode,
-        (Bytes bytes) -> {
+        (byte[] bytes) -> {
           String value = Codec.utf8().decode(bytes);
           if (value.equals(text) && !done[0]) {
             done[0] = true;

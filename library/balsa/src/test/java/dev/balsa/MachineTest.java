@@ -384,8 +384,8 @@ class MachineTest {
   void supportsCustomCommandCodec() throws Exception {
     Codec<Words.Command> codec =
         Codec.of(
-            command -> Bytes.utf8(((Words.Add) command).word()),
-            bytes -> new Words.Add(bytes.utf8()));
+            command -> Codec.utf8().encode(((Words.Add) command).word()),
+            bytes -> new Words.Add(Codec.utf8().decode(bytes)));
     try (EmbeddedMember balsa = alone().machine(Words::new, codec).start(1)) {
       assertThat(add(balsa, "short")).isEqualTo(1);
       assertThat(count(balsa, "short")).isEqualTo(1);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.codec.Codec;
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
@@ -76,13 +75,13 @@ class MemberSettingsTest {
   @Test
   @SystemTest
   void restartingOneMemberLowersAndRaisesTheQuotaOfTheCluster(@TempDir Path root) throws Exception {
-    Bytes value = Bytes.wrap(new byte[1_200_000]);
+    byte[] value = new byte[1_200_000];
     try (ThreeMembers members =
         ThreeMembers.start(
             root, cluster -> cluster.settings(withQuota(cluster.memberSettings(), 8 * MIB)))) {
       EmbeddedMember writer = members.get(members.leader());
       int follower = (int) writer.self().id() % 3 + 1;
-      DistributedMap<String, Bytes> map = writer.map("m", Codec.utf8(), Codec.bytes());
+      DistributedMap<String, byte[]> map = writer.map("m", Codec.utf8(), Codec.bytes());
       map.put("a", value);
 
       members.stop(follower);

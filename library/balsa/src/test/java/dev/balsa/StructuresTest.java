@@ -256,7 +256,7 @@ class StructuresTest {
     DistributedDeque<Old> old = members.get(2).deque("upgrade", Old.class);
     assertThatThrownBy(old::removeFirst).isInstanceOf(CodecException.class);
     assertThat(members.get(2).deque("upgrade", Codec.bytes()).removeFirst())
-        .isEqualTo(Bytes.utf8("\"REFUND\""));
+        .isEqualTo(Codec.utf8().encode("\"REFUND\""));
     assertThat(old.removeFirst()).isEqualTo(Old.SHIP);
   }
 

@@ -1,9 +1,10 @@
 package dev.balsa.bench.recipes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.DistributedMachine;
 import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
@@ -89,8 +90,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
   static final class TextSum extends JsonSum {
     static final Codec<Add> CODEC =
         Codec.of(
-            add -> Bytes.utf8(Integer.toString(add.amount())),
-            bytes -> new Add(Integer.parseInt(bytes.utf8())));
+            add -> Integer.toString(add.amount()).getBytes(UTF_8),
+            bytes -> new Add(Integer.parseInt(new String(bytes, UTF_8))));
   }
 
   static final Setup PUT =

@@ -1,35 +1,45 @@
 package dev.balsa.codec;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import java.util.Objects;
 import java.util.function.Function;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Turns values into the bytes that are replicated, and back. Replaceable: a structure stores
- * exactly the bytes of its codec, so that other programs and command-line tools can read them.
+ * Converts values to bytes and back. A data structure stores exactly these bytes, so other
+ * applications and tools such as {@code etcdctl} can read them.
  *
- * <p>The same value must always become the same bytes on every member of the cluster that may write
- * it, and {@code decode(encode(value))} must equal the value. Implementations must be safe for use
- * by many threads.
+ * {@snippet :
+ * record Order(String item, int count) {}
+ * DistributedMap<Long, Order> orders =
+ *     balsa.map("orders", Codec.text(Long.class), Codec.json(Order.class));
+ * orders.put(42L, new Order("nail", 3));
+ * }
  *
- * @param <T> the type of the values; never null
+ * <p>Equal values must be encoded as equal bytes in every process, and {@code
+ * decode(encode(value))} must equal the value. Implementations must be thread-safe.
+ *
+ * @param <T> the type of the values, which are never null
  */
 public interface Codec<T> {
   /**
    * Encodes a value.
    *
-   * @throws CodecException if the value cannot be written
+   * @param value the value
+   * @return the bytes, which the codec must not modify afterward
+   * @throws CodecException if the value cannot be encoded
    */
-  Bytes encode(T value);
+  byte[] encode(T value);
 
   /**
-   * Decodes a value. Every client of the cluster may have written the bytes, so this must refuse
-   * bytes that it does not understand.
+   * Decodes a value. Any client of the cluster may have written the bytes, so implementations must
+   * validate them.
    *
-   * @throws CodecException if the bytes are no such value, naming the fault and its place
+   * @param bytes the bytes, which the codec may keep
+   * @return the value
+   * @throws CodecException if the bytes are not a valid encoding
    */
-  T decode(Bytes bytes);
+  T decode(byte[] bytes);
 
   /**
    * Returns a codec for compact, deterministic JSON.
@@ -57,11 +67,26 @@ public interface Codec<T> {
    * <p>Nesting is limited to 500 levels, a number to 1,000 digits, and a property name to 50,000
    * characters. {@link #encode} rejects a value that {@link #decode} could not read back.
    *
+   * @param <T> the type of the values
+   * @param type the class of the values
+   * @return the codec
    * @throws IllegalArgumentException if the type, or a type that it contains, is not supported or
    *     is in a module that does not open its package to {@code dev.balsa}
    */
   static <T> Codec<T> json(Class<T> type) {
     return JsonCodec.of(type);
+  }
+
+  /**
+   * Returns a JSON codec for a generic type, with the rules of {@link #json(Class)}.
+   *
+   * @param <T> the type of the values
+   * @param type a token such as {@code new TypeToken<List<Order>>() {}}
+   * @return the codec
+   * @throws IllegalArgumentException if the type is not supported or contains a type variable
+   */
+  static <T> Codec<T> json(TypeToken<T> type) {
+    return JsonCodec.of(type.type());
   }
 
   /**
@@ -71,44 +96,70 @@ public interface Codec<T> {
    * hash maps and hash sets. It must not enable default typing, because any client of the cluster
    * may have written its input. {@link #encode} rejects null, and a value that the mapper could not
    * read back.
+   *
+   * @param <T> the type of the values
+   * @param mapper the mapper
+   * @param type the class of the values
+   * @return the codec
    */
   static <T> Codec<T> json(JsonMapper mapper, Class<T> type) {
     return JsonCodec.of(mapper, type);
   }
 
-  /** Text as UTF-8, without quotes. Text that is not well-formed is refused in both directions. */
+  /**
+   * Returns a codec for a generic type, with the rules of {@link #json(JsonMapper, Class)}.
+   *
+   * @param <T> the type of the values
+   * @param mapper the mapper
+   * @param type a token such as {@code new TypeToken<List<Order>>() {}}
+   * @return the codec
+   */
+  static <T> Codec<T> json(JsonMapper mapper, TypeToken<T> type) {
+    return JsonCodec.of(mapper, type.type());
+  }
+
+  /** {@return a codec that stores strings as UTF-8 without quotes, and rejects malformed text} */
   static Codec<String> utf8() {
     return TextCodec.UTF_8;
   }
 
   /**
-   * Short values as plain text, fit for keys: {@link String}, {@link Integer}, {@link Long}, {@link
-   * java.util.UUID} and enums. Keys are ordered as text, so that {@code 10} comes before {@code 9}.
+   * Returns a codec that stores values as plain text, which suits map keys and set elements. Keys
+   * are sorted as text, so {@code 10} precedes {@code 9}.
    *
-   * @throws IllegalArgumentException if the type is none of these
+   * @param <T> the type of the values
+   * @param type {@link String}, {@link Integer}, {@link Long}, {@link java.util.UUID} or an enum
+   * @return the codec
+   * @throws IllegalArgumentException if the type is not one of these
    */
   static <T> Codec<T> text(Class<T> type) {
     return TextCodec.of(type);
   }
 
-  /** Bytes as they are. */
-  static Codec<Bytes> bytes() {
-    return of(Function.identity(), Function.identity());
+  /** {@return a codec that stores a copy of a byte array unchanged} */
+  static Codec<byte[]> bytes() {
+    return of(byte[]::clone, Function.identity());
   }
 
   /**
-   * A codec made of two functions, which must keep the promises of {@link #encode} and {@link
-   * #decode}.
+   * Returns a codec that consists of two functions.
+   *
+   * @param <T> the type of the values
+   * @param encode implements {@link #encode}
+   * @param decode implements {@link #decode}
+   * @return the codec
    */
-  static <T> Codec<T> of(Function<T, Bytes> encode, Function<Bytes, T> decode) {
+  static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
+    Objects.requireNonNull(encode, "encode");
+    Objects.requireNonNull(decode, "decode");
     return new Codec<>() {
       @Override
-      public Bytes encode(T value) {
+      public byte[] encode(T value) {
         return encode.apply(value);
       }
 
       @Override
-      public T decode(Bytes bytes) {
+      public T decode(byte[] bytes) {
         return decode.apply(bytes);
       }
     };

@@ -1,10 +1,11 @@
 package dev.balsa.codec;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -18,7 +19,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes values as JSON with Jackson; see {@link Codec#json(Class)}. Thread-safe. */
-public final class JsonCodec<T> implements Codec<T> {
+final class JsonCodec<T> implements Codec<T> {
   private static final int PATH_CHARS_MAX = 200;
   private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
@@ -44,7 +45,8 @@ public final class JsonCodec<T> implements Codec<T> {
    * @param type the type that {@code T} stands for
    * @throws IllegalArgumentException if the type is not supported
    */
-  public static <T> Codec<T> of(Type type) {
+  static <T> Codec<T> of(Type type) {
+    Objects.requireNonNull(type, "type");
     JsonMapper mapper = defaultMapper();
     Set<Class<?>> declared = DeclaredTypes.of(type, mapper.getTypeFactory());
     return new JsonCodec<>(
@@ -55,7 +57,7 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   /** Returns a codec that uses the application's mapper as it is configured. */
-  public static <T> Codec<T> of(JsonMapper mapper, Class<T> type) {
+  static <T> Codec<T> of(JsonMapper mapper, Type type) {
     return new JsonCodec<>(
         mapper, mapper.constructType(type), UnaryOperator.identity(), UnaryOperator.identity());
   }
@@ -72,7 +74,7 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   @Override
-  public Bytes encode(T value) {
+  public byte[] encode(T value) {
     // Jackson's UTF-8 generator escapes supplementary characters differently between versions.
     StringWriter out = new StringWriter();
     try (JsonGenerator generator = generators.apply(writer.createGenerator(out))) {
@@ -93,11 +95,11 @@ public final class JsonCodec<T> implements Codec<T> {
       throw new CodecException(
           "cannot write the value, because it could not be read back: " + e.getMessage(), e);
     }
-    return Bytes.utf8(json);
+    return json.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
-  public T decode(Bytes bytes) {
+  public T decode(byte[] bytes) {
     return parse(TextCodec.UTF_8.decode(bytes));
   }
 

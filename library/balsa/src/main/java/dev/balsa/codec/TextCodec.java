@@ -6,16 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.Function;
 
 /** Codecs that encode a value as plain text. */
-public final class TextCodec {
-  public static final Codec<String> UTF_8 = Codec.of(TextCodec::encodeUtf8, TextCodec::decodeUtf8);
+final class TextCodec {
+  static final Codec<String> UTF_8 = Codec.of(TextCodec::encodeUtf8, TextCodec::decodeUtf8);
 
   private TextCodec() {}
 
-  public static <T> Codec<T> of(Class<T> type) {
+  static <T> Codec<T> of(Class<T> type) {
     return through(type, parser(type));
   }
 
@@ -44,7 +45,7 @@ public final class TextCodec {
 
   private static <T> Codec<T> through(Class<T> type, Function<String, ?> parser) {
     return Codec.of(
-        value -> encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString()),
+        value -> encodeUtf8(text(value)),
         bytes -> {
           String text = decodeUtf8(bytes);
           T value;
@@ -54,8 +55,7 @@ public final class TextCodec {
             throw new CodecException("\"" + text + "\" is not a " + type.getSimpleName(), e);
           }
           // "+1" and "01" parse, but they are different keys from the canonical "1".
-          if (!encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString())
-              .equals(bytes)) {
+          if (!text(value).equals(text)) {
             throw new CodecException(
                 "\""
                     + text
@@ -68,6 +68,10 @@ public final class TextCodec {
         });
   }
 
+  private static String text(Object value) {
+    return value instanceof Enum<?> constant ? constant.name() : value.toString();
+  }
+
   private static Object constant(Class<?> type, String text) {
     for (Object constant : type.getEnumConstants()) {
       if (((Enum<?>) constant).name().equals(text)) {
@@ -77,23 +81,20 @@ public final class TextCodec {
     throw new IllegalArgumentException("no constant " + text);
   }
 
-  private static Bytes encodeUtf8(String text) {
+  private static byte[] encodeUtf8(String text) {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      return Bytes.wrap(encoded.array(), encoded.arrayOffset(), encoded.remaining());
+      return Arrays.copyOf(encoded.array(), encoded.remaining());
     } catch (CharacterCodingException e) {
       throw new CodecException("cannot encode text as UTF-8: it contains an unpaired surrogate", e);
     }
   }
 
-  private static String decodeUtf8(Bytes bytes) {
+  private static String decodeUtf8(byte[] bytes) {
     try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes.sharedArray(), bytes.sharedOffset(), bytes.length()))
-          .toString();
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new CodecException("invalid UTF-8: " + bytes, e);
+      throw new CodecException("invalid UTF-8: " + Bytes.wrap(bytes), e);
     }
   }
 }

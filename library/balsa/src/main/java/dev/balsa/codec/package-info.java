@@ -1,4 +1,4 @@
-/** The JSON and text codecs. */
+/** Converts values to the bytes that are stored, and back. */
 @NullMarked
 package dev.balsa.codec;
 

@@ -91,17 +91,17 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedDeque<T> deque(String name, Codec<T> codec) {
-    return new DequeRecipe<>(requests, KeyLayout.list(name), codec);
+    return new DequeRecipe<>(requests, KeyLayout.deque(name), codec);
   }
 
   @Override
   public DistributedCounter counter(String name) {
-    return new CounterRecipe(requests, KeyLayout.value(name));
+    return new CounterRecipe(requests, KeyLayout.counter(name));
   }
 
   @Override
   public IdGenerator ids(String name) {
-    return new IdBlocks(requests, KeyLayout.value(name));
+    return new IdBlocks(requests, KeyLayout.ids(name));
   }
 
   @Override
@@ -111,7 +111,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedSet<T> set(String name, Codec<T> codec) {
-    return new SetRecipe<>(map(name, codec, Codec.bytes()));
+    return new SetRecipe<>(new MapRecipe<>(requests, KeyLayout.set(name), codec, Codec.bytes()));
   }
 
   @Override
@@ -121,7 +121,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values) {
-    return new MultimapRecipe<>(requests, KeyLayout.map(name), keys, values);
+    return new MultimapRecipe<>(requests, KeyLayout.multimap(name), keys, values);
   }
 
   @Override
@@ -167,8 +167,9 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <T> DistributedQueue<T> queue(String name, Codec<T> codec) {
-    var consumer = new QueueConsumer(recipes, KeyLayout.list(name), KeyLayout.taken(name));
-    return new QueueRecipe<>(deque(name, codec), codec, consumer);
+    var consumer = new QueueConsumer(recipes, KeyLayout.queue(name), KeyLayout.taken(name));
+    return new QueueRecipe<>(
+        new DequeRecipe<>(requests, KeyLayout.queue(name), codec), codec, consumer);
   }
 
   @Override

@@ -1,10 +1,10 @@
 package dev.balsa.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.balsa.core.Bytes;
 import java.lang.annotation.RetentionPolicy;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -45,9 +45,9 @@ class GoldenBytesTest {
   /** Checks the bytes of a value, and that decoding and encoding them again changes nothing. */
   private static <T> T assertBytes(Class<T> type, T value, String json) {
     Codec<T> codec = Codec.json(type);
-    assertThat(codec.encode(value).utf8()).isEqualTo(json);
-    T decoded = codec.decode(Bytes.utf8(json));
-    assertThat(codec.encode(decoded).utf8()).isEqualTo(json);
+    assertThat(codec.encode(value)).asString(UTF_8).isEqualTo(json);
+    T decoded = codec.decode(json.getBytes(UTF_8));
+    assertThat(codec.encode(decoded)).asString(UTF_8).isEqualTo(json);
     return decoded;
   }
 
@@ -77,7 +77,7 @@ class GoldenBytesTest {
     assertGolden(BigInteger.class, BigInteger.TEN.pow(20), "100000000000000000000");
     assertGolden(BigDecimal.class, new BigDecimal("1.50"), "1.50");
     assertGolden(BigDecimal.class, new BigDecimal("1e3"), "1E+3");
-    assertThat(Codec.json(double.class).decode(Bytes.utf8("2"))).isEqualTo(2.0);
+    assertThat(Codec.json(double.class).decode("2".getBytes(UTF_8))).isEqualTo(2.0);
   }
 
   @Test
@@ -167,7 +167,7 @@ class GoldenBytesTest {
         """
         {"id":3,"labels":["new"],"owner":null}\
         """);
-    assertThat(Codec.json(Account.class).decode(Bytes.utf8("{}")).getSummary())
+    assertThat(Codec.json(Account.class).decode("{}".getBytes(UTF_8)).getSummary())
         .isEqualTo("nobody[]");
   }
 

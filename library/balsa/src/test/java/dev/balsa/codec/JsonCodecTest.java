@@ -1,5 +1,6 @@
 package dev.balsa.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,11 +59,11 @@ class JsonCodecTest {
           true);
 
   private static <T> String text(Class<T> type, T value) {
-    return Codec.json(type).encode(value).utf8();
+    return new String(Codec.json(type).encode(value), UTF_8);
   }
 
   private static <T> T read(Class<T> type, String json) {
-    return Codec.json(type).decode(Bytes.utf8(json));
+    return Codec.json(type).decode(json.getBytes(UTF_8));
   }
 
   @Test
@@ -151,7 +152,7 @@ class JsonCodecTest {
     assertThatThrownBy(() -> read(BigDecimal.class, "1E+9999999999"))
         .isInstanceOf(CodecException.class);
     assertThatThrownBy(
-            () -> Codec.json(String.class).decode(Bytes.wrap(new byte[] {'"', (byte) 0xff, '"'})))
+            () -> Codec.json(String.class).decode(new byte[] {'"', (byte) 0xff, '"'}))
         .isInstanceOf(CodecException.class);
   }
 
@@ -249,7 +250,7 @@ class JsonCodecTest {
         value instanceof Map<?, ?> ? Map.class : value instanceof List<?> ? List.class : declared;
     @SuppressWarnings("unchecked")
     Codec<Object> codec = (Codec<Object>) Codec.json(type);
-    Bytes written;
+    byte[] written;
     try {
       written = codec.encode(value);
     } catch (CodecException rejected) {
@@ -257,7 +258,7 @@ class JsonCodecTest {
     }
     Object read = codec.decode(written);
     if (!(value instanceof BigDecimal && type == Object.class)) {
-      assertThat(read.equals(value)).as(written.utf8()).isTrue();
+      assertThat(read.equals(value)).as(new String(written, UTF_8)).isTrue();
     }
     return true;
   }
@@ -379,10 +380,10 @@ class JsonCodecTest {
     JsonMapper mapper =
         JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     Codec<User> codec = Codec.json(mapper, User.class);
-    assertThat(codec.encode(new User("Ann")).utf8()).isEqualTo("{\"first_name\":\"Ann\"}");
-    assertThat(codec.decode(Bytes.utf8("{\"first_name\":\"Ann\",\"age\":7}")))
+    assertThat(codec.encode(new User("Ann"))).asString(UTF_8).isEqualTo("{\"first_name\":\"Ann\"}");
+    assertThat(codec.decode("{\"first_name\":\"Ann\",\"age\":7}".getBytes(UTF_8)))
         .isEqualTo(new User("Ann"));
-    assertThatThrownBy(() -> codec.decode(Bytes.utf8("{"))).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> codec.decode("{".getBytes(UTF_8))).isInstanceOf(CodecException.class);
     assertThatThrownBy(() -> codec.encode(null)).isInstanceOf(CodecException.class);
   }
 }

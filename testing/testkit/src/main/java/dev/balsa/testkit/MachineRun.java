@@ -233,6 +233,6 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   }
 
   private Bytes saved(TestCluster cluster, int member) {
-    return type.saved().encode(cluster.machine(member, machineClass).save());
+    return Bytes.wrap(type.saved().encode(cluster.machine(member, machineClass).save()));
   }
 }

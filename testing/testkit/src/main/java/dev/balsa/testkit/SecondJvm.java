@@ -31,7 +31,7 @@ final class SecondJvm {
    */
   static <C, R, S> void compare(Class<?> machine, MachineType<C, R, S> type, List<C> commands) {
     List<String> lines =
-        commands.stream().map(command -> type.commands().encode(command).utf8()).toList();
+        commands.stream().map(command -> Bytes.wrap(type.commands().encode(command)).utf8()).toList();
     List<String> here = apply(type, lines);
     List<String> there = applyThere(machine, lines);
     for (int i = 0; i < here.size(); i++) {
@@ -51,10 +51,10 @@ final class SecondJvm {
     Machine<C, R, S> machine = type.maker().get();
     List<String> results = new ArrayList<>();
     for (String command : commands) {
-      R response = machine.apply(type.commands().decode(Bytes.utf8(command)));
-      results.add(type.responses().encode(response).utf8());
+      R response = machine.apply(type.commands().decode(Bytes.utf8(command).toArray()));
+      results.add(Bytes.wrap(type.responses().encode(response)).utf8());
     }
-    results.add(type.saved().encode(machine.save()).utf8());
+    results.add(Bytes.wrap(type.saved().encode(machine.save())).utf8());
     return results;
   }
 

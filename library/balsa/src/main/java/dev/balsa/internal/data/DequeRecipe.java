@@ -126,7 +126,8 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
 
   private PendingResult<?, PutSequentialResponse> addition(T element) {
     return requests.write(
-        new PutSequentialRequest(prefix, codec.encode(element)), PutSequentialResponse.class);
+        new PutSequentialRequest(prefix, KeyHandle.encode(codec, element)),
+        PutSequentialResponse.class);
   }
 
   private PendingResult<?, Long> deletion() {

@@ -55,7 +55,7 @@ public final class MapRecipe<K, V> implements DistributedMap<K, V> {
   }
 
   private KeyHandle<V> cell(K key) {
-    Bytes name = keys.encode(key);
+    Bytes name = KeyHandle.encode(keys, key);
     byte[] whole = new byte[prefix.length() + name.length()];
     System.arraycopy(prefix.sharedArray(), prefix.sharedOffset(), whole, 0, prefix.length());
     System.arraycopy(
@@ -256,7 +256,7 @@ public final class MapRecipe<K, V> implements DistributedMap<K, V> {
 
   private K key(KeyValue pair) {
     try {
-      return keys.decode(pair.key().slice(prefix.length(), pair.key().length()));
+      return keys.decode(pair.key().slice(prefix.length(), pair.key().length()).toArray());
     } catch (CodecException e) {
       throw e.at(pair.key().utf8());
     }

@@ -31,7 +31,7 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
 
   @Override
   public boolean put(K key, V value) {
-    return handle(key, value).putIfAbsent(Bytes.EMPTY).await() == null;
+    return handle(key, value).putIfAbsent(new byte[0]).await() == null;
   }
 
   @Override
@@ -63,7 +63,7 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
     List<V> found = new ArrayList<>();
     for (KeyValue pair : view.range(RangeRequest.prefix(all)).kvs()) {
       try {
-        found.add(values.decode(pair.key().slice(all.length(), pair.key().length())));
+        found.add(values.decode(pair.key().slice(all.length(), pair.key().length()).toArray()));
       } catch (CodecException e) {
         throw e.at(pair.key().utf8());
       }
@@ -71,9 +71,9 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
     return List.copyOf(found);
   }
 
-  private KeyHandle<Bytes> handle(K key, V value) {
+  private KeyHandle<byte[]> handle(K key, V value) {
     ByteArrayOutputStream name = name(key);
-    name.writeBytes(values.encode(value).toArray());
+    name.writeBytes(values.encode(value));
     return new KeyHandle<>(requests, Bytes.wrap(name.toByteArray()), Codec.bytes());
   }
 
@@ -84,7 +84,7 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
   private ByteArrayOutputStream name(K key) {
     ByteArrayOutputStream name = new ByteArrayOutputStream();
     name.writeBytes(prefix.toArray());
-    for (byte each : keys.encode(key).toArray()) {
+    for (byte each : keys.encode(key)) {
       if (each == '/' || each == '%') {
         name.writeBytes(Bytes.utf8(each == '/' ? "%2F" : "%25").toArray());
       } else {

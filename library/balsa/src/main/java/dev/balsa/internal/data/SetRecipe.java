@@ -1,6 +1,5 @@
 package dev.balsa.internal.data;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.Transaction;
@@ -8,15 +7,15 @@ import java.util.Set;
 
 /** Implements {@link DistributedSet}. */
 public final class SetRecipe<T> implements DistributedSet<T> {
-  private final DistributedMap<T, Bytes> elements;
+  private final DistributedMap<T, byte[]> elements;
 
-  public SetRecipe(DistributedMap<T, Bytes> elements) {
+  public SetRecipe(DistributedMap<T, byte[]> elements) {
     this.elements = elements;
   }
 
   @Override
   public boolean add(T element) {
-    return elements.putIfAbsent(element, Bytes.EMPTY) == null;
+    return elements.putIfAbsent(element, new byte[0]) == null;
   }
 
   @Override

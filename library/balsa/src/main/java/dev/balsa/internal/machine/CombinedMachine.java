@@ -96,7 +96,7 @@ public final class CombinedMachine implements StateMachine {
       return missing(command.machine());
     }
     try {
-      type.commands().decode(command.command());
+      type.commands().decode(command.command().toArray());
       return null;
     } catch (RuntimeException unreadable) {
       return "the state machine "

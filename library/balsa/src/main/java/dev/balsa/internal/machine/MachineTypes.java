@@ -2,7 +2,7 @@ package dev.balsa.internal.machine;
 
 import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
-import dev.balsa.codec.JsonCodec;
+import dev.balsa.codec.TypeToken;
 import dev.balsa.core.Bytes;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -38,7 +38,10 @@ public final class MachineTypes {
 
   @SuppressWarnings("unchecked") // T is Bytes if the type is.
   private static <T> Codec<T> codec(Type type) {
-    return type == Bytes.class ? (Codec<T>) Codec.bytes() : JsonCodec.of(type);
+    return (Codec<T>)
+        (type == Bytes.class
+            ? Codec.of(Bytes::toArray, Bytes::wrap)
+            : Codec.json(TypeToken.of(type)));
   }
 
   /**

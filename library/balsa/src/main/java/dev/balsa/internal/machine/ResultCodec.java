@@ -1,7 +1,7 @@
 package dev.balsa.internal.machine;
 
 import dev.balsa.codec.Codec;
-import dev.balsa.codec.JsonCodec;
+import dev.balsa.codec.TypeToken;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
@@ -29,8 +29,8 @@ final class ResultCodec<R> implements Codec<R> {
 
   private static final Codec<Bytes> TAGGED =
       Codec.of(
-          bytes -> new ByteWriter(1 + bytes.length()).octet('=').raw(bytes).written(),
-          bytes -> bytes.slice(1, bytes.length()));
+          bytes -> new ByteWriter(1 + bytes.length()).octet('=').raw(bytes).written().toArray(),
+          bytes -> Bytes.wrap(bytes, 1, bytes.length - 1));
 
   private final String machine;
   private final boolean isOptional;
@@ -56,29 +56,30 @@ final class ResultCodec<R> implements Codec<R> {
   private static Codec<Object> values(Type type) {
     return type == Bytes.class
         ? (Codec<Object>) (Codec<?>) TAGGED
-        : JsonCodec.of(type == Void.class ? Object.class : type);
+        : (Codec<Object>) Codec.json(TypeToken.of(type == Void.class ? Object.class : type));
   }
 
   @Override
-  public Bytes encode(@Nullable R result) {
+  public byte[] encode(@Nullable R result) {
     if (result == null) {
-      return NULL;
+      return NULL.toArray();
     }
     try {
       return isOptional
-          ? ((Optional<?>) result).map(values::encode).orElse(EMPTY)
+          ? ((Optional<?>) result).map(values::encode).orElseGet(EMPTY::toArray)
           : values.encode(result);
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       LOG.log(
           System.Logger.Level.WARNING,
           "the state machine " + machine + " returned a result that cannot be encoded: " + e);
-      return UNENCODABLE;
+      return UNENCODABLE.toArray();
     }
   }
 
   @Override
   @SuppressWarnings({"unchecked", "NullAway"}) // Returns what the machine returned as an R.
-  public R decode(Bytes bytes) {
+  public R decode(byte[] encoded) {
+    Bytes bytes = Bytes.wrap(encoded);
     if (bytes.equals(UNENCODABLE)) {
       throw new CodecException(
           "the state machine "
@@ -92,7 +93,7 @@ final class ResultCodec<R> implements Codec<R> {
     if (bytes.equals(EMPTY)) {
       return (R) Optional.empty();
     }
-    Object value = values.decode(bytes);
+    Object value = values.decode(encoded);
     return (R) (isOptional ? Optional.of(value) : value);
   }
 }

@@ -26,7 +26,7 @@ final class RunningMachine<C, R, S> {
     used = true;
     C command;
     try {
-      command = type.commands().decode(bytes);
+      command = type.commands().decode(bytes.toArray());
     } catch (RuntimeException e) {
       throw new IllegalStateException(
           "this application version is too old for a command of state machine "
@@ -36,7 +36,7 @@ final class RunningMachine<C, R, S> {
           e);
     }
     try {
-      return type.responses().encode(machine.apply(command));
+      return Bytes.wrap(type.responses().encode(machine.apply(command)));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       throw new IllegalStateException(
           type.name() + " cannot apply " + shortened(command.toString()) + ": " + e, e);
@@ -53,7 +53,7 @@ final class RunningMachine<C, R, S> {
   }
 
   Bytes save() {
-    return type.saved().encode(machine.save());
+    return Bytes.wrap(type.saved().encode(machine.save()));
   }
 
   /**
@@ -62,7 +62,7 @@ final class RunningMachine<C, R, S> {
    * @throws CodecException if the bytes cannot be decoded
    */
   void load(Bytes saved) {
-    machine.load(type.saved().decode(saved));
+    machine.load(type.saved().decode(saved.toArray()));
     used = true;
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.DistributedMachine;
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.requests.Requests;
 import java.util.function.Function;
@@ -26,7 +27,8 @@ public final class MachineHandle<M, C, R extends @Nullable Object>
   @Override
   public R apply(C command) {
     known.await(type, command);
-    return requests.command(type.name(), type.commands().encode(command), type.responses()).await();
+    Bytes encoded = Bytes.wrap(type.commands().encode(command));
+    return requests.command(type.name(), encoded, type.responses()).await();
   }
 
   @Override

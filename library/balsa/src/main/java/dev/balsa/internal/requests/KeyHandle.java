@@ -41,12 +41,12 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   }
 
   public PendingResult<?, PutResponse> put(T value) {
-    return requests.write(PutRequest.of(key, codec.encode(value)), PutResponse.class);
+    return requests.write(PutRequest.of(key, encode(codec, value)), PutResponse.class);
   }
 
   /** Puts a value that expires after the given time. */
   public void put(T value, Duration timeToLive) {
-    PutRequest put = PutRequest.of(key, codec.encode(value));
+    PutRequest put = PutRequest.of(key, encode(codec, value));
     try {
       requests.write(put.withLease(requests.expiryLease(timeToLive)), PutResponse.class).await();
     } catch (RejectedException rejected) {
@@ -64,7 +64,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
    */
   public PendingResult<?, @Nullable T> putIfAbsent(T value) {
     return requests
-        .write(ifUnchanged(null, PutRequest.of(key, codec.encode(value))), TxnResponse.class)
+        .write(ifUnchanged(null, PutRequest.of(key, encode(codec, value))), TxnResponse.class)
         .as(response -> response.succeeded() ? null : value(pair(response)));
   }
 
@@ -78,8 +78,8 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
   public boolean compareAndSet(@Nullable T expected, T update) {
     // Compare values rather than bytes, because different codecs may encode the same value
     // differently. Round-trip the expected value so that it matches what a read would return.
-    T wanted = expected == null ? null : codec.decode(codec.encode(expected));
-    PutRequest put = PutRequest.of(key, codec.encode(update));
+    T wanted = expected == null ? null : codec.decode(encode(codec, expected).toArray());
+    PutRequest put = PutRequest.of(key, encode(codec, update));
     long deadlineNanos = requests.deadlineNanos();
     try (ContentionBackoff.Permit turn = requests.turn(key)) {
       KeyValue pair = requests.read(this::pair).await();
@@ -106,7 +106,7 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
           return null;
         }
         RequestOp change =
-            next == null ? DeleteRangeRequest.of(key) : PutRequest.of(key, codec.encode(next));
+            next == null ? DeleteRangeRequest.of(key) : PutRequest.of(key, encode(codec, next));
         TxnResponse response = attempt(turn, pair, change);
         if (response.succeeded()) {
           return next;
@@ -167,10 +167,19 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return pair == null ? null : decode(codec, pair);
   }
 
+  /**
+   * Encodes an argument of the application.
+   *
+   * @throws NullPointerException if it is null
+   */
+  public static <T> Bytes encode(Codec<T> codec, T value) {
+    return Bytes.wrap(codec.encode(Objects.requireNonNull(value, "null cannot be stored")));
+  }
+
   /** Decodes the value of a pair, and adds the key to any error message. */
   public static <T> T decode(Codec<T> codec, KeyValue pair) {
     try {
-      return codec.decode(pair.value());
+      return codec.decode(pair.value().toArray());
     } catch (CodecException e) {
       throw e.at(pair.key().utf8());
     }

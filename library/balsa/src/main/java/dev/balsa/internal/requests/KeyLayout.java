@@ -1,36 +1,55 @@
 package dev.balsa.internal.requests;
 
 import dev.balsa.core.Bytes;
-import java.util.regex.Pattern;
+import java.util.Objects;
 
 /** Maps the names of data structures to store keys. */
 public final class KeyLayout {
   /*
    * A value named x uses the key "x", an entry of map m uses "m/" plus its key, and an element of
-   * list l uses "l:" plus a number. Names cannot contain '/' or ':', so two structures never share
-   * a key. The separators also let "get --prefix" list a single structure in readable form.
+   * deque d uses "d:" plus a number. All other kinds start with "/KIND/". Separators in names are
+   * percent-encoded, so two structures never share a key, even if they have the same name.
    */
 
-  private static final int LENGTH_MAX = 200;
-  private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._-]*");
+  private static final int LENGTH_MAX = 1000;
 
   private KeyLayout() {}
 
   public static Bytes value(String name) {
-    return Bytes.utf8(checked(name));
+    return Bytes.utf8(topLevel(name));
   }
 
   public static Bytes map(String name) {
-    return Bytes.utf8(checked(name) + "/");
+    return Bytes.utf8(topLevel(name) + "/");
   }
 
-  public static Bytes list(String name) {
-    return Bytes.utf8(checked(name) + ":");
+  public static Bytes deque(String name) {
+    return Bytes.utf8(topLevel(name) + ":");
+  }
+
+  public static Bytes counter(String name) {
+    return Bytes.utf8("/counter/" + escaped(name));
+  }
+
+  public static Bytes ids(String name) {
+    return Bytes.utf8("/ids/" + escaped(name));
+  }
+
+  public static Bytes set(String name) {
+    return below("/set/", name);
+  }
+
+  public static Bytes multimap(String name) {
+    return below("/multimap/", name);
+  }
+
+  public static Bytes queue(String name) {
+    return below("/queue/", name);
   }
 
   /** Returns the key under which a member publishes the commands that it supports. */
   public static Bytes machine(String name, long member) {
-    return Bytes.utf8("/machine/" + checked(name) + "/" + member);
+    return Bytes.utf8("/machine/" + escaped(name) + "/" + member);
   }
 
   public static Bytes lock(String name) {
@@ -54,7 +73,7 @@ public final class KeyLayout {
   }
 
   public static Bytes latch(String name) {
-    return Bytes.utf8("/latch/" + checked(name));
+    return Bytes.utf8("/latch/" + escaped(name));
   }
 
   /** Returns the prefix of the keys that mark queue elements as delivered. */
@@ -68,24 +87,35 @@ public final class KeyLayout {
   }
 
   private static Bytes sharedWithEtcd(String kind, String name) {
-    return name.startsWith("/") ? Bytes.utf8(name + "/") : below(kind, name);
+    return name.startsWith("/") ? Bytes.utf8(checked(name) + "/") : below(kind, name);
   }
 
   private static Bytes below(String kind, String name) {
-    return Bytes.utf8(kind + checked(name) + "/");
+    return Bytes.utf8(kind + escaped(name) + "/");
+  }
+
+  private static String topLevel(String name) {
+    return escaped(name).replace(":", "%3A");
+  }
+
+  /** Validates a name and returns it as one segment of a key. */
+  public static String escaped(String name) {
+    return checked(name).replace("%", "%25").replace("/", "%2F");
   }
 
   private static String checked(String name) {
+    Objects.requireNonNull(name, "name");
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "structure name must be 1 to "
+          "a name must be 1 to "
               + LENGTH_MAX
               + " characters long, but its length is "
               + name.length());
     }
-    if (!ALLOWED.matcher(name).matches()) {
+    // UTF-8 would replace an unpaired surrogate with '?', so different names would collide.
+    if (name.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
       throw new IllegalArgumentException(
-          "invalid name \"" + name + "\": only A-Z a-z 0-9 . _ - are allowed");
+          "invalid name \"" + name + "\": it contains an unpaired surrogate");
     }
     return name;
   }

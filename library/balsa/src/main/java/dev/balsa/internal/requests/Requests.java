@@ -74,7 +74,9 @@ public final class Requests implements StoreRequests {
   /** Creates a command for an application state machine. */
   public <R> PendingResult<Bytes, R> command(String machine, Bytes command, Codec<R> responses) {
     return new PendingResult<>(
-        () -> backend.apply(machine, command), responses::decode, blockingCall);
+        () -> backend.apply(machine, command),
+        result -> responses.decode(result.toArray()),
+        blockingCall);
   }
 
   /**

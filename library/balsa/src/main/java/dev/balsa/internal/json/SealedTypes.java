@@ -1,4 +1,4 @@
-package dev.balsa.codec;
+package dev.balsa.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.ArrayList;
@@ -16,9 +16,6 @@ import tools.jackson.databind.jsontype.NamedType;
  */
 public class SealedTypes extends JacksonAnnotationIntrospector {
   private static final long serialVersionUID = 1;
-
-  /** Creates the module. */
-  public SealedTypes() {}
 
   private static final JsonTypeInfo.Value BY_NAME =
       JsonTypeInfo.Value.construct(
@@ -41,12 +38,12 @@ public class SealedTypes extends JacksonAnnotationIntrospector {
         : List.of();
   }
 
-  static boolean isSealedInterface(Class<?> type) {
+  public static boolean isSealedInterface(Class<?> type) {
     return type.isInterface() && type.isSealed();
   }
 
   /** Returns the classes that a sealed interface permits, directly or through sealed interfaces. */
-  static List<Class<?>> permitted(Class<?> type) {
+  public static List<Class<?>> permitted(Class<?> type) {
     List<Class<?>> classes = new ArrayList<>();
     for (Class<?> each : type.getPermittedSubclasses()) {
       classes.addAll(isSealedInterface(each) ? permitted(each) : List.of(each));
