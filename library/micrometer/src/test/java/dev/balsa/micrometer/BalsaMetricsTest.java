@@ -41,7 +41,7 @@ class BalsaMetricsTest {
     member.counter("hits").add(Long.MAX_VALUE);
     member.counter("hits").get();
     assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(RejectedException.class);
-    cluster.cut(leader);
+    cluster.isolate(leader);
     assertThatThrownBy(() -> member.counter("hits").add(-1))
         .isInstanceOf(UnknownOutcomeException.class);
 

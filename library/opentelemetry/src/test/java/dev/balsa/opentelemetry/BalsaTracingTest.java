@@ -46,7 +46,7 @@ class BalsaTracingTest {
   void aWriteWithoutAMajorityIsAnErrorThatWasOnlySent(TestCluster cluster) {
     BalsaMember leader = traced(cluster.member(cluster.leader()));
     leader.counter("hits").add(1);
-    cluster.cut(cluster.leader());
+    cluster.isolate(cluster.leader());
 
     assertThatThrownBy(() -> leader.counter("hits").add(1))
         .isInstanceOf(RequestFailedException.class);

@@ -36,7 +36,7 @@ final class RandomFaults {
         cluster.resume(member);
       }
       case 3 -> {
-        cluster.cut(member);
+        cluster.isolate(member);
         pass();
         cluster.heal();
       }

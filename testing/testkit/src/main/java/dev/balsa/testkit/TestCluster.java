@@ -244,16 +244,16 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Lets nothing pass between a member and all others. */
-  public void cut(int member) {
+  public void isolate(int member) {
     for (int other = 1; other <= size(); other++) {
       if (other != member) {
-        cut(member, other);
+        partition(member, other);
       }
     }
   }
 
   /** Lets nothing pass between two members. */
-  public void cut(int one, int other) {
+  public void partition(int one, int other) {
     world.network().block(machine(one).id(), machine(other).id(), true);
     world.network().block(other, one, true);
   }
@@ -269,7 +269,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Leaves no room on the disk of a member but for what it holds. */
-  public void fullDisk(int member) {
+  public void fillDisk(int member) {
     machine(member).disk().fill(0);
   }
 
@@ -283,7 +283,7 @@ public final class TestCluster implements AutoCloseable {
    *
    * @param rate 1 is right, 1.05 is five percent too fast; 0.5 to 2
    */
-  public void clock(int member, double rate) {
+  public void setClockRate(int member, double rate) {
     if (!(rate >= 0.5 && rate <= 2)) {
       throw new IllegalArgumentException("clock rate must be 0.5 to 2, not " + rate);
     }

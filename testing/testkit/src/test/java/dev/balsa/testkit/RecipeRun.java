@@ -101,7 +101,7 @@ public final class RecipeRun implements AutoCloseable {
         new TestCluster(MEMBERS, program -> program, CalmPlan.withSnapshots(seed, MEMBERS), null);
     cluster.onStart(process -> processes.put(process.node(), process));
     for (int member = 1; member <= MEMBERS; member++) {
-      cluster.clock(member, random.nextDouble(0.995, 1.005));
+      cluster.setClockRate(member, random.nextDouble(0.995, 1.005));
     }
   }
 
@@ -166,7 +166,7 @@ public final class RecipeRun implements AutoCloseable {
       }
       case 3 -> cutOff(millis);
       case 4 -> {
-        cluster.cut(victim % MEMBERS + 1);
+        cluster.isolate(victim % MEMBERS + 1);
         cutOff(millis);
       }
       default -> {
@@ -180,7 +180,7 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   private void cutOff(int millis) {
-    cluster.cut(victim);
+    cluster.isolate(victim);
     pass(millis);
     cluster.heal();
   }

@@ -151,7 +151,7 @@ class StructuresTest {
       assertThat(near.get("x")).isEqualTo(1);
     }
     assertThat(cluster.elapsed().minus(before)).isLessThan(Duration.ofMillis(100));
-    cluster.cut(far);
+    cluster.isolate(far);
     CompletableFuture<Integer> late = cluster.member(far).async(() -> near.get("x"));
     cluster.advance(Duration.ofSeconds(2));
     assertThat(late).isCompletedWithValue(1);

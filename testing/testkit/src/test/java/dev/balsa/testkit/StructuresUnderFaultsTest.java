@@ -67,7 +67,7 @@ class StructuresUnderFaultsTest {
           cluster.resume(victim);
         }
         case 2 -> {
-          cluster.cut(victim);
+          cluster.isolate(victim);
           cluster.advance(Duration.ofMillis(random.nextInt(3000)));
           cluster.heal();
         }

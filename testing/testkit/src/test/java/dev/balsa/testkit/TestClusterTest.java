@@ -47,7 +47,7 @@ class TestClusterTest {
   @Test
   void callsOnKilledMemberFail(TestCluster cluster) throws Exception {
     BalsaMember alone = cluster.member(1);
-    cluster.cut(1);
+    cluster.isolate(1);
     CompletableFuture<Void> open = alone.value("x", Integer.class).setAsync(1);
     cluster.kill(1);
     assertThatExceptionOfType(UnknownOutcomeException.class)

@@ -126,7 +126,7 @@ class LockFaultsTest {
     AtomicInteger losses = new AtomicInteger();
     Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
-    cluster.cut(holder);
+    cluster.isolate(holder);
     var call = cluster.member(holder).counter("c").addAsync(1);
     cluster.advance(ofMillis(9900));
     assertThat(losses).hasValue(1);
@@ -158,8 +158,8 @@ class LockFaultsTest {
   void quorumLossLosesHoldsButKeepsWaiters(TestCluster cluster) throws Exception {
     Hold first = cluster.member(1).lock("l").acquire();
     CompletableFuture<Hold> next = waiter(cluster, 2);
-    cluster.cut(1);
-    cluster.cut(2);
+    cluster.isolate(1);
+    cluster.isolate(2);
     cluster.advance(ofSeconds(30));
     assertThat(first.isHeld()).isFalse();
     assertThatThrownBy(() -> cluster.member(3).lock("l").tryAcquire(ofSeconds(1)))
@@ -215,7 +215,7 @@ class LockFaultsTest {
     try (TestCluster cluster = withLongLeases()) {
       Hold first = cluster.member(1).lock("l").acquire();
       CompletableFuture<Hold> next = waiter(cluster, 2);
-      cluster.cut(1);
+      cluster.isolate(1);
       cluster.advance(ofSeconds(5));
       first.close();
       cluster.advance(ofSeconds(20));

@@ -93,7 +93,7 @@ class QueueTest {
     DistributedQueue<String> other = queue(cluster, cluster.leader());
     other.put("a");
     Delivery<String> first = queue(cluster, late).receive(Duration.ZERO);
-    cluster.cut(late);
+    cluster.isolate(late);
     cluster.advance(ofMillis(9500));
     var ending = cluster.member(late).async(Executors.callable(() -> end.accept(first)));
     Delivery<String> second = other.receive(ofSeconds(5));
