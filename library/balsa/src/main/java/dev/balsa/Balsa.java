@@ -196,7 +196,7 @@ public interface Balsa extends AutoCloseable {
 
   /**
    * Completes when this member has stopped, for any reason: normally after {@link #close}, with the
-   * failure of the node, or with a {@link BalsaStartException} of kind RETIRED if other members
+   * failure of the node, or with a {@link BalsaStartException} of kind FENCED if other members
    * have refused it for good. Callbacks on it run on a virtual thread.
    */
   CompletableFuture<@Nullable Void> terminated();

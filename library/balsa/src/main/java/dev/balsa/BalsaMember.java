@@ -1,23 +1,32 @@
 package dev.balsa;
 
-import dev.balsa.core.MembershipTarget;
-import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.node.MembershipView;
-import dev.balsa.node.NodeStatus;
-import dev.balsa.node.driver.RaftNode;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a cluster that runs in this process. Thread-safe. */
+/**
+ * A cluster member that runs in this process. In addition to the data structures of {@link Balsa},
+ * it provides its status, membership changes, and local access to state machines.
+ *
+ * {@snippet :
+ * MemberStatus status = member.status();
+ * if (status.isHealthy() && !status.voters().contains(4L)) {
+ *   member.addVoter(4, "10.0.0.4:2380");
+ *   member.removeMember(1);
+ * }
+ * }
+ *
+ * <p>Any member can change the membership or transfer leadership; it forwards the request to the
+ * leader. Thread-safe.
+ */
 public interface BalsaMember extends Balsa {
   /**
-   * A state machine of this program, which {@link MemberConfig#machine} has named.
+   * A state machine of this program, which {@link MemberBuilder#machine} has named.
    *
    * @param type its class
    * @throws IllegalArgumentException if it was not named
@@ -25,78 +34,107 @@ public interface BalsaMember extends Balsa {
   <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
       DistributedMachine<M, C, R> machine(Class<M> type);
 
-  /**
-   * Calls back each time this member has begun to lead and has applied everything that was
-   * committed before, so that it sees the writes of all earlier leaders; also soon, if it leads
-   * already.
-   *
-   * <p>All callbacks run one after the other on one thread that does nothing else. For each term
-   * onLeader comes before onFollower, and a term that has ended before its turn is left out. A slow
-   * callback delays the next ones, never the member; its exceptions are logged.
-   *
-   * @param term gets the term: it rises from leader to leader, so a receiver that remembers the
-   *     highest one can refuse a leader that does not know yet that it was deposed (a fencing
-   *     token)
-   */
-  void onLeader(LongConsumer term);
+  /** {@return the current status of this member} Sends no request, and works after closing. */
+  MemberStatus status();
 
-  /**
-   * Calls back each time this member stops leading, with the term that onLeader got. Others may
-   * have begun to lead before. Also called when this member is closed or fails while it leads. If
-   * there are several onLeader callbacks, those that had not run by the end of the term were
-   * skipped.
-   */
-  void onFollower(LongConsumer term);
-
-  /**
-   * Waits until this member leads as {@link #onLeader} means it.
-   *
-   * @param timeout how long at most
-   * @return the term, or nothing if the time is over or the member was closed
-   */
-  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
-
-  /**
-   * Whether this member leads as {@link #onLeader} means it. It may have been deposed and not know
-   * it yet.
-   */
-  boolean isLeader();
-
-  /** The leader that this member knows of; it may have changed already. */
-  Optional<Member> leader();
-
-  /** This member. */
+  /** {@return the ID and address of this member} */
   Member self();
 
+  /** {@return the name of the cluster} */
+  String clusterName();
+
+  /** {@return the leader known to this member, if any} The result may be out of date. */
+  Optional<Member> leader();
+
   /**
-   * All members that this one knows of, this one too, voters and learners; while a change is going
-   * on also those that are about to leave.
+   * {@return the voters and learners known to this member, in order of ID} During a change, this
+   * includes the members that are being added or removed.
    */
   List<Member> members();
 
   /**
-   * Changes the members; see {@link RaftNode#changeMembers}. Works at the leader. For example
-   * {@code changeMembers(now -> now.withVoter(4, "10.0.0.4:2380"))}, when a member 4 has been
-   * started with {@link MemberConfig#joining}.
+   * Adds a voter or promotes a learner, and waits until it has caught up and votes. Start a new
+   * member with {@link MemberBuilder#join} first.
    *
-   * @param change makes the wanted members from the present ones; addresses as {@code host:port} or
-   *     {@code [IPv6 address]:port}, without which the request is refused. Called on a virtual
-   *     thread, and again if the members were changed meanwhile
-   * @return as {@link RaftNode#changeMembers}
+   * @param id the member's ID, starting at 1
+   * @param address the member's {@code host:port}
+   * @throws IllegalArgumentException if the ID or the address is invalid
+   * @throws RejectedException if the member is already a voter, there is no leader, or the change
+   *     would endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
    */
-  CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change);
+  void addVoter(long id, String address);
 
   /**
-   * Hands leadership over to another voter. Works at the leader.
+   * Adds a learner or demotes a voter, and waits until the change is committed. A learner has all
+   * data and accepts all requests, but does not count toward the quorum.
    *
-   * @param to its id, as in {@link #members}
-   * @return as {@link RaftNode#transferLeadership(long)}
+   * @param id the member's ID, starting at 1
+   * @param address the member's {@code host:port}
+   * @throws IllegalArgumentException if the ID or the address is invalid
+   * @throws RejectedException if the member is already a learner, there is no leader, or the change
+   *     would endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
    */
-  CompletableFuture<Long> transferLeadership(long to);
+  void addLearner(long id, String address);
 
-  /** The name of the cluster. */
-  String clusterName();
+  /**
+   * Removes a voter or a learner, and waits until the change is committed. The removed member stops
+   * when it learns of the change, so a member that removes itself may not learn the outcome.
+   *
+   * @param id the member's ID
+   * @throws RejectedException if there is no such member, there is no leader, or the change would
+   *     endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
+   */
+  void removeMember(long id);
 
-  /** The present status of this member. */
-  NodeStatus status();
+  /**
+   * Transfers leadership to a voter, and waits until it is the leader.
+   *
+   * @param id the ID of the new leader
+   * @throws RejectedException if that member is not an eligible voter, there is no leader, or
+   *     another member is elected
+   * @throws UnknownOutcomeException if no new leader is seen in time, or the thread is interrupted
+   */
+  void transferLeadership(long id);
+
+  /**
+   * {@return whether this member is the leader and has applied all entries of earlier terms} It may
+   * have been deposed without knowing it; use {@link Balsa#election} for mutual exclusion.
+   */
+  boolean isLeader();
+
+  /**
+   * Waits until {@link #isLeader} is true.
+   *
+   * @param timeout the maximum time to wait
+   * @return the term, or empty if the timeout expired or the member was closed
+   * @throws InterruptedException if the thread is interrupted while waiting
+   */
+  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+
+  /**
+   * Registers a callback that runs each time {@link #isLeader} becomes true, and soon after this
+   * call if it is true already.
+   *
+   * <p>All leadership callbacks run in order on one dedicated thread. A term that ends before its
+   * callbacks begin is skipped. A slow callback delays later callbacks but not the member.
+   * Exceptions are logged.
+   *
+   * @param callback receives the term, which increases with each leader and can serve as a fencing
+   *     token
+   */
+  void onLeader(LongConsumer callback);
+
+  /**
+   * Registers a callback that runs each time this member stops being the leader, including when it
+   * closes or fails. Another member may already be the leader by then.
+   *
+   * @param callback receives the term that has ended
+   */
+  void onFollower(LongConsumer callback);
 }

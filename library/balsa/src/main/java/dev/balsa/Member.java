@@ -1,19 +1,19 @@
 package dev.balsa;
 
-import java.net.InetSocketAddress;
+import dev.balsa.net.HostPort;
 
 /**
- * A member of a cluster and where the others reach it.
+ * The ID and peer address of a cluster member.
  *
- * @param id from 1
- * @param host a host name or an address; an IPv6 address without brackets
- * @param port 1 to 65,535
+ * @param id the member's ID, starting at 1
+ * @param host a host name or an IP address; an IPv6 address has no brackets
+ * @param port the port for connections from other members, 1 to 65,535
  */
 public record Member(long id, String host, int port) {
   /**
-   * Checks the parts.
+   * Validates the components.
    *
-   * @throws IllegalArgumentException if the id or the port is out of range or the host is empty
+   * @throws IllegalArgumentException if the ID or the port is out of range, or the host is blank
    */
   public Member {
     if (id < 1) {
@@ -29,21 +29,19 @@ public record Member(long id, String host, int port) {
   }
 
   /**
-   * A member with an address as {@code host:port} or {@code [address]:port}.
+   * Creates a member from an address.
    *
-   * @throws IllegalArgumentException if the address has not this form
+   * @param id the member's ID, starting at 1
+   * @param address {@code host:port} or {@code [IPv6 address]:port}
+   * @return the member
+   * @throws IllegalArgumentException if the ID or the address is invalid
    */
   public static Member of(long id, String address) {
     return new Member(id, HostPort.host(address), HostPort.port(address));
   }
 
-  /** The address as {@code host:port}, with brackets around an IPv6 address. */
+  /** {@return the address as {@code host:port}, with brackets around an IPv6 address} */
   public String address() {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
-  }
-
-  /** The address for a transport, which resolves the name each time it connects. */
-  public InetSocketAddress socketAddress() {
-    return InetSocketAddress.createUnresolved(host, port);
   }
 }

@@ -1,24 +1,227 @@
 package dev.balsa;
 
+import dev.balsa.exception.BalsaStartException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Configures and starts an embedded member. Not thread-safe. */
+/**
+ * Configures and starts a member that runs in this process. Obtain one from {@link Balsa#builder}.
+ * A member needs a {@linkplain #directory data directory}, and either {@link #members} and {@link
+ * #id}, or {@link #statefulSet}.
+ *
+ * {@snippet :
+ * try (BalsaMember first =
+ *     Balsa.builder()
+ *         .members("10.0.0.1:2380", "10.0.0.2:2380", "10.0.0.3:2380")
+ *         .id(1)
+ *         .directory(Path.of("/var/lib/orders"))
+ *         .tls(Path.of("member-1.crt"), Path.of("member-1.key"), Path.of("ca.crt"))
+ *         .electionTimeout(Duration.ofSeconds(1))
+ *         .start()) {
+ *   first.waitUntilReady(Duration.ofMinutes(1));
+ * }
+ * }
+ *
+ * <p>Each method checks its own arguments, and {@link #start} checks their combination. Not
+ * thread-safe.
+ */
 public interface MemberBuilder {
-  /** Sets the {@code host:port} addresses of all members, in the order of their IDs. */
+  /**
+   * Sets the peer addresses of all members, including this one. On the first start, they become the
+   * voters of the new cluster; afterward the list only provides addresses.
+   *
+   * @param addresses {@code host:port} of each member. IDs count from 1; write {@code ID=host:port}
+   *     to skip IDs, for example after a member was removed
+   * @return this builder
+   * @throws IllegalArgumentException if there is no address, or one is invalid or repeated
+   */
   MemberBuilder members(String... addresses);
 
-  /** Sets the ID of this member, starting at 1. */
+  /**
+   * Sets the ID of this member. Optional if there is only one member.
+   *
+   * @param id the position in {@link #members}, starting at 1
+   * @return this builder
+   * @throws IllegalArgumentException if the ID is not positive
+   */
   MemberBuilder id(long id);
 
-  /** Sets the data directory, which is created if it does not exist. */
+  /**
+   * Configures a pod of a Kubernetes StatefulSet, in place of {@link #members} and {@link #id}. The
+   * pod {@code NAME-i}, which is read from the host name, is member {@code i + 1} at {@code
+   * NAME-i.serviceDomain:port}. The first pods form the cluster, and further pods join it as
+   * learners. Implies {@link #rejoin} and, unless {@link #listen} is called, listening on all
+   * interfaces.
+   *
+   * <p>With an empty data directory, {@link #start} blocks until the other pods have either
+   * accepted the member or reported that it lost its volume, so the pods must start in parallel.
+   *
+   * @param serviceDomain the domain of the headless service, such as {@code
+   *     orders.default.svc.cluster.local}
+   * @param port the peer port, 1 to 65,535
+   * @param initialMembers the number of initial voters, usually 3 or 5. Do not change it later
+   * @return this builder
+   * @throws IllegalArgumentException if the domain is not a DNS name, or a number is out of range
+   */
+  MemberBuilder statefulSet(String serviceDomain, int port, int initialMembers);
+
+  /**
+   * Sets the data directory. Each member needs its own, on a local disk or a persistent volume.
+   *
+   * @param directory the directory, which is created if it does not exist
+   * @return this builder
+   */
   MemberBuilder directory(Path directory);
 
-  /** Registers a state machine. */
+  /**
+   * Sets the name of the cluster. Members reject peers and data directories of other clusters.
+   *
+   * @param name 1 to 200 characters, the same on all members; the default is {@code balsa}
+   * @return this builder
+   * @throws IllegalArgumentException if the name is empty or too long
+   */
+  MemberBuilder clusterName(String name);
+
+  /**
+   * Sets the address to bind. The default is this member's own address.
+   *
+   * @param address {@code host:port}, such as {@code 0.0.0.0:2380}
+   * @return this builder
+   * @throws IllegalArgumentException if the address is invalid
+   */
+  MemberBuilder listen(String address);
+
+  /**
+   * Enables mutual TLS between members. The files may be replaced while the member runs. Without
+   * this or {@link #insecurePlaintext}, a member only listens on a loopback address.
+   *
+   * @param certificate a PEM certificate that names this member and its cluster, as created by
+   *     {@code balsa cert}
+   * @param key the unencrypted PEM private key
+   * @param trustedCa the PEM certificates of the authorities that sign the members' certificates
+   * @return this builder
+   */
+  MemberBuilder tls(Path certificate, Path key, Path trustedCa);
+
+  /**
+   * Allows unencrypted, unauthenticated connections between hosts. Anyone who can reach the peer
+   * port can then read and change all data.
+   *
+   * @return this builder
+   */
+  MemberBuilder insecurePlaintext();
+
+  /**
+   * Sets the minimum time without a leader after which a follower starts an election.
+   *
+   * @param timeout 10 ms to 60 s; the default is 400 ms
+   * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  MemberBuilder electionTimeout(Duration timeout);
+
+  /**
+   * Sets the interval between the leader's heartbeats.
+   *
+   * @param interval 1 ms to a third of the election timeout; the default is 80 ms, or that third if
+   *     it is shorter
+   * @return this builder
+   * @throws IllegalArgumentException if the interval is out of range
+   */
+  MemberBuilder heartbeatInterval(Duration interval);
+
+  /**
+   * Sets the time after which a request without a response fails.
+   *
+   * @param timeout 10 ms to 1 hour; the default is 5 s
+   * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  MemberBuilder requestTimeout(Duration timeout);
+
+  /**
+   * Sets how long this member's locks, permits, elections and deliveries last after it crashes or
+   * is cut off.
+   *
+   * @param ttl whole seconds from 2 to 600; the default is 10 s
+   * @return this builder
+   * @throws IllegalArgumentException if the TTL is out of range or not in whole seconds
+   */
+  MemberBuilder leaseTtl(Duration ttl);
+
+  /**
+   * Sets the maximum size of the stored data, which is kept on the heap. The cluster uses the
+   * smallest quota of any member.
+   *
+   * @param bytes at most a third of the maximum heap size, or half of what exceeds 1 GiB if that is
+   *     more; the default is a quarter of the heap, up to 2 GiB
+   * @return this builder
+   * @throws IllegalArgumentException if the quota is out of range
+   */
+  MemberBuilder quotaBytes(long bytes);
+
+  /**
+   * Sets the maximum size of an encoded write or state machine command.
+   *
+   * @param bytes 1 KiB to 32 MiB, the same on all members; the default is 1.5 MiB
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  MemberBuilder maxRequestBytes(int bytes);
+
+  /**
+   * Joins an existing cluster instead of forming a new one. The member waits until another member
+   * calls {@link BalsaMember#addVoter} or {@link BalsaMember#addLearner}. Has no effect once the
+   * member has joined.
+   *
+   * @return this builder
+   */
+  MemberBuilder join();
+
+  /**
+   * Recovers from the loss of the data directory. If it is corrupt or fenced at startup, the member
+   * moves its contents to a subdirectory {@code lost-N}, copies the state from the leader, and
+   * votes again once it has caught up. This requires a majority of the other members.
+   *
+   * <p>An empty or outdated directory is only detected when the member reaches a peer. {@link
+   * Balsa#terminated} then fails with {@link BalsaStartException.Kind#FENCED}, and the member
+   * rejoins on its next start.
+   *
+   * @return this builder
+   */
+  MemberBuilder rejoin();
+
+  /**
+   * Makes this member a witness, which votes and stores the log but applies nothing and rejects all
+   * requests for data. Two full members and a witness tolerate the loss of any one.
+   *
+   * @return this builder
+   */
+  MemberBuilder witness();
+
+  /**
+   * Registers a state machine. Register it on every member.
+   *
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @param <S> the type of snapshots
+   * @param factory creates a new instance in its initial state on each call
+   * @return this builder
+   * @throws IllegalArgumentException if a machine of that name is already registered, or one of its
+   *     types cannot be encoded as JSON
+   */
   <C, R extends @Nullable Object, S> MemberBuilder machine(
       Supplier<? extends Machine<C, R, S>> factory);
 
-  /** Starts the member. */
+  /**
+   * Starts a member without waiting for a leader; see {@link Balsa#waitUntilReady}. The builder can
+   * be changed and used again.
+   *
+   * @return the running member, which the caller must close
+   * @throws IllegalStateException if a required option is missing, or options contradict each other
+   * @throws BalsaStartException if the directory, the address or the certificates cannot be used
+   */
   BalsaMember start();
 }

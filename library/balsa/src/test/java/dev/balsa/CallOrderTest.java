@@ -54,7 +54,7 @@ class CallOrderTest {
               writer,
               "moves-" + round + "-" + writer.self().id(),
               () -> {
-                var begun = members.get(leader).transferLeadership(leader % 3 + 1);
+                var begun = members.get(leader).raftNode().transferLeadership(leader % 3 + 1);
                 assertThat(begun).isNotNull();
               });
         }

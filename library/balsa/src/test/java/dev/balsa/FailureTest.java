@@ -170,7 +170,7 @@ class FailureTest {
           .withThrowableThat()
           .havingCause()
           .isInstanceOfSatisfying(
-              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.WRONG_IDENTITY));
+              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IDENTITY_MISMATCH));
     }
     cluster.start(1).close();
   }
@@ -182,7 +182,7 @@ class FailureTest {
           MemberConfig.at("127.0.0.1:" + busy.getLocalPort()).directory(root.resolve("d"));
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOfSatisfying(
-              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.ADDRESS_BUSY))
+              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.ADDRESS_IN_USE))
           .hasMessageContaining("127.0.0.1:" + busy.getLocalPort());
       MemberConfig elsewhere = cluster.listen("127.0.0.1:0");
       elsewhere.start(1).close();
@@ -270,7 +270,7 @@ class FailureTest {
     Files.write(segment, content);
     assertThatThrownBy(() -> cluster.directory(directory).start(1))
         .isInstanceOfSatisfying(
-            BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DAMAGED))
+            BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT))
         .hasMessageContaining(segment.getFileName().toString());
   }
 

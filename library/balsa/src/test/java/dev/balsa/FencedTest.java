@@ -58,7 +58,7 @@ class FencedTest {
       for (int start = 0; start < 3; start++) {
         assertThatExceptionOfType(BalsaStartException.class)
             .isThrownBy(() -> cluster.directory(copy).start(2))
-            .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED))
+            .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.FENCED))
             .withMessageContaining("rejoin as a new member");
       }
       try (EmbeddedMember two = cluster.directory(data).start(2)) {
@@ -91,11 +91,11 @@ class FencedTest {
       members.get(follower - 1).map("m", String.class).get("a");
       copy(directory.resolve("" + follower), copy);
       members.get(follower - 1).map("m", String.class).put("a", "2");
-      long written = leader.status().commitIndex();
+      long written = leader.raftNode().status().commitIndex();
       Await.until(
           "the follower has acknowledged the write",
           () ->
-              leader.status().followers().stream().allMatch(each -> each.matchIndex() >= written));
+              leader.raftNode().status().followers().stream().allMatch(each -> each.matchIndex() >= written));
       members.get(follower - 1).close();
       try (EmbeddedMember old = cluster.directory(copy).start(follower)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))
@@ -104,7 +104,7 @@ class FencedTest {
       }
       assertThatExceptionOfType(BalsaStartException.class)
           .isThrownBy(() -> cluster.directory(copy).start(follower))
-          .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.RETIRED));
+          .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.FENCED));
       assertThat(leader.map("m", String.class).get("a")).isEqualTo("2");
     } finally {
       members.forEach(EmbeddedMember::close);

@@ -2,7 +2,6 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.RoleName;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -30,7 +29,7 @@ class HandOverTest {
       restart(members, first, slow);
 
       members.stop(members.leader());
-      assertThat(members.all()).anyMatch(member -> member.status().role() == RoleName.LEADER);
+      assertThat(members.all()).anyMatch(member -> member.status().role() == MemberStatus.Role.LEADER);
     }
   }
 

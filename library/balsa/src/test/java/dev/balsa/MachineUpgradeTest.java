@@ -149,7 +149,7 @@ class MachineUpgradeTest {
     for (int member = 1; member <= 2; member++) {
       EmbeddedMember older = running.get(member);
       older.value("still", String.class).set("running");
-      assertThat(older.status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
+      assertThat(older.raftNode().status().phase()).isEqualTo(NodeStatus.Phase.RUNNING);
       start(member, newer);
     }
     assertThat(applied(three, New.INCREMENT)).isEqualTo(1);
@@ -160,7 +160,7 @@ class MachineUpgradeTest {
     MemberConfig program = cluster.machine(OldTally::new);
     EmbeddedMember one = start(1, program);
     EmbeddedMember two = start(2, program);
-    assertThat(start(3, program.witness()).status().witness()).isTrue();
+    assertThat(start(3, program.witness()).raftNode().status().witness()).isTrue();
     assertThat(one.machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(1);
     assertThat(two.machine(OldTally.class).apply(Old.INCREMENT)).isEqualTo(2);
   }

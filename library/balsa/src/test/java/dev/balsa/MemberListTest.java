@@ -46,7 +46,7 @@ class MemberListTest {
       MemberConfig cluster, long member) {
     return assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> start(cluster, member).close())
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.OTHER_MEMBERS));
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.MEMBERSHIP_MISMATCH));
   }
 
   private static void put(EmbeddedMember member, String key) {
@@ -135,7 +135,7 @@ class MemberListTest {
     try (EmbeddedMember one = start(told(1), 1)) {
       put(one, "a");
       try (EmbeddedMember two = start(told(1, 2).joining(), 2)) {
-        Await.result(one.changeMembers(now -> now.withVoter(2, addresses.get(1))));
+        one.addVoter(2, addresses.get(1));
         assertThat(get(two, "a")).isEqualTo("1");
       }
     }
@@ -157,7 +157,7 @@ class MemberListTest {
     start(told(2).joining(), 2).close();
     try (EmbeddedMember two = start(told(2), 2)) {
       assertThat(two.waitUntilReady(Duration.ofSeconds(2))).isFalse();
-      assertThat(two.status().members().configuration().isNone()).isTrue();
+      assertThat(two.raftNode().status().members().configuration().isNone()).isTrue();
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.MemberId;
@@ -82,7 +83,7 @@ class RejoiningTest {
     Await.until(
         "a successor replaces " + MemberId.text(former),
         () -> {
-          MembershipView members = other.status().members();
+          MembershipView members = other.raftNode().status().members();
           members.configuration().voters().stream()
               .filter(each -> MemberId.number(each) == number)
               .findFirst()
@@ -106,7 +107,7 @@ class RejoiningTest {
   private static void awaitMember3(EmbeddedMember one) {
     long successor = awaitSuccessor(one, 3, 3);
     assertThat(MemberId.number(successor)).isEqualTo(3);
-    assertThat(one.status().members().configuration().voters()).hasSize(3);
+    assertThat(one.raftNode().status().members().configuration().voters()).hasSize(3);
   }
 
   @Test
@@ -140,9 +141,12 @@ class RejoiningTest {
             "a transfer to member 3 finishes within the election timeout",
             () -> {
               ThreeMembers.handOver(one, two, again);
-              return Await.result(
-                      one.transferLeadership(3).exceptionally(ThreeMembers::ignoreTimeout))
-                  == 3;
+              try {
+                one.transferLeadership(3);
+                return true;
+              } catch (UnknownOutcomeException timedOut) {
+                return false;
+              }
             });
         Await.until("member 3 leads", again::isLeader);
         assertThat(again.leader()).contains(again.self());
@@ -330,7 +334,7 @@ class RejoiningTest {
         assertThat(MemberId.isSuccessor(knocking.identity().memberId())).isTrue();
       }
       for (EmbeddedMember each : List.of(one, two, three)) {
-        assertThat(each.status().members().configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(each.raftNode().status().members().configuration().voters()).containsExactly(1L, 2L, 3L);
       }
       one.map("m", String.class).put("a", "1");
     }
@@ -347,7 +351,7 @@ class RejoiningTest {
     Files.delete(data(1).resolve("identity.b"));
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> alone.start(1))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.DAMAGED));
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
     assertThat(Files.exists(data(1).resolve("lost-1"))).isFalse();
   }
 }

@@ -3,11 +3,11 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.MembershipTarget;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberNumbers;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class ThreeMembers implements AutoCloseable {
    */
   static long ignoreTimeout(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof UnknownOutcomeException) {
+    if (cause instanceof RequestException.Unknown) {
       return 0;
     }
     throw new CompletionException(cause);
@@ -84,7 +84,13 @@ final class ThreeMembers implements AutoCloseable {
         () -> {
           for (EmbeddedMember each : members) {
             if (each.isLeader()) {
-              return Await.result(each.changeMembers(change).handle(ThreeMembers::wasAccepted));
+              return Await.result(
+                  each.raftNode()
+                      .changeMembers(now -> {
+                        MemberNumbers numbers = new MemberNumbers(now);
+                        return numbers.withIds(change.apply(numbers.withNumbers()));
+                      })
+                      .handle(ThreeMembers::wasAccepted));
             }
           }
           return false;
@@ -93,7 +99,7 @@ final class ThreeMembers implements AutoCloseable {
 
   private static boolean wasAccepted(@Nullable Object result, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause != null && !(cause instanceof RejectedException)) {
+    if (cause != null && !(cause instanceof RequestException.NotDone)) {
       throw new CompletionException(cause);
     }
     return cause == null;

@@ -54,7 +54,7 @@ class TlsClusterTest {
         Clusters.of(1).name("another").directory(directory.resolve("1")).tls(files(ca, 1));
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> cluster.start(1))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CERTIFICATES_UNUSABLE))
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.INVALID_CERTIFICATES))
         .withMessageContaining("must be issued for balsa://another/member/1");
   }
 
@@ -63,7 +63,7 @@ class TlsClusterTest {
     MemberConfig open = Clusters.of(1).directory(directory.resolve("1")).listen("0.0.0.0:0");
     assertThatExceptionOfType(BalsaStartException.class)
         .isThrownBy(() -> open.start(1))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.INSECURE))
+        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.TLS_REQUIRED))
         .withMessageContaining("Member 1 cannot listen for peers on 0.0.0.0:0");
     assertThat(directory.resolve("1")).doesNotExist();
     try (EmbeddedMember one = open.unsafeWithoutTls().start(1)) {

@@ -38,8 +38,8 @@ class WitnessMemberTest {
       assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
       one.map("m", String.class).put("a", "1");
       assertThat(one.map("m", String.class).get("a")).contains("1");
-      assertThat(witness.status().witness()).isTrue();
-      assertThat(one.status().witness()).isFalse();
+      assertThat(witness.raftNode().status().witness()).isTrue();
+      assertThat(one.raftNode().status().witness()).isFalse();
     }
   }
 
@@ -55,7 +55,7 @@ class WitnessMemberTest {
         assertThat(two.map("m", String.class).get("a")).contains("1");
         two.map("m", String.class).put("a", "2");
       }
-      assertThat(witness.status().witness()).isTrue();
+      assertThat(witness.raftNode().status().witness()).isTrue();
     }
   }
 

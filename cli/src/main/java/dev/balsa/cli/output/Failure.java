@@ -128,7 +128,7 @@ public final class Failure extends RuntimeException {
         switch (rejected.kind()) {
           case ADDRESS_UNUSABLE -> Faq.ADDRESS_UNUSABLE;
           case DIRECTORY_UNUSABLE -> Faq.DIRECTORY;
-          case CERTIFICATES_UNUSABLE -> Faq.CERTIFICATES;
+          case INVALID_CERTIFICATES -> Faq.CERTIFICATES;
           default -> Faq.of(code);
         };
     return new Failure(code, faq, sentence(rejected), rejected);

@@ -106,7 +106,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
       return StoredMember.at(flags.dataDirectory());
     } catch (DataDirectoryException e) {
       BalsaStartException.Kind kind = MemberAssembly.kind(e);
-      if (kind == BalsaStartException.Kind.DAMAGED && flags.isOn(Flag.REJOIN)) {
+      if (kind == BalsaStartException.Kind.CORRUPT && flags.isOn(Flag.REJOIN)) {
         return null;
       }
       throw new BalsaStartException(kind, String.valueOf(e.getMessage()), e);

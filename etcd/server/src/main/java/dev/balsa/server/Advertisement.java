@@ -52,7 +52,7 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
       return peerUrls;
     }
     String address =
-        member.status().members().configuration().address(member.identity().memberId());
+        member.raftNode().status().members().configuration().address(member.identity().memberId());
     return List.of(
         (peers instanceof Security.Tls ? "https://" : "http://")
             + (address.isEmpty() ? member.self().address() : address));

@@ -151,7 +151,7 @@ public final class Server implements AutoCloseable {
   private BalsaStartException cannotListen(String users, InetSocketAddress address, Exception e) {
     MemberUrl url = new MemberUrl(false, address.getHostString(), address.getPort());
     return new BalsaStartException(
-        BalsaStartException.Kind.ADDRESS_BUSY,
+        BalsaStartException.Kind.ADDRESS_IN_USE,
         ("Member %d cannot listen for %s on %s: %s."
                 + " Choose another address, or stop the process that uses it.")
             .formatted(config.member(), users, url.address(), rootMessage(e)),
@@ -194,7 +194,7 @@ public final class Server implements AutoCloseable {
   }
 
   private boolean isRunning() {
-    return member.status().phase() == NodeStatus.Phase.RUNNING;
+    return member.raftNode().status().phase() == NodeStatus.Phase.RUNNING;
   }
 
   private boolean checkReady() throws InterruptedException, ExecutionException {
@@ -203,7 +203,7 @@ public final class Server implements AutoCloseable {
     if (advertisement != null) {
       advertisement.publish(member, config.cluster().network().security(), view);
     }
-    NodeStatus status = member.status();
+    NodeStatus status = member.raftNode().status();
     Configuration members = status.members().configuration();
     return (members.votes(status.member()) || members.learners().contains(status.member()))
         && member.identity().formedId() != 0;
@@ -233,8 +233,8 @@ public final class Server implements AutoCloseable {
    */
   private boolean canRejoin(BalsaStartException rejected) {
     MemberConfig.Part part = config.cluster().part();
-    return rejected.kind() == BalsaStartException.Kind.RETIRED
-        && (part.rejoins() || (part.joins() && member.status().lastIndex() == 0));
+    return rejected.kind() == BalsaStartException.Kind.FENCED
+        && (part.rejoins() || (part.joins() && member.raftNode().status().lastIndex() == 0));
   }
 
   private void exit(Lifecycle lifecycle) {

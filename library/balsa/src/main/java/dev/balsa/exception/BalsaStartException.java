@@ -1,58 +1,67 @@
 package dev.balsa.exception;
 
-import dev.balsa.Balsa;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member could not be started, or not go on for a reason that would stop its start as well. It
- * holds nothing any more: no file, no address, no thread.
+ * Thrown when a member cannot start. Also reports that a running member has stopped for a reason
+ * that would prevent it from starting. The message says what to do next.
  */
 public final class BalsaStartException extends BalsaException {
   private static final long serialVersionUID = 1;
 
-  /** The reason. */
+  /** The reason that a member cannot start. */
   public enum Kind {
-    /** Something listens on the member's address already. */
-    ADDRESS_BUSY,
-    /** The member's address cannot be listened on for another reason. */
+    /** Another socket is bound to the member's address. */
+    ADDRESS_IN_USE,
+    /** The member's address cannot be resolved or bound for another reason. */
     ADDRESS_UNUSABLE,
-    /** A living process uses the data directory. */
+    /** A running member has locked the data directory. */
     DIRECTORY_LOCKED,
     /** The data directory belongs to another cluster or another member. */
-    WRONG_IDENTITY,
+    IDENTITY_MISMATCH,
     /**
-     * The list names other members than the cluster has. It only gives addresses; {@link
-     * Balsa#changeMembers} changes the members.
+     * The member list does not match the cluster's membership. The list only provides addresses; it
+     * cannot add or remove members.
      */
-    OTHER_MEMBERS,
-    /** The data directory of a running member is not where it was any more. */
-    DIRECTORY_GONE,
-    /** The data directory is permanently fenced; see docs/server/identity.md. */
-    RETIRED,
-    /** The data in the directory are damaged. */
-    DAMAGED,
-    /** Another version of Balsa wrote the data directory. No file was changed. */
+    MEMBERSHIP_MISMATCH,
+    /** The data directory was deleted, renamed or unmounted while the member was running. */
+    DIRECTORY_MISSING,
+    /**
+     * The data directory may never be used again, because it lacks data that the member had
+     * acknowledged, or the member was replaced.
+     */
+    FENCED,
+    /** The data directory is corrupt. */
+    CORRUPT,
+    /** An incompatible version of Balsa wrote the data directory. No file was changed. */
     UNSUPPORTED_FORMAT,
-    /** The data directory cannot be made, read or written. */
+    /** The data directory cannot be created, read or written. */
     DIRECTORY_UNUSABLE,
-    /** Refuses to open a port to other machines without authentication. */
-    INSECURE,
-    /** The files of its certificates cannot be used. */
-    CERTIFICATES_UNUSABLE,
-    /** The thread that starts the member was interrupted. */
+    /** The member would accept unauthenticated connections from other hosts. */
+    TLS_REQUIRED,
+    /** The certificate, key or CA file is missing or invalid. */
+    INVALID_CERTIFICATES,
+    /** The starting thread was interrupted. Its interrupt status remains set. */
     INTERRUPTED,
-    /** The program runs without Netty, or with a version that does not fit. */
-    NETTY_UNUSABLE
+    /** Netty is missing from the class path, or its version is not supported. */
+    NETTY_INCOMPATIBLE
   }
 
   private final Kind kind;
 
+  /**
+   * Creates an exception.
+   *
+   * @param kind the reason
+   * @param message the detail message
+   * @param cause the cause, or null
+   */
   public BalsaStartException(Kind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /** The reason, for programs; the message has it for people, with the next step. */
+  /** {@return the reason that the member cannot start} */
   public Kind kind() {
     return kind;
   }

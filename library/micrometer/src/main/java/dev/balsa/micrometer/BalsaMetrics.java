@@ -67,7 +67,7 @@ public final class BalsaMetrics implements MeterBinder {
 
   private static double read(MemberGauge gauge, EmbeddedMember member) {
     return (double)
-        gauge.read(member.status(), member.store().view(), member.memberSettings().store());
+        gauge.read(member.raftNode().status(), member.store().view(), member.memberSettings().store());
   }
 
   private static String name(Enum<?> metric) {

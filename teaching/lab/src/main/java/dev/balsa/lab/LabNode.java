@@ -233,7 +233,7 @@ public final class LabNode implements Server.Lifecycle {
     return switch (rejected.kind()) {
       case DIRECTORY_LOCKED ->
           "Node " + node + " is already running" + runningPid() + ": " + message;
-      case ADDRESS_BUSY ->
+      case ADDRESS_IN_USE ->
           PortOwner.isFree(layout.peerPort(node))
               ? PortOwner.inUseMessage(layout.clientPort(node))
                   + " Stop that process or choose another --base-port."

@@ -34,7 +34,7 @@ public final class QuorumRecovery {
     } catch (UnsupportedFormatException e) {
       throw new BalsaStartException(Kind.UNSUPPORTED_FORMAT, String.valueOf(e.getMessage()), e);
     } catch (DamagedLogException e) {
-      throw new BalsaStartException(Kind.DAMAGED, e.getMessage() + " (in " + directory + ")", e);
+      throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + directory + ")", e);
     } catch (IOException e) {
       throw new BalsaStartException(
           Kind.DIRECTORY_UNUSABLE, "cannot read " + directory + ": " + e.getMessage(), e);

@@ -4,8 +4,8 @@ import dev.balsa.BalsaMember;
 import dev.balsa.DistributedMachine;
 import dev.balsa.Machine;
 import dev.balsa.Member;
+import dev.balsa.MemberStatus;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.MembershipTarget;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.BalsaInstance;
 import dev.balsa.internal.machine.MachineType;
@@ -20,7 +20,6 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
-import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An embedded member, with access to its components for the server and the test kit. */
@@ -45,6 +43,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private final RunningMember member;
   private final LeaderCallbacks leadership;
   private final LocalBackend backend;
+  private final MembershipChanges changes;
   private final RequestObservers observers;
   private final KnownCommands known;
   private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
@@ -64,6 +63,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     this.member = member;
     this.leadership = leadership.callbacks();
     this.backend = backend;
+    this.changes = new MembershipChanges(member.node(), member.threads());
     this.observers = observers;
     this.known = new KnownCommands(requests, member, this::members);
   }
@@ -88,7 +88,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
       throw unusable;
     }
     return new BalsaStartException(
-        BalsaStartException.Kind.NETTY_UNUSABLE,
+        BalsaStartException.Kind.NETTY_INCOMPATIBLE,
         "Member "
             + member
             + " cannot start: Netty is missing or incompatible ("
@@ -255,24 +255,23 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
-    return new MemberChange(
-            member.node(),
-            member.threads(),
-            now -> {
-              MemberNumbers numbers = new MemberNumbers(now);
-              MembershipTarget changed = change.apply(numbers.withNumbers());
-              changed.addresses().forEach(each -> Member.of(each.member(), each.address()));
-              return numbers.withIds(changed);
-            })
-        .request();
+  public void addVoter(long id, String address) {
+    changes.addVoter(Member.of(id, address));
   }
 
   @Override
-  public CompletableFuture<Long> transferLeadership(long to) {
-    Configuration now = member.node().status().members().configuration();
-    long id = now.isNone() ? to : new MemberNumbers(MembershipTarget.from(now)).id(to);
-    return member.threads().after(member.node().transferLeadership(id), MemberId::number);
+  public void addLearner(long id, String address) {
+    changes.addLearner(Member.of(id, address));
+  }
+
+  @Override
+  public void removeMember(long id) {
+    changes.remove(id);
+  }
+
+  @Override
+  public void transferLeadership(long id) {
+    changes.transferLeadership(id);
   }
 
   @Override
@@ -291,8 +290,8 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public NodeStatus status() {
-    return member.node().status();
+  public MemberStatus status() {
+    return MemberHealth.status(member, cluster.memberSettings());
   }
 
   /** The identity of this member, on disk and for its peers. */

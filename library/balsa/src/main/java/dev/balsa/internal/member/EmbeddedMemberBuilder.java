@@ -1,54 +1,247 @@
 package dev.balsa.internal.member;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
+import dev.balsa.Member;
 import dev.balsa.MemberBuilder;
+import dev.balsa.core.Check;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The service provider behind {@link Balsa#builder}. */
 public final class EmbeddedMemberBuilder implements MemberBuilder {
-  private List<String> addresses = List.of();
-  private final List<UnaryOperator<MemberConfig>> machines = new ArrayList<>();
+  /** An election timeout spans at least this many heartbeats. */
+  private static final int HEARTBEATS_MIN = 3;
+
+  private MemberConfig config;
+  private boolean hasMembers;
   private long id;
-  private @Nullable Path directory;
+  private int electionMillis;
+
+  /** The interval that was set explicitly, or 0. */
+  private int heartbeatMillis;
+
+  private @Nullable StatefulSet statefulSet;
+
+  /** Creates a builder with the default settings. */
+  public EmbeddedMemberBuilder() {
+    // A configuration needs a member. This one is replaced before it is used.
+    this(MemberConfig.at("localhost:1"));
+    hasMembers = false;
+  }
+
+  /** Creates a builder that starts from an existing configuration, as the test kit does. */
+  public EmbeddedMemberBuilder(MemberConfig base) {
+    config = base;
+    hasMembers = true;
+    electionMillis = base.memberSettings().consensus().electionTimeoutMillis();
+  }
 
   @Override
   public MemberBuilder members(String... addresses) {
-    this.addresses = List.of(addresses);
+    if (addresses.length == 0) {
+      throw new IllegalArgumentException("members() needs the address of at least one member");
+    }
+    List<Member> members = new ArrayList<>();
+    long next = 1;
+    for (String address : addresses) {
+      String[] parts = address.strip().split("=", 2);
+      if (parts.length == 2 && parts[0].matches("[0-9]{1,9}")) {
+        next = Long.parseLong(parts[0]);
+      } else if (parts.length == 2) {
+        throw new IllegalArgumentException(
+            "\"" + address + "\" is not a valid member; expected host:port or ID=host:port");
+      }
+      members.add(Member.of(next++, parts[parts.length - 1]));
+    }
+    config = config.members(members);
+    hasMembers = true;
     return this;
   }
 
   @Override
   public MemberBuilder id(long id) {
+    if (id < 1) {
+      throw new IllegalArgumentException("invalid member ID " + id + ": IDs start at 1");
+    }
     this.id = id;
     return this;
   }
 
   @Override
-  public MemberBuilder directory(Path directory) {
-    this.directory = directory;
+  public MemberBuilder statefulSet(String serviceDomain, int port, int initialMembers) {
+    statefulSet = new StatefulSet(serviceDomain, port, initialMembers);
     return this;
+  }
+
+  @Override
+  public MemberBuilder directory(Path directory) {
+    return set(config.directory(requireNonNull(directory, "directory")));
+  }
+
+  @Override
+  public MemberBuilder clusterName(String name) {
+    return set(config.name(name));
+  }
+
+  @Override
+  public MemberBuilder listen(String address) {
+    return set(config.listen(requireNonNull(address, "address")));
+  }
+
+  @Override
+  public MemberBuilder tls(Path certificate, Path key, Path trustedCa) {
+    return set(
+        config.tls(
+            new TlsFiles(
+                requireNonNull(certificate, "certificate"),
+                requireNonNull(key, "key"),
+                requireNonNull(trustedCa, "trustedCa"),
+                null,
+                false)));
+  }
+
+  @Override
+  public MemberBuilder insecurePlaintext() {
+    // A leftover development setting must not turn off TLS, whatever the order of the calls.
+    return config.network().security() instanceof Security.Tls
+        ? this
+        : set(config.unsafeWithoutTls());
+  }
+
+  @Override
+  public MemberBuilder electionTimeout(Duration timeout) {
+    electionMillis = millis("electionTimeout", timeout, 10, 60_000);
+    return this;
+  }
+
+  @Override
+  public MemberBuilder heartbeatInterval(Duration interval) {
+    heartbeatMillis = millis("heartbeatInterval", interval, 1, 60_000 / HEARTBEATS_MIN);
+    return this;
+  }
+
+  @Override
+  public MemberBuilder requestTimeout(Duration timeout) {
+    MemberSettings settings = config.memberSettings();
+    int millis = millis("requestTimeout", timeout, 10, 3_600_000);
+    int closeMillis = settings.node().timeouts().closeTimeoutMillis();
+    return set(config.settings(settings.with(settings.node().withTimeouts(millis, closeMillis))));
+  }
+
+  @Override
+  public MemberBuilder leaseTtl(Duration ttl) {
+    int seconds = millis("leaseTtl", ttl, 2_000, 600_000) / 1000;
+    if (ttl.getNano() != 0) {
+      throw new IllegalArgumentException(
+          "leaseTtl is " + ttl.toMillis() + " ms; it must be a whole number of seconds");
+    }
+    return set(config.settings(config.memberSettings().withLeaseSeconds(seconds)));
+  }
+
+  @Override
+  public MemberBuilder quotaBytes(long bytes) {
+    Check.range("quotaBytes", bytes, 1 << 10, Long.MAX_VALUE);
+    MemberSettings.checkQuota(bytes, Runtime.getRuntime().maxMemory());
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.with(settings.store().withStoreBytes(bytes))));
+  }
+
+  @Override
+  public MemberBuilder maxRequestBytes(int bytes) {
+    Check.range("maxRequestBytes", bytes, 1 << 10, 32 << 20);
+    return set(config.settings(config.memberSettings().withCommandBytes(bytes)));
+  }
+
+  @Override
+  public MemberBuilder join() {
+    return set(config.joining());
+  }
+
+  @Override
+  public MemberBuilder rejoin() {
+    return set(config.rejoining());
+  }
+
+  @Override
+  public MemberBuilder witness() {
+    return set(config.witness());
   }
 
   @Override
   public <C, R extends @Nullable Object, S> MemberBuilder machine(
       Supplier<? extends Machine<C, R, S>> factory) {
-    machines.add(config -> config.machine(factory));
-    return this;
+    return set(config.machine(factory));
   }
 
   @Override
   public BalsaMember start() {
-    MemberConfig config = MemberConfig.at(addresses.toArray(String[]::new));
-    for (UnaryOperator<MemberConfig> machine : machines) {
-      config = machine.apply(config);
+    if (config.directory() == null) {
+      throw new IllegalStateException("no data directory is set; call directory(path)");
     }
-    return (directory == null ? config : config.directory(directory)).start(id);
+    if (statefulSet != null) {
+      if (hasMembers || id != 0) {
+        throw new IllegalStateException(
+            "statefulSet() derives the members and the ID; do not also call members() or id()");
+      }
+      return statefulSet.start(config(), StatefulSet.hostName());
+    }
+    if (!hasMembers) {
+      throw new IllegalStateException("no members are set; call members() or statefulSet()");
+    }
+    List<Long> ids = config.members().stream().map(Member::id).toList();
+    long self = id == 0 && ids.size() == 1 ? ids.getFirst() : id;
+    if (!ids.contains(self)) {
+      throw new IllegalStateException(
+          (id == 0 ? "no member ID is set" : "the cluster has no member " + id)
+              + "; call id() with one of "
+              + ids);
+    }
+    return config().start(self);
+  }
+
+  /**
+   * Returns the configuration that {@link #start} would use.
+   *
+   * @throws IllegalStateException if the heartbeat interval is too long for the election timeout
+   */
+  public MemberConfig config() {
+    MemberSettings settings = config.memberSettings();
+    int heartbeatMax = electionMillis / HEARTBEATS_MIN;
+    if (heartbeatMillis > heartbeatMax) {
+      throw new IllegalStateException(
+          "heartbeatInterval is %d ms; it must be at most a third of electionTimeout (%d ms)"
+              .formatted(heartbeatMillis, electionMillis));
+    }
+    int heartbeat =
+        heartbeatMillis == 0
+            ? Math.min(settings.consensus().heartbeatMillis(), heartbeatMax)
+            : heartbeatMillis;
+    return config.settings(
+        settings.with(settings.consensus().withTimes(electionMillis, heartbeat)));
+  }
+
+  private MemberBuilder set(MemberConfig changed) {
+    config = changed;
+    return this;
+  }
+
+  private static int millis(String option, Duration value, int min, int max) {
+    long millis = TimeUnit.MILLISECONDS.convert(requireNonNull(value, option));
+    if (millis < min || millis > max) {
+      throw new IllegalArgumentException(
+          "%s is %d ms; it must be from %d to %d ms".formatted(option, millis, min, max));
+    }
+    return (int) millis;
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.internal.member;
 
-import dev.balsa.HostPort;
 import dev.balsa.Member;
 import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
@@ -19,6 +18,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.InsecureListenException;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.PeerStore;
@@ -71,7 +71,7 @@ public record MemberAssembly(
     try {
       cluster.network().security().check(bind, "peers");
     } catch (InsecureListenException e) {
-      throw new BalsaStartException(Kind.INSECURE, "Member " + member + " " + e.getMessage(), e);
+      throw new BalsaStartException(Kind.TLS_REQUIRED, "Member " + member + " " + e.getMessage(), e);
     }
     try (Rollback rollback = new Rollback()) {
       OpenedDirectory opened = OpenedDirectory.of(cluster, member);
@@ -117,10 +117,10 @@ public record MemberAssembly(
       String what = String.valueOf(e.getMessage());
       if (e.getCause() instanceof CertificateFilesException) {
         throw new BalsaStartException(
-            Kind.CERTIFICATES_UNUSABLE, "Member " + member + " cannot start: " + what, e);
+            Kind.INVALID_CERTIFICATES, "Member " + member + " cannot start: " + what, e);
       }
       Kind kind =
-          e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_BUSY : Kind.ADDRESS_UNUSABLE;
+          e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_IN_USE : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
     }
   }
@@ -143,7 +143,7 @@ public record MemberAssembly(
         peerStore
             .fenced()
             .thenAccept(cause -> {
-              Kind kind = cause.isDirectoryGone() ? Kind.DIRECTORY_GONE : Kind.RETIRED;
+              Kind kind = cause.isDirectoryGone() ? Kind.DIRECTORY_MISSING : Kind.FENCED;
               fenced.completeExceptionally(
                   new BalsaStartException(kind, String.valueOf(cause.getMessage()), null));
             });
@@ -204,13 +204,13 @@ public record MemberAssembly(
   public static Kind kind(DataDirectoryException e) {
     return switch (e.problem()) {
       case Problem.Locked locked -> Kind.DIRECTORY_LOCKED;
-      case Problem.WrongCluster wrong -> Kind.WRONG_IDENTITY;
-      case Problem.WrongMember wrong -> Kind.WRONG_IDENTITY;
-      case Problem.Fenced fenced -> Kind.RETIRED;
-      case Problem.Damaged damaged -> Kind.DAMAGED;
-      case Problem.IdentityMissing missing -> Kind.DAMAGED;
+      case Problem.WrongCluster wrong -> Kind.IDENTITY_MISMATCH;
+      case Problem.WrongMember wrong -> Kind.IDENTITY_MISMATCH;
+      case Problem.Fenced fenced -> Kind.FENCED;
+      case Problem.Damaged damaged -> Kind.CORRUPT;
+      case Problem.IdentityMissing missing -> Kind.CORRUPT;
       case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
-      case Problem.LogMissing missing -> Kind.DAMAGED;
+      case Problem.LogMissing missing -> Kind.CORRUPT;
       case Problem.Unfinished unfinished -> Kind.DIRECTORY_UNUSABLE;
       case Problem.Empty empty -> Kind.DIRECTORY_UNUSABLE;
       case Problem.NotWritable unusable -> Kind.DIRECTORY_UNUSABLE;
@@ -228,7 +228,7 @@ public record MemberAssembly(
             "cannot read the log in " + path + ": " + format.getMessage(),
             e);
       }
-      throw new BalsaStartException(Kind.DAMAGED, e.getMessage() + " (in " + path + ")", e);
+      throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + path + ")", e);
     } catch (IOException e) {
       throw new BalsaStartException(
           Kind.DIRECTORY_UNUSABLE, "cannot open the log in " + path + ": " + e.getMessage(), e);
@@ -245,7 +245,10 @@ public record MemberAssembly(
   private static NetSettings netSettings(
       MemberConfig cluster, Identity identity, InetSocketAddress bind) {
     Map<Long, InetSocketAddress> peers = new TreeMap<>();
-    cluster.members().forEach(member -> peers.put(member.id(), member.socketAddress()));
+    for (Member member : cluster.members()) {
+      // The transport resolves the name each time it connects.
+      peers.put(member.id(), InetSocketAddress.createUnresolved(member.host(), member.port()));
+    }
     return NetSettings.of(identity, bind, peers, cluster.network().security(), cluster.name())
         .withLimits(cluster.memberSettings().net());
   }

@@ -1,7 +1,6 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.Balsa;
-import dev.balsa.HostPort;
 import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.codec.Codec;
@@ -11,6 +10,7 @@ import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.net.HostPort;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
@@ -163,6 +163,11 @@ public record MemberConfig(
         Part.DEFAULT);
   }
 
+  /** Returns a copy with the given members. */
+  public MemberConfig members(List<Member> newMembers) {
+    return new MemberConfig(name, newMembers, directory, memberSettings, observers, network, part);
+  }
+
   /** The cluster with another name. */
   public MemberConfig name(String newName) {
     return new MemberConfig(newName, members, directory, memberSettings, observers, network, part);
@@ -225,11 +230,11 @@ public record MemberConfig(
 
   /**
    * The cluster as a new member sees that is yet to be added: it takes part in nothing until a
-   * change of the members names it, see {@link Balsa#changeMembers}. The members are the present
+   * change of the members names it, see {@link dev.balsa.BalsaMember#addVoter}. The members are the present
    * ones and this one. To say so again when it is started a second time does no harm.
    *
    * <p>If the others remember an earlier data directory with this number, the member stops with
-   * {@link BalsaStartException.Kind#RETIRED}. Start it again: it then joins as the replacement of
+   * {@link BalsaStartException.Kind#FENCED}. Start it again: it then joins as the replacement of
    * that directory, as with {@link #rejoining}.
    */
   public MemberConfig joining() {
@@ -309,7 +314,7 @@ public record MemberConfig(
    * Starts one of the members in this process. It takes part from now on, whether others are there
    * yet or not.
    *
-   * @param member its id; the position in the list that was given to {@link Balsa#cluster}, from 1
+   * @param member its id; the position in the list that was given to {@link #at}, from 1
    * @throws IllegalArgumentException if the cluster has no such member or no directory was named;
    *     nothing was touched
    * @throws BalsaStartException if it cannot start

@@ -29,7 +29,7 @@ public final class MemberList {
   /**
    * Lets the list pass, and remembers it.
    *
-   * @throws BalsaStartException of kind OTHER_MEMBERS
+   * @throws BalsaStartException of kind MEMBERSHIP_MISMATCH
    */
   public static void check(OpenedDirectory opened, MemberConfig cluster, long member) {
     List<Long> listed = cluster.members().stream().map(Member::id).toList();
@@ -50,7 +50,7 @@ public final class MemberList {
     missing.removeAll(listed);
     if (!asBefore && !known.isEmpty() && (!added.isEmpty() || (!changed && !missing.isEmpty()))) {
       throw new BalsaStartException(
-          Kind.OTHER_MEMBERS, text(cluster, member, listed, configurations, added, missing), null);
+          Kind.MEMBERSHIP_MISMATCH, text(cluster, member, listed, configurations, added, missing), null);
     }
     try {
       opened.directory().startedWith(list);
@@ -86,7 +86,7 @@ public final class MemberList {
         + ". The member list only provides addresses. Start it with the cluster's "
         + "current members, then change the membership with "
         + String.join(", ", commands)
-        + " (in an application: changeMembers). If the cluster is new and has no data, "
+        + " (in an application: addVoter or removeMember). If the cluster is new and has no data, "
         + "clear the data directories of all members and restart them.";
   }
 }

@@ -114,7 +114,7 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
    */
   private static boolean reusesNumber(
       MemberConfig cluster, Path path, BalsaStartException failure) {
-    if (!cluster.part().joins() || failure.kind() != Kind.RETIRED) {
+    if (!cluster.part().joins() || failure.kind() != Kind.FENCED) {
       return false;
     }
     try {
@@ -127,6 +127,6 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
 
   /** Returns whether the failure indicates data loss, as opposed to a directory that is in use. */
   private static boolean isDataLoss(BalsaStartException failure) {
-    return failure.kind() == Kind.DAMAGED || failure.kind() == Kind.RETIRED;
+    return failure.kind() == Kind.CORRUPT || failure.kind() == Kind.FENCED;
   }
 }

@@ -58,7 +58,7 @@ class RestoredClusterTest {
       two.map("m", String.class).put("k", "first");
       assertThat(three.map("m", String.class).get("k")).isEqualTo("first");
       id = three.identity().bootstrapId();
-      term = three.status().term();
+      term = three.raftNode().status().term();
       revision = three.store().revision();
     }
     try (EmbeddedMember one = second1.start(1);
@@ -68,7 +68,7 @@ class RestoredClusterTest {
       assertThat(one.identity().bootstrapId())
           .isEqualTo(two.identity().bootstrapId())
           .isNotEqualTo(id);
-      assertThat(one.status().term()).isGreaterThan(term);
+      assertThat(one.raftNode().status().term()).isGreaterThan(term);
       assertThat(one.store().view().compactRevision()).isGreaterThan(revision);
 
       CompletableFuture<NetEvent> outcome = new CompletableFuture<>();

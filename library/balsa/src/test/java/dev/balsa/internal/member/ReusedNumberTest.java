@@ -24,7 +24,7 @@ class ReusedNumberTest {
   private EmbeddedMember startFirst() {
     EmbeddedMember one = cluster(1, "1").start(1);
     one.map("m", String.class).put("k", "v");
-    assertThat(one.status().role()).isEqualTo(RoleName.LEADER);
+    assertThat(one.raftNode().status().role()).isEqualTo(RoleName.LEADER);
     return one;
   }
 
@@ -42,11 +42,11 @@ class ReusedNumberTest {
   void removedMemberRejoinsWithSameNumberAndEmptyDirectory() throws Exception {
     try (EmbeddedMember one = startFirst()) {
       try (EmbeddedMember two = startSecond("old")) {
-        Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
+        one.addLearner(2, addresses.get(1));
         assertThat(two.map("m", String.class).get("k")).isEqualTo("v");
-        Await.result(one.changeMembers(now -> now.without(2)));
+        one.removeMember(2);
       }
-      Await.result(one.changeMembers(now -> now.withLearner(2, addresses.get(1))));
+      one.addLearner(2, addresses.get(1));
       try (EmbeddedMember empty = startSecond("new")) {
         assertThatThrownBy(() -> Await.result(empty.terminated()))
             .hasMessageContaining("this member ID was previously used with another data directory");

@@ -123,13 +123,13 @@ class QueueTest {
     DistributedQueue<String> queue = member.queue("q", String.class);
     var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
     cluster.advance(ofSeconds(1));
-    long before = member.status().appliedIndex();
+    long before = member.raftNode().status().appliedIndex();
     for (int i = 0; i < 20; i++) {
       queue.put("" + i);
       cluster.advance(ofMillis(50));
     }
     assertThat(takers.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
-    assertThat(member.status().appliedIndex() - before).isLessThan(45);
+    assertThat(member.raftNode().status().appliedIndex() - before).isLessThan(45);
   }
 
   @Test

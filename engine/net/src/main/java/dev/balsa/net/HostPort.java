@@ -1,9 +1,10 @@
-package dev.balsa;
+package dev.balsa.net;
 
-/** Reads addresses as people write them: {@code host:port} or {@code [IPv6 address]:port}. */
+/** Parses addresses of the form {@code host:port} or {@code [IPv6 address]:port}. */
 public final class HostPort {
   private HostPort() {}
 
+  /** Returns the host of an address, without brackets. */
   public static String host(String address) {
     String host = address.substring(0, colon(address));
     if (host.startsWith("[") && host.endsWith("]")) {
@@ -15,6 +16,7 @@ public final class HostPort {
     return host;
   }
 
+  /** Returns the port of an address. Its range is not checked. */
   public static int port(String address) {
     try {
       return Integer.parseInt(address.substring(colon(address) + 1));
