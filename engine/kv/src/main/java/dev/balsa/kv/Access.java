@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.auth.Role;
 import dev.balsa.kv.auth.User;
+import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
@@ -16,8 +17,10 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,6 +76,14 @@ public record Access(StoreView view, Caller caller) {
         txn.compare().forEach(compare -> checkRead(compare.key(), compare.rangeEnd()));
         txn.success().forEach(op -> check(op, leases));
         txn.failure().forEach(op -> check(op, leases));
+      }
+      case AddRequest add -> checkWrite(add.key(), Bytes.EMPTY, true);
+      case PutSequentialRequest put ->
+          checkRange(Permission.Type.WRITE, PutSequentialRequest.numbered(put.prefix()));
+      case TakeRequest take -> {
+        checkWrite(take.prefix(), KeyRange.prefixEnd(take.prefix()), true);
+        checkWrite(take.markerPrefix(), KeyRange.prefixEnd(take.markerPrefix()), true);
+        leases.add(take.lease());
       }
       case LeaseGrantRequest grant -> {}
       case LeaseRevokeRequest revoke -> leases.add(revoke.id());

@@ -11,6 +11,7 @@ import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
@@ -111,6 +112,11 @@ final class SimulatedMember implements RunningMember {
   @Override
   public CombinedMachine machines() {
     return machines;
+  }
+
+  @Override
+  public Sessions sessions() {
+    return process.sessions();
   }
 
   @Override

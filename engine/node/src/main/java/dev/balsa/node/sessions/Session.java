@@ -80,7 +80,7 @@ final class Session {
     return results.isEmpty() ? acknowledgedBelow : results.lastKey() + 1;
   }
 
-  /** Returns the stored results by command number, which has no gaps. */
+  /** Returns the values of {@link #result} by command number, which has no gaps. */
   SortedMap<Long, Bytes> results() {
     return results;
   }
@@ -106,22 +106,31 @@ final class Session {
     }
     acknowledgedBelow = below;
     SortedMap<Long, Bytes> over = results.headMap(below);
-    over.forEach((number, result) -> {
+    over.forEach((number, repeated) -> {
+      Bytes result = unwrapped(repeated);
       resultBytes -= bytes(result);
       resultHash -= hash(number, result);
     });
     over.clear();
   }
 
-  /** Returns the stored result of a command, or null. */
+  /**
+   * Returns the encoded {@link SessionResult} for a duplicate of a command, or null. All duplicates
+   * share it, so a flood of them cannot multiply a large result.
+   */
   @Nullable Bytes result(long number) {
     return results.get(number);
   }
 
   void keep(long number, Bytes result) {
-    results.put(number, result);
+    results.put(number, new SessionResult.Done(result, true).encode());
     resultBytes += bytes(result);
     resultHash += hash(number, result);
+  }
+
+  /** Returns the state machine's result within a value of {@link #result}. */
+  static Bytes unwrapped(Bytes repeated) {
+    return ((SessionResult.Done) SessionResult.decode(repeated)).result();
   }
 
   private static long bytes(Bytes result) {

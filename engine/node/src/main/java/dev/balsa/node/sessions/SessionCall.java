@@ -93,7 +93,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
         rejected = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
       }
       case OUT_OF_ORDER -> rejected = outOfOrder();
-      case TOO_MANY_RESULTS, TOO_MANY_BYTES -> rejected = full(reason);
+      case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> rejected = full(reason);
     }
   }
 

@@ -8,7 +8,8 @@ import dev.balsa.core.Bytes;
  * A log entry of a cluster that uses {@link Sessions} (dissertation §6.3).
  *
  * <p>Times in commands are relative to the session: milliseconds on a monotonic clock since the
- * client learned that the session was open.
+ * client learned that the session was open. The commands of a {@linkplain #isRemote remote} session
+ * are built by the member that receives them, and carry its estimate of the log time instead.
  */
 public sealed interface SessionCommand {
   /*
@@ -24,12 +25,22 @@ public sealed interface SessionCommand {
   /** The maximum number of bytes that a session command adds to the application's command. */
   int OVERHEAD_BYTES = 5 + 4 * ByteWriter.VARINT_BYTES_MAX;
 
+  /** The lowest ID of a remote session. No log index reaches it. */
+  long REMOTE_MIN = 1L << 62;
+
   /**
-   * Opens a session, whose ID is the index of this entry.
+   * Opens a session.
    *
    * @param limits the limits of the session
+   * @param session the ID of a remote session, or 0 for a session whose ID is this entry's index
+   * @param timeMillis the log time claimed for a remote session, or 0
    */
-  record Open(SessionLimits limits) implements SessionCommand {}
+  record Open(SessionLimits limits, long session, long timeMillis) implements SessionCommand {
+    /** Creates a command that opens a session whose ID is the index of its entry. */
+    public Open(SessionLimits limits) {
+      this(limits, 0, 0);
+    }
+  }
 
   /** Closes a session and deletes its results. */
   record Close(long session) implements SessionCommand {}
@@ -63,13 +74,24 @@ public sealed interface SessionCommand {
    */
   record Plain(Bytes command) implements SessionCommand {}
 
+  /**
+   * Returns whether a session belongs to a client outside the cluster. Such sessions have their own
+   * table, limits and log time, so they cannot affect those of the members.
+   */
+  static boolean isRemote(long session) {
+    return session >= REMOTE_MIN;
+  }
+
   /** Encodes the command as a proposal. */
   default Bytes encode() {
     return switch (this) {
       case Open open -> {
         SessionLimits limits = open.limits();
-        yield start(1, OVERHEAD_BYTES)
-            .varint(limits.sessionsMax())
+        ByteWriter out =
+            open.session() == 0
+                ? start(1, OVERHEAD_BYTES)
+                : start(7, OVERHEAD_BYTES).varint(open.session()).varint(open.timeMillis());
+        yield out.varint(limits.sessionsMax())
             .varint(limits.resultsMax())
             .varint(limits.resultBytesMax())
             .varint(limits.bytesMax())
@@ -111,17 +133,7 @@ public sealed interface SessionCommand {
     in.bytes("its mark", MARK.length());
     int kind = in.octet("its kind");
     return switch (kind) {
-      case 1 -> {
-        SessionLimits limits =
-            new SessionLimits(
-                intValue(in, "sessionsMax"),
-                intValue(in, "resultsMax"),
-                intValue(in, "resultBytesMax"),
-                in.varint("bytesMax"),
-                intValue(in, "timeoutMillis"));
-        in.end();
-        yield new Open(limits);
-      }
+      case 1 -> new Open(limits(in));
       case 2 -> {
         Close close = new Close(in.varint("its session"));
         in.end();
@@ -146,8 +158,28 @@ public sealed interface SessionCommand {
               in.varint("answeredBelow"),
               in.varint("elapsedMillis"),
               in.rest());
+      case 7 -> {
+        long session = in.varint("its session");
+        long timeMillis = in.varint("timeMillis");
+        if (!isRemote(session)) {
+          throw in.malformed("opens a remote session with the ID " + session);
+        }
+        yield new Open(limits(in), session, timeMillis);
+      }
       default -> throw in.malformed("has unknown kind " + kind);
     };
+  }
+
+  private static SessionLimits limits(ByteReader in) {
+    SessionLimits limits =
+        new SessionLimits(
+            intValue(in, "sessionsMax"),
+            intValue(in, "resultsMax"),
+            intValue(in, "resultBytesMax"),
+            in.varint("bytesMax"),
+            intValue(in, "timeoutMillis"));
+    in.end();
+    return limits;
   }
 
   private static int intValue(ByteReader in, String name) {

@@ -42,7 +42,9 @@ public sealed interface SessionResult {
     /** The results of this session, or of all sessions, exceed the size limit. */
     TOO_MANY_BYTES(4),
     /** An earlier command of the session has not been applied yet. */
-    OUT_OF_ORDER(5);
+    OUT_OF_ORDER(5),
+    /** A remote session was not opened, because its table is full. */
+    TOO_MANY_SESSIONS(6);
 
     private final int number;
 

@@ -27,10 +27,12 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
    * each session: ID, five limits, log times of the opening and the last use, index of the last
    * use, first unacknowledged number, result count. For each result: number, length, bytes.
    * Finally, the hash of the table, which the reader recomputes to detect omitted fields, and the
-   * CRC32C of everything before it.
+   * CRC32C of everything before it. Once a remote session has been opened, all this is preceded
+   * by "rclients" and the table of remote sessions in the same format.
    */
 
   static final Bytes MARK = Bytes.utf8("sessions");
+  static final Bytes REMOTE_MARK = Bytes.utf8("rclients");
   private static final long FORMAT = 2;
   private static final int RESULT_BYTES_MAX = 1 << 30;
 
@@ -63,9 +65,24 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     out.writeLong(session.acknowledgedBelow());
     out.writeLong(session.results().size());
     for (Map.Entry<Long, Bytes> result : session.results().entrySet()) {
+      Bytes value = Session.unwrapped(result.getValue());
       out.writeLong(result.getKey());
-      out.writeLong(result.getValue().length());
-      out.write(result.getValue().toArray());
+      out.writeLong(value.length());
+      out.write(value.toArray());
+    }
+  }
+
+  /** Reads the data after {@link #REMOTE_MARK}, and the {@link #MARK} of the next table. */
+  static SessionTable readRemote(InputStream from) throws IOException {
+    skipMark(from);
+    SessionTable table = read(from);
+    skipMark(from);
+    return table;
+  }
+
+  private static void skipMark(InputStream from) throws IOException {
+    if (!Bytes.wrap(from.readNBytes(MARK.length())).equals(MARK)) {
+      throw malformed("lacks a table");
     }
   }
 

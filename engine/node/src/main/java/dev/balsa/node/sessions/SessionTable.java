@@ -60,6 +60,16 @@ final class SessionTable {
     return sessions.size();
   }
 
+  /** Returns the size of all stored results, as counted for {@link SessionLimits#bytesMax()}. */
+  long resultBytes() {
+    return resultBytes;
+  }
+
+  /** Returns whether the table is in its initial state. */
+  boolean isInitial() {
+    return sessions.isEmpty() && nowMillis == 0;
+  }
+
   /** Returns a hash that depends only on the table's content. */
   long hash() {
     return Session.mixed(hash ^ Session.mixed(nowMillis));
@@ -72,6 +82,26 @@ final class SessionTable {
       remove(sessions.values().iterator().next());
     }
     add(new Session(id, limits, nowMillis, generation));
+  }
+
+  /**
+   * Advances log time and opens a remote session, unless the table is full. Evicting would let any
+   * client end the sessions of others. The session counts as opened at log time 0, because its
+   * commands carry the log time itself.
+   *
+   * @return whether the session was opened
+   */
+  boolean openRemote(long index, SessionCommand.Open command) {
+    advance(command.timeMillis(), command.limits());
+    expire();
+    if (sessions.size() >= command.limits().sessionsMax()
+        || sessions.containsKey(command.session())) {
+      return false;
+    }
+    Session session = new Session(command.session(), command.limits(), 0, generation);
+    session.used(index, nowMillis);
+    add(session);
+    return true;
   }
 
   /** Closes a session. Returns whether it was open. */
@@ -98,13 +128,16 @@ final class SessionTable {
     Session session = old.generation() == generation ? old : new Session(old, generation);
     long claimedMillis =
         session.openedMillis() + Math.min(elapsedMillis, Long.MAX_VALUE - session.openedMillis());
-    nowMillis =
-        Math.max(nowMillis, Math.min(claimedMillis, nowMillis + session.limits().stepMillis()));
+    advance(claimedMillis, session.limits());
     session.used(index, nowMillis);
     session.forget(answeredBelow);
     add(session);
     expire();
     return session;
+  }
+
+  private void advance(long claimedMillis, SessionLimits limits) {
+    nowMillis = Math.max(nowMillis, Math.min(claimedMillis, nowMillis + limits.stepMillis()));
   }
 
   private void expire() {

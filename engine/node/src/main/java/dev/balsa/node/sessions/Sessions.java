@@ -29,8 +29,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the applier's thread, like any {@link StateMachine}.
  */
 public final class Sessions implements StateMachine {
+  /**
+   * The state of the {@linkplain SessionCommand#isRemote remote} sessions.
+   *
+   * @param timeMillis their log time
+   * @param sessions the number of open sessions
+   * @param resultBytes the size of their stored results
+   */
+  public record RemoteStatus(long timeMillis, int sessions, long resultBytes) {}
+
   private final StateMachine machine;
   private SessionTable table = new SessionTable();
+  private SessionTable remote = new SessionTable();
+  private volatile RemoteStatus remoteStatus = new RemoteStatus(0, 0, 0);
 
   /** Wraps a state machine. No sessions are open initially. */
   public Sessions(StateMachine machine) {
@@ -46,26 +57,47 @@ public final class Sessions implements StateMachine {
    */
   @Override
   public Bytes apply(Entry entry) {
-    return switch (SessionCommand.decode(entry.payload())) {
-      case SessionCommand.Plain plain -> applied(entry, plain.command());
-      case SessionCommand.Open open -> {
-        table.open(entry.index(), open.limits());
-        yield new Opened(entry.index()).encode();
-      }
-      case SessionCommand.Close close ->
-          (table.close(close.session())
-                  ? new Done(Bytes.EMPTY, false)
-                  : new Rejected(Reason.EXPIRED))
-              .encode();
-      case SessionCommand.KeepAlive alive -> {
-        Session session =
-            table.use(
-                entry.index(), alive.session(), alive.acknowledgedBelow(), alive.elapsedMillis());
-        yield (session == null ? new Rejected(Reason.EXPIRED) : new Done(Bytes.EMPTY, false))
-            .encode();
-      }
-      case SessionCommand.Numbered numbered -> once(entry, numbered).encode();
-    };
+    Bytes result =
+        switch (SessionCommand.decode(entry.payload())) {
+          case SessionCommand.Plain plain -> applied(entry, plain.command());
+          case SessionCommand.Open open -> open(entry, open).encode();
+          case SessionCommand.Close close -> ifOpen(tableOf(close.session()).close(close.session()));
+          case SessionCommand.KeepAlive(long session, long below, long elapsedMillis) ->
+              ifOpen(tableOf(session).use(entry.index(), session, below, elapsedMillis) != null);
+          case SessionCommand.Numbered numbered -> once(entry, numbered);
+        };
+    publishRemoteStatus();
+    return result;
+  }
+
+  private SessionTable tableOf(long session) {
+    return SessionCommand.isRemote(session) ? remote : table;
+  }
+
+  private SessionResult open(Entry entry, SessionCommand.Open command) {
+    if (command.session() == 0) {
+      table.open(entry.index(), command.limits());
+      return new Opened(entry.index());
+    }
+    return remote.openRemote(entry.index(), command)
+        ? new Opened(command.session())
+        : new Rejected(Reason.TOO_MANY_SESSIONS);
+  }
+
+  private static Bytes ifOpen(boolean open) {
+    return (open ? new Done(Bytes.EMPTY, false) : new Rejected(Reason.EXPIRED)).encode();
+  }
+
+  private void publishRemoteStatus() {
+    RemoteStatus now = new RemoteStatus(remote.nowMillis(), remote.size(), remote.resultBytes());
+    if (!now.equals(remoteStatus)) {
+      remoteStatus = now;
+    }
+  }
+
+  /** Returns the state of the remote sessions. May be called from any thread. */
+  public RemoteStatus remoteStatus() {
+    return remoteStatus;
   }
 
   @Override
@@ -81,30 +113,31 @@ public final class Sessions implements StateMachine {
     }
   }
 
-  private SessionResult once(Entry entry, SessionCommand.Numbered command) {
+  private Bytes once(Entry entry, SessionCommand.Numbered command) {
+    SessionTable sessions = tableOf(command.session());
     Session session =
-        table.use(
+        sessions.use(
             entry.index(), command.session(), command.acknowledgedBelow(), command.elapsedMillis());
     if (session == null) {
-      return new Rejected(Reason.EXPIRED);
+      return new Rejected(Reason.EXPIRED).encode();
     }
     if (command.number() < session.acknowledgedBelow()) {
-      return new Rejected(Reason.ANSWERED);
+      return new Rejected(Reason.ANSWERED).encode();
     }
     Bytes before = session.result(command.number());
     if (before != null) {
-      return new Done(before, true);
+      return before;
     }
     if (command.number() > session.next()) {
-      return new Rejected(Reason.OUT_OF_ORDER);
+      return new Rejected(Reason.OUT_OF_ORDER).encode();
     }
-    Reason full = table.full(session);
+    Reason full = sessions.full(session);
     if (full != null) {
-      return new Rejected(full);
+      return new Rejected(full).encode();
     }
     Bytes result = applied(entry, command.command());
-    table.keep(session, command.number(), result);
-    return new Done(result, false);
+    sessions.keep(session, command.number(), result);
+    return new Done(result, false).encode();
   }
 
   private Bytes applied(Entry entry, Bytes command) {
@@ -114,7 +147,7 @@ public final class Sessions implements StateMachine {
 
   /** Returns a hash of all sessions and the log time, which depends only on their content. */
   public long stateHash() {
-    return table.hash();
+    return table.hash() + (remote.isInitial() ? 0 : Session.mixed(remote.hash()));
   }
 
   /** Returns the log time in milliseconds. */
@@ -140,7 +173,14 @@ public final class Sessions implements StateMachine {
     long hash = table.hash();
     long nowMillis = table.nowMillis();
     List<Session> sessions = table.freeze();
+    long remoteHash = remote.hash();
+    SessionSnapshot remoteSessions =
+        remote.isInitial() ? null : new SessionSnapshot(remote.nowMillis(), remote.freeze());
     return out -> {
+      if (remoteSessions != null) {
+        out.write(SessionSnapshot.REMOTE_MARK.toArray());
+        remoteSessions.write(out, remoteHash);
+      }
       new SessionSnapshot(nowMillis, sessions).write(out, hash);
       state.writeTo(out);
     };
@@ -158,13 +198,15 @@ public final class Sessions implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     byte[] head = snapshot.readNBytes(SessionSnapshot.MARK.length());
-    if (!Bytes.wrap(head).equals(SessionSnapshot.MARK)) {
-      machine.restore(new SequenceInputStream(new ByteArrayInputStream(head), snapshot));
-      table = new SessionTable();
-      return;
-    }
-    SessionTable restored = SessionSnapshot.read(snapshot);
-    machine.restore(snapshot);
+    boolean hasRemote = Bytes.wrap(head).equals(SessionSnapshot.REMOTE_MARK);
+    boolean wrapped = hasRemote || Bytes.wrap(head).equals(SessionSnapshot.MARK);
+    SessionTable restoredRemote =
+        hasRemote ? SessionSnapshot.readRemote(snapshot) : new SessionTable();
+    SessionTable restored = wrapped ? SessionSnapshot.read(snapshot) : new SessionTable();
+    machine.restore(
+        wrapped ? snapshot : new SequenceInputStream(new ByteArrayInputStream(head), snapshot));
     table = restored;
+    remote = restoredRemote;
+    publishRemoteStatus();
   }
 }

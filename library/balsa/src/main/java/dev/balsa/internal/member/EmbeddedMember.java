@@ -23,6 +23,7 @@ import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.List;
@@ -310,6 +311,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   /** The state of this member, for reading. */
   public Store store() {
     return member.store();
+  }
+
+  /** Returns the session tables, for reading. */
+  public Sessions sessions() {
+    return member.sessions();
   }
 
   @Override

@@ -51,6 +51,7 @@ public record MemberAssembly(
     TcpTransport transport,
     Store store,
     CombinedMachine machines,
+    Sessions sessions,
     RaftNode node,
     PeerStore peerStore)
     implements RunningMember {
@@ -103,16 +104,17 @@ public record MemberAssembly(
               MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
               cluster.memberSettings().store());
       CombinedMachine machines = new CombinedMachine(store, cluster.part().machines());
+      Sessions sessions = new Sessions(machines);
       RaftNode node =
           RaftNode.start(
               nodeSettings(cluster, directory.identity().memberId(), opened.initial(cluster)),
               log,
               through,
-              cluster.part().witness() ? new Witness() : new Sessions(machines),
+              cluster.part().witness() ? new Witness() : sessions,
               observers.toArray(NodeObserver[]::new));
       replacementHandler.of(node);
       rollback.forget();
-      return new MemberAssembly(directory, log, transport, store, machines, node, keeper);
+      return new MemberAssembly(directory, log, transport, store, machines, sessions, node, keeper);
     } catch (UncheckedIOException e) {
       String what = String.valueOf(e.getMessage());
       if (e.getCause() instanceof CertificateFilesException) {

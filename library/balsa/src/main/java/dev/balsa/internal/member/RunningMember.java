@@ -7,6 +7,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,8 @@ public interface RunningMember extends AutoCloseable {
   Store store();
 
   CombinedMachine machines();
+
+  Sessions sessions();
 
   /** Returns the identity of the data directory. */
   Identity identity();

@@ -90,7 +90,7 @@ public final class AppliedAtMostOnce {
           case ANSWERED -> noticed.accept(What.GIVEN_UP);
           case EXPIRED -> noticed.accept(What.EXPIRED);
           case OUT_OF_ORDER -> noticed.accept(What.OUT_OF_ORDER);
-          case TOO_MANY_RESULTS, TOO_MANY_BYTES -> {}
+          case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> {}
         }
       }
       case SessionResult.Opened opened ->

@@ -14,6 +14,7 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -105,6 +106,10 @@ public final class Incarnation implements NodeObserver {
 
   public Store store() {
     return stateMachine.store;
+  }
+
+  public Sessions sessions() {
+    return stateMachine.sessions;
   }
 
   /** Returns the index of the first entry at which this process diverged, or 0. */

@@ -1,0 +1,149 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.sessions.SessionCommand;
+import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.node.sessions.Sessions;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Builds the log entries for the sessions of clients outside the cluster. A client supplies only a
+ * session ID, sequence numbers and a request; the caller, the limits and the time come from this
+ * member. The result of each entry is a {@link dev.balsa.node.sessions.SessionResult}. Thread-safe.
+ */
+public final class RemoteSessions {
+  /** The length of the random ID that a member gives to a client. */
+  public static final int ID_BYTES = 16;
+
+  /** The default maximum number of remote sessions. */
+  public static final int SESSIONS_DEFAULT = 10_000;
+
+  /**
+   * A session as a client refers to it.
+   *
+   * @param secret the ID that the client received
+   * @param user the authenticated user, or "" while authentication is disabled
+   */
+  public record Id(Bytes secret, String user) {
+    /**
+     * Returns the session's key in the table. It is a hash, so the log does not reveal the secret,
+     * and the secret is useless to another user.
+     */
+    long key() {
+      byte[] input = new ByteWriter(64).bytes(secret).raw(Bytes.utf8(user)).written().toArray();
+      try {
+        long hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(input)).getLong();
+        return SessionCommand.REMOTE_MIN | (hash >>> 2);
+      } catch (NoSuchAlgorithmException e) {
+        throw new AssertionError("every JVM supports SHA-256", e);
+      }
+    }
+  }
+
+  private final Sessions sessions;
+  private final SessionLimits limits;
+  private final StoreLimits storeLimits;
+  private final NanoClock clock;
+
+  /** This member's estimate of the log time, and when it was made. Guarded by this. */
+  private long estimateMillis;
+
+  private long estimatedNanos;
+
+  /**
+   * Creates a builder for one member.
+   *
+   * @param sessions the member's session tables
+   * @param limits the limits of the sessions that this member opens
+   * @param storeLimits the member's limits for requests
+   */
+  public RemoteSessions(
+      Sessions sessions, SessionLimits limits, StoreLimits storeLimits, NanoClock clock) {
+    this.sessions = sessions;
+    this.limits = limits;
+    this.storeLimits = storeLimits;
+    this.clock = clock;
+    this.estimatedNanos = clock.nanos();
+  }
+
+  /** Returns the entry that opens a session, whose secret must be new and unpredictable. */
+  public Bytes open(Id id) {
+    return new SessionCommand.Open(limits, id.key(), timeMillis()).encode();
+  }
+
+  /**
+   * Returns the entry for a write to the store, which checks the caller's permissions when it
+   * applies it.
+   *
+   * @throws KvException if the request is invalid, exceeds a limit, or is not allowed in a session
+   */
+  public Bytes write(Id id, long number, long acknowledgedBelow, Request request, Caller caller) {
+    if (request instanceof ControlRequest
+        && !(request instanceof LeaseGrantRequest || request instanceof LeaseRevokeRequest)) {
+      throw new KvException(KvError.PERMISSION_DENIED);
+    }
+    return numbered(id, number, acknowledgedBelow, Commands.encode(request, storeLimits, caller));
+  }
+
+  /**
+   * Returns the entry for a state machine command. The caller must have checked the user's
+   * permission, and that all members support the command.
+   *
+   * @throws KvException if the command is too large
+   */
+  public Bytes apply(Id id, long number, long acknowledgedBelow, MachineCommand command) {
+    return numbered(id, number, acknowledgedBelow, command.encode());
+  }
+
+  /**
+   * The size check assumes the largest header, so that a resent command is not rejected after an
+   * earlier attempt was accepted.
+   */
+  private Bytes numbered(Id id, long number, long acknowledgedBelow, Bytes command) {
+    if (command.length() + SessionCommand.OVERHEAD_BYTES > storeLimits.commandBytesMax()) {
+      throw new KvException(KvError.TOO_LARGE);
+    }
+    return new SessionCommand.Numbered(id.key(), number, acknowledgedBelow, timeMillis(), command)
+        .encode();
+  }
+
+  /** Returns the entry that keeps an idle session alive. */
+  public Bytes keepAlive(Id id, long acknowledgedBelow) {
+    return new SessionCommand.KeepAlive(id.key(), acknowledgedBelow, timeMillis()).encode();
+  }
+
+  /** Returns the entry that closes a session. */
+  public Bytes close(Id id) {
+    return new SessionCommand.Close(id.key()).encode();
+  }
+
+  /**
+   * Advances the estimate of the log time by this member's clock. The estimate stays within one
+   * step of the applied log time, so an outage or an idle period is not later charged to the
+   * sessions.
+   */
+  private synchronized long timeMillis() {
+    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - estimatedNanos);
+    estimatedNanos += TimeUnit.MILLISECONDS.toNanos(elapsedMillis);
+    long appliedMillis = sessions.remoteStatus().timeMillis();
+    estimateMillis =
+        Math.clamp(
+            estimateMillis + elapsedMillis, appliedMillis, appliedMillis + limits.stepMillis());
+    return estimateMillis;
+  }
+}
