@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
 /** An application thread that is waiting to be scheduled. Guarded by {@link ThreadScheduler}. */
 final class ApplicationThread {
   /** The member whose call or callback this thread is in, or null for the test itself. */
-  final @Nullable SimulatedMember member;
+  final @Nullable SimulatedProcess member;
 
   private @Nullable Thread thread;
   private volatile boolean hasTurn;
   private boolean isWoken;
 
-  ApplicationThread(@Nullable SimulatedMember member) {
+  ApplicationThread(@Nullable SimulatedProcess member) {
     this.member = member;
   }
 
   /** Wraps the calling thread. */
-  static ApplicationThread current(@Nullable SimulatedMember member) {
+  static ApplicationThread current(@Nullable SimulatedProcess member) {
     ApplicationThread made = new ApplicationThread(member);
     made.thread = Thread.currentThread();
     return made;

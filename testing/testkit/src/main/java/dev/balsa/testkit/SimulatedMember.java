@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One process of a simulated member. */
-final class SimulatedMember implements RunningMember {
+final class SimulatedMember implements RunningMember, SimulatedProcess {
   private final Machine machine;
   private final Incarnation process;
   private final CombinedMachine machines;
@@ -49,7 +49,13 @@ final class SimulatedMember implements RunningMember {
     return machine;
   }
 
-  boolean isAlive() {
+  @Override
+  public long clockNanos() {
+    return machine.clockNanos();
+  }
+
+  @Override
+  public boolean isAlive() {
     return machine.process() == process;
   }
 
@@ -57,17 +63,13 @@ final class SimulatedMember implements RunningMember {
     return machine.pausedUntilNanos() > threads.worldNanos();
   }
 
-  /** Returns the simulated time at which this member's threads resume. */
-  long pausedUntilNanos() {
+  @Override
+  public long pausedUntilNanos() {
     return isAlive() ? machine.pausedUntilNanos() : 0;
   }
 
-  /**
-   * Checks before a call that the process can accept it.
-   *
-   * @param isOwn whether the calling thread belongs to a member
-   */
-  void checkRuns(boolean isOwn) {
+  @Override
+  public void checkRuns(boolean isOwn) {
     if (!isOwn && !isAlive()) {
       throw new RejectedException(
           RejectedException.Reason.CLOSED,
@@ -89,8 +91,8 @@ final class SimulatedMember implements RunningMember {
     }
   }
 
-  /** Checks after a wait that the process is still running. */
-  void checkAlive(boolean isOwn) {
+  @Override
+  public void checkAlive(boolean isOwn) {
     if (!isAlive()) {
       if (isOwn) {
         throw new ThreadScheduler.Ended();

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The application threads of one simulated member, which run in simulated time. */
+/** The application threads of one simulated process, which run in simulated time. */
 final class SimulatedThreads implements ApplicationThreads {
   private final ThreadScheduler scheduler;
-  private final SimulatedMember member;
+  private final SimulatedProcess member;
 
-  SimulatedThreads(ThreadScheduler scheduler, SimulatedMember member) {
+  SimulatedThreads(ThreadScheduler scheduler, SimulatedProcess member) {
     this.scheduler = scheduler;
     this.member = member;
   }
@@ -25,7 +25,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public long nanos() {
-    return member.machine().clockNanos();
+    return member.clockNanos();
   }
 
   @Override
@@ -78,7 +78,9 @@ final class SimulatedThreads implements ApplicationThreads {
             TimeUnit.MILLISECONDS.toNanos(pauseMillis),
             () -> {
               if (!isStopped && member.isAlive()) {
-                tick.run();
+                if (member.pausedUntilNanos() <= worldNanos()) {
+                  tick.run();
+                }
                 again(tick);
               }
             });

@@ -1,10 +1,12 @@
 package dev.balsa.testkit;
 
+import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.Member;
 import dev.balsa.internal.machine.CombinedMachine;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.simulator.Run;
 import dev.balsa.simulator.disk.SimClock;
@@ -52,6 +54,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final World world;
   private final ThreadScheduler scheduler;
+  private final SimulatedClients clients;
   private final MemberConfig cluster;
   private final @Nullable Running[] running;
   private final Set<Integer> paused = new HashSet<>();
@@ -95,6 +98,7 @@ public final class TestCluster implements AutoCloseable {
     this.running = new Running[members];
     this.world = new Run(plan, trace).world();
     this.scheduler = new ThreadScheduler(world);
+    this.clients = new SimulatedClients(scheduler, cluster.memberSettings(), plan.seed());
     world.program(this::machines);
     world.onStart(this::started);
     world.machines().forEach(Machine::start);
@@ -119,6 +123,7 @@ public final class TestCluster implements AutoCloseable {
     SimulatedMember member =
         new SimulatedMember(scheduler, process, Objects.requireNonNull(newest), world);
     startListener.accept(member);
+    clients.started(member);
     running[(int) member.id() - 1] =
         new Running(member, EmbeddedMember.on(cluster, member, process::observe));
   }
@@ -170,6 +175,76 @@ public final class TestCluster implements AutoCloseable {
           "member " + member + " is not running; call start(" + member + ")");
     }
     return found.balsa();
+  }
+
+  /**
+   * Starts a client, as {@link Balsa#connect} does, in a simulated process of its own.
+   *
+   * @return a new client, which connects to any member and fails over to the others
+   */
+  public Balsa client() {
+    return clients.connect(false);
+  }
+
+  /**
+   * Starts a client to which the members appear to be etcd servers. It never resends a write, and
+   * cannot use state machines.
+   *
+   * @return a new client
+   */
+  public Balsa etcdClient() {
+    return clients.connect(true);
+  }
+
+  /**
+   * Kills a client's process. Its locks remain until its lease expires.
+   *
+   * @param client a client of this cluster
+   */
+  public void kill(Balsa client) {
+    clients.process(client).kill();
+  }
+
+  /**
+   * Suspends all threads of a client.
+   *
+   * @param client a client of this cluster
+   */
+  public void pause(Balsa client) {
+    clients.process(client).setPaused(true);
+  }
+
+  /**
+   * Resumes a paused client.
+   *
+   * @param client a client of this cluster
+   */
+  public void resume(Balsa client) {
+    clients.process(client).setPaused(false);
+  }
+
+  /**
+   * Holds back all messages to and from a client until {@link #heal}.
+   *
+   * @param client a client of this cluster
+   */
+  public void isolate(Balsa client) {
+    clients.process(client).setIsolated(true);
+  }
+
+  /**
+   * Makes the network between clients and members unreliable.
+   *
+   * @param rate the probability that a message is lost, is delayed by seconds, or resets its
+   *     connection; 0 to 1, initially 0
+   */
+  public void setClientFaultRate(double rate) {
+    clients.setFaultRate(rate);
+  }
+
+  /** Returns the threads of a client. */
+  ApplicationThreads threads(Balsa client) {
+    return clients.process(client).threads();
   }
 
   /** The member that leads, once there is one that a majority follows. */
@@ -261,6 +336,7 @@ public final class TestCluster implements AutoCloseable {
   /** Lets everything pass between all members again. */
   public void heal() {
     world.network().healAll();
+    clients.heal();
   }
 
   /** Makes each sync of a member's disk take so much longer; zero ends it. */

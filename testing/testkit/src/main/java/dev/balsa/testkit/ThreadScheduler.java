@@ -45,7 +45,7 @@ final class ThreadScheduler {
   }
 
   /** The member that owns the current thread, or null for test threads. */
-  private static final ThreadLocal<@Nullable SimulatedMember> OWNER = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable SimulatedProcess> OWNER = new ThreadLocal<>();
 
   private final World world;
   private final SplittableRandom ids = new SplittableRandom(1);
@@ -67,7 +67,7 @@ final class ThreadScheduler {
    * @param nanos the timeout, in simulated time
    * @return whether the future has completed
    */
-  boolean await(@Nullable SimulatedMember member, CompletableFuture<?> future, long nanos)
+  boolean await(@Nullable SimulatedProcess member, CompletableFuture<?> future, long nanos)
       throws InterruptedException {
     enter();
     if (future.isDone()) {
@@ -162,7 +162,7 @@ final class ThreadScheduler {
   }
 
   /** Starts a thread, which is scheduled after the threads that are already runnable. */
-  Thread start(SimulatedMember member, String name, Runnable task) {
+  Thread start(SimulatedProcess member, String name, Runnable task) {
     ApplicationThread made = new ApplicationThread(member);
     Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(made, task));
     made.of(thread);
@@ -292,7 +292,7 @@ final class ThreadScheduler {
   }
 
   /** Wakes the threads blocked on a killed member, so that their calls fail. */
-  void ended(SimulatedMember member) {
+  void ended(SimulatedProcess member) {
     List<ApplicationThread> ended;
     synchronized (this) {
       ended = waiting.stream().filter(each -> each.member == member).toList();

@@ -6,7 +6,7 @@ import dev.balsa.core.Check;
  * The settings of a client that do not concern its connection.
  *
  * @param name identifies the client in the keys of its locks, for example its host name
- * @param requestTimeoutMillis the time after which a request fails; 1 to 3,600,000
+ * @param requestTimeoutMillis the time after which a request fails; 10 to 3,600,000
  * @param leaseSeconds the TTL of the lease that holds the client's locks; 1 to 86,400
  * @param requireExactlyOnce whether to reject writes if the server is etcd, which has no sessions
  */
@@ -18,7 +18,7 @@ public record ClientSettings(
    * @throws IllegalArgumentException if one is out of range
    */
   public ClientSettings {
-    Check.range("requestTimeoutMillis", requestTimeoutMillis, 1, 3_600_000);
+    Check.range("requestTimeoutMillis", requestTimeoutMillis, 10, 3_600_000);
     Check.range("leaseSeconds", leaseSeconds, 1, 86_400);
   }
 }

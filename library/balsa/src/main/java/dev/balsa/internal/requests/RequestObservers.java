@@ -59,11 +59,22 @@ public final class RequestObservers implements NodeObserver {
   /** Starts an observed read. */
   public <T extends @Nullable Object> CompletableFuture<T> read(
       Supplier<CompletableFuture<T>> read) {
+    return observe("Read", read);
+  }
+
+  /** Starts an observed request of which only the beginning and the end are known. */
+  public <T extends @Nullable Object> CompletableFuture<T> observe(
+      String operation, Supplier<CompletableFuture<T>> request) {
     if (observers.isEmpty()) {
-      return read.get();
+      return request.get();
     }
-    List<Observation> observations = begin("Read");
-    return read.get().whenComplete((response, failure) -> ended(observations, failure));
+    List<Observation> observations = begin(operation);
+    return request.get().whenComplete((response, failure) -> ended(observations, failure));
+  }
+
+  /** Returns the name under which a write is reported. */
+  public static String operation(Request request) {
+    return request.getClass().getSimpleName().replace("Request", "");
   }
 
   /** Starts an observed write to the store. */
@@ -71,8 +82,7 @@ public final class RequestObservers implements NodeObserver {
     if (observers.isEmpty()) {
       return session.propose(command);
     }
-    List<Observation> observations =
-        begin(request.getClass().getSimpleName().replace("Request", ""));
+    List<Observation> observations = begin(operation(request));
     return propose(session, command, observations)
         .whenComplete(
             (result, failure) -> ended(observations, result == null ? failure : rejection(result)));

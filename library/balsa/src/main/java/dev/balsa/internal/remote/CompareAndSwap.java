@@ -1,0 +1,214 @@
+package dev.balsa.internal.remote;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.kv.responses.PutSequentialResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Emulates a request that etcd does not have with a read and a conditional write, which are
+ * repeated until the condition holds. The keys, values and response are those of Balsa's store.
+ */
+sealed interface CompareAndSwap {
+  /** The step that follows a read. */
+  sealed interface Plan {}
+
+  /** The request needs no write. */
+  record Done(Response response) implements Plan {}
+
+  /** The read was incomplete, and the next one covers more keys. */
+  record ReadAgain() implements Plan {}
+
+  /** The request is complete if the transaction succeeds. */
+  record Swap(TxnRequest txn, Function<TxnResponse, Response> response) implements Plan {}
+
+  /** Returns the emulation of a request, or null if etcd supports it. */
+  static @Nullable CompareAndSwap of(Request request) {
+    return switch (request) {
+      case AddRequest add -> new Add(add);
+      case PutSequentialRequest put -> new PutSequential(put);
+      case TakeRequest take -> new Take(take);
+      default -> null;
+    };
+  }
+
+  TxnRequest read();
+
+  /**
+   * Decides what to write.
+   *
+   * @throws KvException if the store would reject the request in this state
+   */
+  Plan plan(TxnResponse state);
+
+  /** Emulates {@link AddRequest}. */
+  record Add(AddRequest request) implements CompareAndSwap {
+    @Override
+    public TxnRequest read() {
+      return txn(List.of(), RangeRequest.of(request.key()));
+    }
+
+    @Override
+    public Plan plan(TxnResponse state) {
+      KeyValue old = range(state, 0).kvs().stream().findFirst().orElse(null);
+      long sum;
+      try {
+        sum = Math.addExact(old == null ? 0 : Long.parseLong(old.value().utf8()), request.delta());
+      } catch (ArithmeticException | NumberFormatException impossible) {
+        throw new KvException(KvError.NO_SUM);
+      }
+      return new Swap(
+          txn(
+              List.of(Compare.unchanged(request.key(), old == null ? 0 : old.modRevision())),
+              PutRequest.of(request.key(), Bytes.utf8(Long.toString(sum)))
+                  .withLease(old == null ? 0 : old.lease())),
+          written -> new AddResponse(written.revision(), sum));
+    }
+  }
+
+  /** Emulates {@link PutSequentialRequest}. */
+  record PutSequential(PutSequentialRequest request) implements CompareAndSwap {
+    @Override
+    public TxnRequest read() {
+      Bytes first = PutSequentialRequest.numbered(request.prefix()).from();
+      return txn(
+          List.of(),
+          keys(first, end(), 1)
+              .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND));
+    }
+
+    private Bytes end() {
+      return Objects.requireNonNull(PutSequentialRequest.numbered(request.prefix()).to());
+    }
+
+    @Override
+    public Plan plan(TxnResponse state) {
+      List<KeyValue> last = range(state, 0).kvs();
+      Bytes prefix = request.prefix();
+      long number =
+          last.isEmpty() ? 1 : PutSequentialRequest.numberAbove(prefix, last.getFirst().key());
+      if (number > PutSequentialRequest.NUMBER_MAX) {
+        throw new KvException(KvError.SEQUENCE_EXHAUSTED);
+      }
+      Bytes key = PutSequentialRequest.key(prefix, number);
+      // The key only has to be the last one, so a consumer that takes its predecessor is no conflict.
+      return new Swap(
+          txn(List.of(createdBy(key, end(), 0)), PutRequest.of(key, request.value())),
+          written -> new PutSequentialResponse(written.revision(), key));
+    }
+  }
+
+  /** Emulates {@link TakeRequest}. */
+  final class Take implements CompareAndSwap {
+    private static final int FIRST_LIMIT = 16;
+
+    private final TakeRequest request;
+    private long limit = FIRST_LIMIT;
+
+    Take(TakeRequest request) {
+      this.request = request;
+    }
+
+    @Override
+    public TxnRequest read() {
+      Bytes markers = request.markerPrefix();
+      return txn(
+          List.of(),
+          keys(request.prefix(), KeyRange.prefixEnd(request.prefix()), limit),
+          keys(markers, KeyRange.prefixEnd(markers), 0));
+    }
+
+    @Override
+    public Plan plan(TxnResponse state) {
+      RangeResponse elements = range(state, 0);
+      Set<Bytes> markers =
+          range(state, 1).kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
+      for (KeyValue element : elements.kvs()) {
+        if (!markers.contains(request.marker(element.key()))) {
+          return claim(element, state.revision());
+        }
+      }
+      if (elements.more()) {
+        limit = markers.size() + (long) FIRST_LIMIT;
+        return new ReadAgain();
+      }
+      return new Done(new RangeResponse(state.revision(), List.of(), false, 0));
+    }
+
+    private Swap claim(KeyValue element, long readRevision) {
+      Bytes key = element.key();
+      Bytes marker = request.marker(key);
+      List<Compare> isFirstUnclaimed =
+          List.of(
+              Compare.unchanged(key, element.modRevision()),
+              Compare.absent(marker),
+              createdBy(request.prefix(), key, readRevision));
+      if (request.lease() == 0) {
+        return new Swap(
+            txn(isFirstUnclaimed, RangeRequest.of(key), DeleteRangeRequest.of(key)),
+            written -> new RangeResponse(written.revision(), range(written, 0).kvs(), false, 1));
+      }
+      return new Swap(
+          txn(
+              isFirstUnclaimed,
+              PutRequest.of(marker, request.holder()).withLease(request.lease()),
+              new PutRequest(key, Bytes.EMPTY, 0, false, true, true),
+              RangeRequest.of(key)),
+          written -> new RangeResponse(written.revision(), range(written, 2).kvs(), false, 1));
+    }
+  }
+
+  private static TxnRequest txn(List<Compare> conditions, RequestOp... ops) {
+    return new TxnRequest(conditions, List.of(ops), List.of());
+  }
+
+  private static RangeResponse range(TxnResponse response, int index) {
+    return (RangeResponse) response.responses().get(index);
+  }
+
+  /** Returns a condition that no key in a range was created after a revision. */
+  private static Compare createdBy(Bytes from, Bytes to, long revision) {
+    return new Compare(
+        from, to, Compare.Relation.LESS, Compare.Target.CREATE, revision + 1, Bytes.EMPTY);
+  }
+
+  /** Returns a read of the first keys of a range, without their values. */
+  private static RangeRequest keys(Bytes from, Bytes to, long limit) {
+    return new RangeRequest(
+        from,
+        to,
+        limit,
+        0,
+        RangeRequest.SortOrder.NONE,
+        RangeRequest.SortTarget.KEY,
+        false,
+        true,
+        false,
+        0,
+        0,
+        0,
+        0);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.balsa.internal.remote;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.telemetry.RequestObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A client of a Balsa or etcd cluster. Thread-safe. */
+public final class RemoteBalsa extends BalsaInstance {
+  private final RemoteBackend backend;
+  private final CompletableFuture<@Nullable Void> terminated;
+
+  /** Creates a client that owns the transport. It sends no request until it is used. */
+  public RemoteBalsa(Transport transport, ApplicationThreads threads, ClientSettings settings) {
+    this(new RemoteBackend(transport, threads, settings), settings);
+  }
+
+  private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
+    super(backend, backend.leasePrefix(), settings.leaseSeconds(), settings.name());
+    this.backend = backend;
+    this.terminated = new CompletableFuture<>();
+  }
+
+  public RemoteBackend backend() {
+    return backend;
+  }
+
+  @Override
+  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    Deadline deadline = Deadline.after(backend.threads(), timeout);
+    while (!deadline.hasExpired()) {
+      CompletableFuture<Boolean> ready = backend.checkReady();
+      if (!backend.threads().await(ready, deadline.remainingNanos())) {
+        return false;
+      }
+      if (!ready.isCompletedExceptionally()) {
+        return true;
+      }
+      RuntimeException failure = Failures.convert(ready.exceptionNow());
+      if (!(failure instanceof RejectedException rejected)) {
+        throw failure;
+      }
+      switch (rejected.reason()) {
+        case UNAVAILABLE -> {}
+        case CLOSED, OVERLOADED -> {
+          return false;
+        }
+        default -> throw rejected;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void observe(RequestObserver observer) {
+    backend.observers().add(observer);
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return backend.threads().after(terminated, nothing -> nothing);
+  }
+
+  @Override
+  public void close() {
+    try {
+      recipes.close();
+    } finally {
+      backend.close();
+      terminated.complete(null);
+    }
+  }
+}

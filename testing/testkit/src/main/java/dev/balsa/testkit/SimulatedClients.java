@@ -1,0 +1,82 @@
+package dev.balsa.testkit;
+
+import dev.balsa.Balsa;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.remote.ClientSettings;
+import dev.balsa.internal.remote.RemoteBalsa;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** The clients of a test cluster, and the network between them and the members. */
+final class SimulatedClients {
+  private final ThreadScheduler scheduler;
+  private final MemberSettings settings;
+  private final SplittableRandom random;
+  private final Map<Long, SimulatedServer> servers = new TreeMap<>();
+  private final Map<Balsa, SimulatedClient> clients = new IdentityHashMap<>();
+  private double faultRate;
+
+  SimulatedClients(ThreadScheduler scheduler, MemberSettings settings, long seed) {
+    this.scheduler = scheduler;
+    this.settings = settings;
+    this.random = new SplittableRandom(seed);
+  }
+
+  /** Makes a new process of a member reachable. */
+  void started(SimulatedMember member) {
+    servers.put(member.id(), new SimulatedServer(member, settings));
+  }
+
+  /**
+   * Starts a client.
+   *
+   * @param isEtcd whether the members behave like etcd toward this client
+   */
+  RemoteBalsa connect(boolean isEtcd) {
+    String name = "client-" + (clients.size() + 1);
+    var process = new SimulatedClient(scheduler, name, random.nextLong(1L << 50));
+    var client =
+        new RemoteBalsa(
+            new SimulatedTransport(this, scheduler, process, isEtcd, random.split()),
+            process.threads(),
+            new ClientSettings(
+                name,
+                settings.node().timeouts().requestTimeoutMillis(),
+                settings.leaseSeconds(),
+                false));
+    clients.put(client, process);
+    return client;
+  }
+
+  SimulatedClient process(Balsa client) {
+    SimulatedClient process = clients.get(client);
+    if (process == null) {
+      throw new IllegalArgumentException(
+          "not a client of this cluster; a member is identified by its ID");
+    }
+    return process;
+  }
+
+  /** Returns the server with a position in the list of endpoints, which wraps around. */
+  SimulatedServer server(int endpoint) {
+    return List.copyOf(servers.values()).get(endpoint % servers.size());
+  }
+
+  void heal() {
+    clients.values().forEach(client -> client.setIsolated(false));
+  }
+
+  void setFaultRate(double rate) {
+    if (!(rate >= 0 && rate <= 1)) {
+      throw new IllegalArgumentException("the fault rate must be 0 to 1, not " + rate);
+    }
+    faultRate = rate;
+  }
+
+  double faultRate() {
+    return faultRate;
+  }
+}
