@@ -160,6 +160,13 @@ enum Flag {
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
+  MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
+  MAX_SESSION_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum size of all sessions' unacknowledged results; 0 for 1/32 of the heap, at most "
+          + "256MiB."),
   QUOTA_BACKEND_BYTES(
       TUNING,
       "BYTES",

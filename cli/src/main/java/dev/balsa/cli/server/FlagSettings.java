@@ -6,6 +6,7 @@ import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
@@ -179,6 +180,14 @@ final class FlagSettings {
         Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
         flags.isOn(Flag.ENABLE_EVENTS)
             ? ServiceSettings.Events.ENABLED
-            : ServiceSettings.Events.DISABLED);
+            : ServiceSettings.Events.DISABLED,
+        sessions(flags));
+  }
+
+  private static SessionLimits sessions(Flags flags) {
+    long bytes = flags.bytes(Flag.MAX_SESSION_BYTES, 0, 16L << 30);
+    return ServiceSettings.sessionLimits(
+        flags.integer(Flag.MAX_SESSIONS, 1, 100_000),
+        bytes == 0 ? ServerSettings.DEFAULT.services().sessions().bytesMax() : bytes);
   }
 }

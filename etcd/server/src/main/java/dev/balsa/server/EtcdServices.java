@@ -8,6 +8,7 @@ import dev.balsa.server.cluster.ClusterService;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.health.GrpcHealthService;
 import dev.balsa.server.kv.KvService;
+import dev.balsa.server.kv.SessionService;
 import dev.balsa.server.lease.LeaseService;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.lock.ElectionService;
@@ -49,6 +50,7 @@ final class EtcdServices implements AutoCloseable {
     new SnapshotService(store, workers).addTo(methods);
     ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);
     new KvService(member, store, settings, workers, replies).addTo(methods);
+    new SessionService(member, store, settings, replies).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
     cluster.addTo(methods);

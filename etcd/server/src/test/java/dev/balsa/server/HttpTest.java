@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -350,6 +351,8 @@ class HttpTest {
               () -> new Identity(1, 1, 1, 1),
               served.local.node(),
               served.local.store(),
+              served.local.sessions(),
+              CompletableFuture::completedFuture,
               StoreLimits.DEFAULT,
               List::of,
               served.events,

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,8 @@ final class StaleMember implements AutoCloseable {
             () -> new Identity(7, 1, 1, 1),
             member.node(),
             member.store(),
+            member.sessions(),
+            CompletableFuture::completedFuture,
             StoreLimits.DEFAULT,
             List::of,
             new EventHub(1, Bytes::utf8),

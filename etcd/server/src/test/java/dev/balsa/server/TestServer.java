@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,8 @@ public final class TestServer implements AutoCloseable {
             () -> new Identity(7, 1, 0xabc, 4, List.of(), clusterId),
             local.node(),
             local.store(),
+            local.sessions(),
+            CompletableFuture::completedFuture,
             limits,
             () -> List.of(link),
             events,

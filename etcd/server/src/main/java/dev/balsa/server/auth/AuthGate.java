@@ -58,7 +58,7 @@ public final class AuthGate implements Interceptor {
         settings.commonNameIsUser() ? call.commonName() : null,
         caller -> {
           call.identified(caller, rule);
-          if (MethodRules.bypassesStore(method)) {
+          if (MethodRules.bypassesStore(method, request)) {
             store.latestAccess(call, caller.get(), decide);
           } else {
             store.access(call, caller.get(), rule, decide);

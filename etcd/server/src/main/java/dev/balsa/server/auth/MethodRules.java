@@ -13,6 +13,7 @@ import dev.balsa.etcd.rpc.LeaseLeasesRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.etcd.session.ExecuteRequest;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.auth.AuthState;
@@ -22,6 +23,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.server.kv.KvRequests;
+import dev.balsa.server.kv.SessionService;
 import dev.balsa.server.rpc.Protos;
 
 /**
@@ -36,7 +38,10 @@ final class MethodRules {
    * Returns whether a method changes the cluster without going through the store, which would check
    * it again.
    */
-  static boolean bypassesStore(String method) {
+  static boolean bypassesStore(String method, Message request) {
+    if (method.startsWith("Session/")) {
+      return !(request instanceof ExecuteRequest command) || command.hasMachine();
+    }
     return (method.startsWith("Cluster/") && !method.equals("Cluster/MemberList"))
         || (method.startsWith("Admin/") && method.endsWith("Member"))
         || method.equals("Admin/TransferLeadership")
@@ -60,6 +65,9 @@ final class MethodRules {
           "Lock/Unlock",
           "Election/Proclaim",
           "Election/Resign",
+          "Session/Open",
+          "Session/KeepAlive",
+          "Session/Close",
           "Cluster/MemberList",
           "Maintenance/Status",
           "Admin/Status",
@@ -68,16 +76,31 @@ final class MethodRules {
           access.checkLogin();
       case "KV/Range", "KV/RangeStream" -> {
         access.checkLogin();
-        checkRead(KvRequests.range((RangeRequest) request), access, limits);
+        checkValid(KvRequests.range((RangeRequest) request), access, limits);
       }
       case "KV/Txn" -> {
         access.checkLogin();
         var txn = KvRequests.txn((TxnRequest) request);
         if (txn.isReadOnly()) {
-          checkRead(txn, access, limits);
+          checkValid(txn, access, limits);
         }
       }
+      case "Session/Execute" -> checkCommand((ExecuteRequest) request, access, limits);
       default -> checkByRequest(request, access);
+    }
+  }
+
+  /**
+   * Checks a write before it is proposed, too. A session stores the store's verdict as the result,
+   * so a client could not resend the write after renewing its token.
+   */
+  private static void checkCommand(ExecuteRequest command, Access access, StoreLimits limits) {
+    access.checkLogin();
+    if (command.hasMachine()) {
+      Bytes key = Bytes.utf8("/machine/" + command.getMachine().getName());
+      access.checkRange(Permission.Type.WRITE, KeyRange.of(key, Bytes.EMPTY));
+    } else {
+      checkValid(SessionService.storeRequest(command), access, limits);
     }
   }
 
@@ -107,9 +130,9 @@ final class MethodRules {
   }
 
   /**
-   * Checks a read. As in etcd, a request that is both invalid and forbidden is reported as invalid.
+   * Checks a request. As in etcd, one that is both invalid and forbidden is reported as invalid.
    */
-  private static void checkRead(Request request, Access access, StoreLimits limits) {
+  private static void checkValid(Request request, Access access, StoreLimits limits) {
     KvError error = limits.check(request);
     if (error != null) {
       throw new KvException(error);

@@ -31,6 +31,7 @@ public record ServerSettings(
   private static final long GIB = 1 << 30;
   private static final int HOUR_MILLIS = 3_600_000;
 
+  private static final int SESSIONS_DEFAULT = 10_000;
   private static final int BODY_BYTES_DEFAULT = 2 * MIB + 512 * KIB;
 
   /**
@@ -151,7 +152,8 @@ public record ServerSettings(
             WatchSettings.forHeap(heapBytes),
             AuthSettings.DEFAULT,
             Set.of(),
-            ServiceSettings.Events.DISABLED));
+            ServiceSettings.Events.DISABLED,
+            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2))));
   }
 
   /** Returns a copy with the given request limits. */

@@ -2,6 +2,7 @@ package dev.balsa.server.config;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
+import dev.balsa.node.sessions.SessionLimits;
 import java.util.Set;
 
 /**
@@ -20,6 +21,8 @@ import java.util.Set;
  *     *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
  *     machines, and none on other ports; see docs/server/security.md
  * @param events whether {@code /events} is served; disabled by default
+ * @param sessions the limits of the {@code balsa.Session} sessions that this member opens; by
+ *     default, 10,000 sessions, whose results may use 1/32 of the heap, at most 256 MiB
  */
 public record ServiceSettings(
     int learnersMax,
@@ -29,7 +32,8 @@ public record ServiceSettings(
     WatchSettings watches,
     AuthSettings auth,
     Set<String> hosts,
-    Events events) {
+    Events events,
+    SessionLimits sessions) {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -60,11 +64,36 @@ public record ServiceSettings(
 
   ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, latencyHistograms, newWatches, newAuth, newHosts, events);
+        learnersMax,
+        gateway,
+        origins,
+        latencyHistograms,
+        newWatches,
+        newAuth,
+        newHosts,
+        events,
+        sessions);
   }
 
   ServiceSettings with(Events newEvents) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, newEvents);
+        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, newEvents, sessions);
+  }
+
+  /** Returns a copy with the given session limits. */
+  public ServiceSettings with(SessionLimits newLimits) {
+    return new ServiceSettings(
+        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, events, newLimits);
+  }
+
+  /** Returns session limits with the given number of sessions and total size of their results. */
+  public static SessionLimits sessionLimits(int sessionsMax, long bytesMax) {
+    SessionLimits others = SessionLimits.DEFAULT;
+    return new SessionLimits(
+        sessionsMax,
+        others.resultsMax(),
+        others.resultBytesMax(),
+        bytesMax,
+        others.timeoutMillis());
   }
 }

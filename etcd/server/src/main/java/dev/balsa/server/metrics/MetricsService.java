@@ -10,6 +10,7 @@ import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.rpc.ServedMember;
@@ -114,6 +115,12 @@ public final class MetricsService {
   /** Writes totals only, because a series per client would have unbounded cardinality. */
   private void clients(PrometheusText out) {
     out.gauge("balsa_clients", "Individually tracked clients.", clientLimits.count());
+    Sessions.RemoteStatus sessions = member.sessions().remoteStatus();
+    out.gauge("balsa_client_sessions", "Open sessions of clients.", sessions.sessions());
+    out.gauge(
+        "balsa_client_session_bytes",
+        "The size of the results that the sessions of clients have not acknowledged.",
+        sessions.resultBytes());
     out.counter(
         "balsa_client_requests_total", "Requests subject to rate limits.", clientLimits.requests());
     out.counter(

@@ -1,5 +1,6 @@
 package dev.balsa.server.rpc;
 
+import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
@@ -8,9 +9,11 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,6 +25,8 @@ import java.util.function.Supplier;
  *     cluster; called from any thread
  * @param node the node that executes requests
  * @param store the state machine
+ * @param sessions its session tables
+ * @param commandCheck returns a future that fails unless all members can apply a client's command
  * @param limits the limits on client requests
  * @param links supplies the status of its peer connections; called from any thread
  * @param events its events; must be registered as an observer of the node
@@ -32,6 +37,8 @@ public record ServedMember(
     Supplier<Identity> identitySupplier,
     RaftNode node,
     Store store,
+    Sessions sessions,
+    Function<MachineCommand, CompletableFuture<?>> commandCheck,
     StoreLimits limits,
     Supplier<? extends Collection<PeerConnectionStatus>> links,
     EventHub events,
@@ -51,6 +58,8 @@ public record ServedMember(
         member::identity,
         member.raftNode(),
         member.store(),
+        member.sessions(),
+        command -> CompletableFuture.completedFuture(null),
         member.memberSettings().store(),
         () -> member.transport().status().values(),
         events,

@@ -56,7 +56,27 @@ public final class StoreAccess {
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
     Bytes command = Commands.encode(request, member.limits(), call.caller());
-    rejectIfCorrupt(request);
+    if (request instanceof RequestOp
+        || request instanceof CompactionRequest
+        || request instanceof LeaseGrantRequest
+        || request instanceof LeaseRevokeRequest) {
+      rejectIfCorrupt();
+    }
+    return propose(
+        call,
+        command,
+        encoded -> {
+          Response response = Commands.decodeResponse(encoded);
+          if (response instanceof ErrorResponse rejected) {
+            call.reject(ApiError.of(rejected.error()));
+          } else {
+            then.accept(type.cast(response));
+          }
+        });
+  }
+
+  /** Proposes a log entry on behalf of a call, and passes its result to {@code then}. */
+  public CompletableFuture<Bytes> propose(Call call, Bytes command, Consumer<Bytes> then) {
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
@@ -66,26 +86,14 @@ public final class StoreAccess {
             call.executor().inEventLoop()
                 ? batch(call).propose(command)
                 : member.node().propose(command));
-    call.when(
-        first ? result : result.exceptionally(StoreAccess::failedMidway),
-        encoded -> {
-          Response response = Commands.decodeResponse(encoded);
-          if (response instanceof ErrorResponse rejected) {
-            call.reject(ApiError.of(rejected.error()));
-          } else {
-            then.accept(type.cast(response));
-          }
-        });
+    call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
   }
 
-  private void rejectIfCorrupt(Request request) {
+  /** Throws an {@link ApiException} if there is a CORRUPT alarm. */
+  public void rejectIfCorrupt() {
     for (Alarm alarm : member.store().view().alarms()) {
-      if (alarm.type() == Alarm.Type.CORRUPT
-          && (request instanceof RequestOp
-              || request instanceof CompactionRequest
-              || request instanceof LeaseGrantRequest
-              || request instanceof LeaseRevokeRequest)) {
+      if (alarm.type() == Alarm.Type.CORRUPT) {
         throw new ApiException(CORRUPT);
       }
     }

@@ -13,7 +13,7 @@ public final class GatewayPaths {
    * serve it.
    */
   public static List<String> of(String method) {
-    if (method.startsWith("Admin/")) {
+    if (method.startsWith("Admin/") || method.startsWith("Session/")) {
       return List.of();
     }
     return suffixes(method).stream()

@@ -19,6 +19,7 @@ import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.Witness;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.Lifecycle;
@@ -59,6 +60,7 @@ public final class SteppedMember {
 
   private final SteppedCluster cluster;
   private final Store store = new Store();
+  private final Sessions sessions = new Sessions(new ObservedStore());
   private final List<Runner> runners = new ArrayList<>();
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private final AtomicLong nanos = new AtomicLong();
@@ -74,7 +76,7 @@ public final class SteppedMember {
               settings,
               SegmentedLog.open(new HeapDisk(), log),
               new DirectTransport(settings.member()),
-              witness ? new Witness() : new ObservedStore(),
+              witness ? new Witness() : sessions,
               List.of(),
               new SteppingScheduler());
     } catch (IOException e) {
@@ -88,6 +90,10 @@ public final class SteppedMember {
 
   public Store store() {
     return store;
+  }
+
+  public Sessions sessions() {
+    return sessions;
   }
 
   /** Proposes a request without a permission check. */

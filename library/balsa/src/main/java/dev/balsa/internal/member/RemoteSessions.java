@@ -30,9 +30,6 @@ public final class RemoteSessions {
   /** The length of the random ID that a member gives to a client. */
   public static final int ID_BYTES = 16;
 
-  /** The default maximum number of remote sessions. */
-  public static final int SESSIONS_DEFAULT = 10_000;
-
   /**
    * A session as a client refers to it.
    *

@@ -1,0 +1,105 @@
+package dev.balsa.server;
+
+import dev.balsa.BalsaMember;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.ServedMember;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+
+/**
+ * Serves an embedded member to clients, which can then use the cluster's data structures, locks and
+ * state machines. The port offers the entire etcd API with the default limits of {@code balsa
+ * etcd}. Close it before the member. Thread-safe.
+ *
+ * {@snippet :
+ * try (ClientPort port = ClientPort.open(member, new InetSocketAddress("127.0.0.1", 2379))) {
+ *   member.terminated().join();
+ * }
+ * }
+ */
+public final class ClientPort implements AutoCloseable {
+  private final ApiServer server;
+
+  private ClientPort(BalsaMember member, InetSocketAddress address, Security security) {
+    if (!(member instanceof EmbeddedMember embedded)) {
+      throw new IllegalArgumentException("the member must come from Balsa.builder().start()");
+    }
+    MemberSettings limits = embedded.memberSettings();
+    ServerSettings settings =
+        ServerSettings.DEFAULT.withCapacityFor(
+            limits.store().commandBytesMax(), limits.node().timeouts().requestTimeoutMillis());
+    // The default settings disable the event stream, so the hub need not observe the member.
+    EventHub events = new EventHub(member.self().id(), command -> "");
+    server = new ApiServer(ServedMember.of(embedded, events), settings, System::nanoTime);
+    try {
+      server.listen(address, security);
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a plaintext port on a loopback address.
+   *
+   * @param member a running member
+   * @param address the address to listen on; port 0 selects a free port
+   * @return the open port
+   * @throws IllegalArgumentException if other machines could reach the address
+   * @throws UncheckedIOException if the port cannot be opened
+   */
+  public static ClientPort open(BalsaMember member, InetSocketAddress address) {
+    return new ClientPort(member, address, new Security.LoopbackOnly());
+  }
+
+  /**
+   * Opens a port with mutual TLS. The PEM files are reloaded when they change.
+   *
+   * @param member a running member
+   * @param address the address to listen on; port 0 selects a free port
+   * @param certificate the port's certificate chain
+   * @param key the private key of the certificate
+   * @param trustedCa the CA that must have issued each client's certificate
+   * @return the open port
+   * @throws UncheckedIOException if the port cannot be opened or a file cannot be used
+   */
+  public static ClientPort openTls(
+      BalsaMember member, InetSocketAddress address, Path certificate, Path key, Path trustedCa) {
+    return new ClientPort(
+        member, address, new Security.Tls(TlsFiles.of(certificate, key, trustedCa)));
+  }
+
+  /**
+   * Opens a plaintext port on any address. Unless etcd's authentication is enabled, anyone who can
+   * reach it has full control of the cluster.
+   *
+   * @param member a running member
+   * @param address the address to listen on; port 0 selects a free port
+   * @return the open port
+   * @throws UncheckedIOException if the port cannot be opened
+   */
+  public static ClientPort openInsecurePlaintext(BalsaMember member, InetSocketAddress address) {
+    return new ClientPort(member, address, new Security.UnsafePlaintext());
+  }
+
+  /**
+   * Returns the address that the port is bound to.
+   *
+   * @return the address, with the selected port number if 0 was requested
+   */
+  public InetSocketAddress address() {
+    return server.boundAddress();
+  }
+
+  /** Closes the port and its connections, but not the member. Blocks for at most a few seconds. */
+  @Override
+  public void close() {
+    server.close();
+  }
+}

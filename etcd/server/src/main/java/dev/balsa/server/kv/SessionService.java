@@ -1,0 +1,161 @@
+package dev.balsa.server.kv;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.MalformedBytesException;
+import dev.balsa.etcd.session.CloseSessionRequest;
+import dev.balsa.etcd.session.ExecuteRequest;
+import dev.balsa.etcd.session.KeepSessionAliveRequest;
+import dev.balsa.etcd.session.OpenSessionRequest;
+import dev.balsa.etcd.session.OpenSessionResponse;
+import dev.balsa.etcd.session.SessionResponse;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.member.RemoteSessions;
+import dev.balsa.kv.Access;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.node.sessions.SessionResult;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.Reservation;
+import dev.balsa.server.limits.ResponseBudget;
+import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Protos;
+import dev.balsa.server.rpc.ReplyBudget;
+import dev.balsa.server.rpc.ServedMember;
+import dev.balsa.server.rpc.StoreAccess;
+import java.security.SecureRandom;
+
+/**
+ * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are built
+ * on the event loop, so that the commands of one connection enter the log in order.
+ */
+public final class SessionService {
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final ReplyBudget replies;
+  private final long responseBytesMax;
+  private final SessionLimits limits;
+  private final RemoteSessions entries;
+  private final SecureRandom random = new SecureRandom();
+
+  public SessionService(
+      ServedMember member, StoreAccess store, ServerSettings settings, ReplyBudget replies) {
+    this.member = member;
+    this.store = store;
+    this.replies = replies;
+    this.responseBytesMax =
+        Math.min(member.limits().responseBytesMax(), settings.replies().replyBytesMax());
+    this.limits = settings.services().sessions();
+    this.entries = new RemoteSessions(member.sessions(), limits, member.limits(), System::nanoTime);
+  }
+
+  public void addTo(MethodTable methods) {
+    methods.add("Session/Open", OpenSessionRequest.getDefaultInstance(), (call, _) -> open(call));
+    methods.add("Session/Execute", ExecuteRequest.getDefaultInstance(), this::execute);
+    methods.add(
+        "Session/KeepAlive",
+        KeepSessionAliveRequest.getDefaultInstance(),
+        (call, alive) ->
+            propose(
+                call,
+                entries.keepAlive(id(call, alive.getSession()), alive.getAcknowledgedBelow())));
+    methods.add(
+        "Session/Close",
+        CloseSessionRequest.getDefaultInstance(),
+        (call, close) -> propose(call, entries.close(id(call, close.getSession()))));
+  }
+
+  /**
+   * Decodes the store request of a command.
+   *
+   * @throws ApiException if there is none, or it is malformed
+   */
+  public static Request storeRequest(ExecuteRequest command) {
+    try {
+      return Commands.decodeRequest(Protos.bytes(command.getStore()));
+    } catch (MalformedBytesException malformed) {
+      throw new ApiException(
+          ApiError.of(
+              ApiError.INVALID_ARGUMENT,
+              "balsa: " + malformed.getMessage() + "; use a client of the server's version"));
+    }
+  }
+
+  private RemoteSessions.Id id(Call call, ByteString secret) {
+    Access access = store.access(call.caller());
+    access.checkLogin();
+    return new RemoteSessions.Id(
+        Protos.bytes(secret), access.isUnchecked() ? "" : access.user().name());
+  }
+
+  private void open(Call call) {
+    byte[] bytes = new byte[RemoteSessions.ID_BYTES];
+    random.nextBytes(bytes);
+    ByteString secret = ByteString.copyFrom(bytes);
+    store.propose(
+        call,
+        entries.open(id(call, secret)),
+        result -> {
+          if (SessionResult.decode(result) instanceof SessionResult.Opened) {
+            call.respond(
+                OpenSessionResponse.newBuilder()
+                    .setSession(secret)
+                    .setResultsMax(limits.resultsMax())
+                    .setTimeoutMillis(limits.timeoutMillis())
+                    .build());
+          } else {
+            call.reject(
+                ApiError.of(
+                    ApiError.RESOURCE_EXHAUSTED,
+                    "balsa: the cluster has reached its limit of "
+                        + limits.sessionsMax()
+                        + " client sessions; close unused clients, or raise --max-sessions"));
+          }
+        });
+  }
+
+  private void execute(Call call, ExecuteRequest command) {
+    RemoteSessions.Id id = id(call, command.getSession());
+    long number = command.getNumber();
+    long below = command.getAcknowledgedBelow();
+    if (command.hasMachine()) {
+      MachineCommand apply =
+          new MachineCommand(
+              command.getMachine().getName(), Protos.bytes(command.getMachine().getCommand()));
+      store.rejectIfCorrupt();
+      Bytes entry = entries.apply(id, number, below, apply);
+      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry));
+      return;
+    }
+    Request request = storeRequest(command);
+    Bytes entry = entries.write(id, number, below, request, call.caller());
+    store.rejectIfCorrupt();
+    Reservation reservation = replies.newReservation(call);
+    long bytes = ResponseBudget.needed(request, member.store().view(), responseBytesMax);
+    if (replies.reserve(call, reservation, bytes, () -> propose(call, entry, reservation))) {
+      propose(call, entry, reservation);
+    }
+  }
+
+  private void propose(Call call, Bytes entry) {
+    propose(call, entry, replies.newReservation(call));
+  }
+
+  private void propose(Call call, Bytes entry, Reservation reservation) {
+    store.propose(call, entry, result -> respond(call, result, reservation));
+  }
+
+  /** If the call times out while it waits for memory, its outcome is unknown, and it is resent. */
+  private void respond(Call call, Bytes result, Reservation reservation) {
+    Runnable send =
+        () -> call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build());
+    if (result.length() <= ResponseBudget.LARGE_BYTES
+        || replies.reserve(call, reservation, Math.min(result.length(), responseBytesMax), send)) {
+      send.run();
+    }
+  }
+}
