@@ -6,7 +6,6 @@ import dev.balsa.Member;
 import dev.balsa.internal.machine.CombinedMachine;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.simulator.Run;
 import dev.balsa.simulator.disk.SimClock;
@@ -240,11 +239,6 @@ public final class TestCluster implements AutoCloseable {
    */
   public void setClientFaultRate(double rate) {
     clients.setFaultRate(rate);
-  }
-
-  /** Returns the threads of a client. */
-  ApplicationThreads threads(Balsa client) {
-    return clients.process(client).threads();
   }
 
   /** The member that leads, once there is one that a majority follows. */
