@@ -1,4 +1,4 @@
-/** Tests of a member's components. */
+/** Tests of the client. */
 @NullMarked
 package dev.balsa.internal.remote;
 

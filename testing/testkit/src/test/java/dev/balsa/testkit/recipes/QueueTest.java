@@ -9,6 +9,7 @@ import dev.balsa.BalsaMember;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testkit.BalsaTest;
@@ -123,13 +124,13 @@ class QueueTest {
     DistributedQueue<String> queue = member.queue("q", String.class);
     var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
     cluster.advance(ofSeconds(1));
-    long before = member.raftNode().status().appliedIndex();
+    long before = ((EmbeddedMember) member).raftNode().status().appliedIndex();
     for (int i = 0; i < 20; i++) {
       queue.put("" + i);
       cluster.advance(ofMillis(50));
     }
     assertThat(takers.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
-    assertThat(member.raftNode().status().appliedIndex() - before).isLessThan(45);
+    assertThat(((EmbeddedMember) member).raftNode().status().appliedIndex() - before).isLessThan(45);
   }
 
   @Test

@@ -158,7 +158,28 @@ class RecipeMutantsTest {
               "&& known.revision() == pair.modRevision()",
               "",
               "DataSeedsTest.nearCache",
-              "reads show own writes"));
+              "reads show own writes"),
+          new Bug(
+              "client: no epoch key",
+              LIBRARY + "internal/remote/EtcdWrites",
+              "List.of(Compare.unchanged(epochKey, revision))",
+              "List.of()",
+              "ClientSeedsTest.writes",
+              "no write takes effect after a later one"),
+          new Bug(
+              "client: a resend gets a new number",
+              "engine/node/src/main/java/dev/balsa/node/sessions/SessionWindow",
+              "call.sent(responses);",
+              "if (call.attempts() > 0) { abandoned(call); add(call); } call.sent(responses);",
+              "ClientSeedsTest.writes",
+              "a write is applied at most once"),
+          new Bug(
+              "client: a watch resumes one revision late",
+              LIBRARY + "internal/remote/RemoteWatches",
+              "Math.max(1, delivered)",
+              "delivered + 1",
+              "ClientSeedsTest.watches",
+              "a watch delivers each change or a gap"));
 
   @TempDir Path classes;
 
