@@ -99,7 +99,7 @@ final class CertificateContents {
       throw new CertificateFilesException(validityError, null);
     }
     PrivateKey secret = Pem.key(files.key(), key, own.getPublicKey());
-    checkPair(own, secret);
+    checkPair(own, secret, files.certificate(), files.key());
     if (name != null && !CertificateNames.of(own).contains(name)) {
       throw new CertificateFilesException(
           files.certificate()
@@ -153,7 +153,8 @@ final class CertificateContents {
         : "";
   }
 
-  private void checkPair(X509Certificate own, PrivateKey secret) throws CertificateFilesException {
+  static void checkPair(X509Certificate own, PrivateKey secret, Path certificate, Path key)
+      throws CertificateFilesException {
     String algorithm =
         switch (own.getPublicKey().getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
@@ -161,7 +162,7 @@ final class CertificateContents {
           case "EdDSA", "Ed25519", "Ed448" -> "EdDSA";
           default ->
               throw new CertificateFilesException(
-                  files.certificate()
+                  certificate
                       + " has unsupported key type "
                       + own.getPublicKey().getAlgorithm()
                       + "; use RSA, EC or Ed25519",
@@ -178,15 +179,15 @@ final class CertificateContents {
       verifying.update(probe);
       if (!verifying.verify(signed)) {
         throw new CertificateFilesException(
-            files.key()
+            key
                 + " does not match the certificate "
-                + files.certificate()
+                + certificate
                 + "; specify a matching key pair",
             null);
       }
     } catch (GeneralSecurityException e) {
       throw new CertificateFilesException(
-          files.key() + " does not match the certificate " + files.certificate() + ": " + e, e);
+          key + " does not match the certificate " + certificate + ": " + e, e);
     }
   }
 

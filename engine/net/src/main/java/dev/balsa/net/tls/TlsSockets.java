@@ -66,6 +66,7 @@ public final class TlsSockets {
         Pem.certificates(certificate, CertificateContents.bytes(certificate));
     PrivateKey secret =
         Pem.key(key, CertificateContents.bytes(key), chain.getFirst().getPublicKey());
+    CertificateContents.checkPair(chain.getFirst(), secret, certificate, key);
     return new KeyManager[] {keyManager(secret, chain)};
   }
 
