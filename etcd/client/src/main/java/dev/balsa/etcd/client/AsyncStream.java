@@ -23,6 +23,8 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
     Attempt attempt = new Attempt(endpoint, rpc, false);
     ClientCall<Q, R> started = endpoint.newCall(rpc.descriptor(), attempt.options());
     call = started;
+    Metadata headers = client.headers(rpc);
+    String token = headers.get(Headers.TOKEN);
     started.start(
         new ClientCall.Listener<>() {
           @Override
@@ -38,12 +40,25 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
             }
             ClientException failure = attempt.failure(status, trailers);
             if (failure instanceof ClientException.NotDone && !closed) {
-              client.endpoints.avoid(endpoint);
+              client.endpoints.callFailed(endpoint, failure);
             }
-            completion.completeExceptionally(failure);
+            if (client.settings.singleConnection() && client.needsLogin(rpc, failure)) {
+              failAfter(client.renewToken(token, client.settings.requestTimeout()));
+            } else {
+              completion.completeExceptionally(failure);
+            }
           }
         },
-        client.headers(rpc));
+        headers);
+    endpoint.add(this);
+  }
+
+  /** A stream cannot change its token, but the next one will have a valid one. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the stream either way.
+  private void failAfter(CompletableFuture<?> login) {
+    login.whenComplete((done, failure) ->
+        completion.completeExceptionally(
+            failure == null ? ClientException.unavailable("the token has expired") : failure));
   }
 
   /** Allows this many more responses to reach the callback. */
@@ -72,10 +87,14 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
 
   /** Cancels the call unless it has completed. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    cancel("the client closed the stream");
+  }
+
+  synchronized void cancel(String reason) {
     closed = true;
     if (!completion.isDone()) {
-      call.cancel("the client closed the stream", null);
+      call.cancel(reason, null);
     }
   }
 }

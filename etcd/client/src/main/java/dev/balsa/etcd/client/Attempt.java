@@ -47,7 +47,10 @@ final class Attempt extends ClientStreamTracer {
    * which etcd never does. After a lost connection, a timeout or a proxy's error, it is unknown.
    */
   ClientException failure(Status status, Metadata trailers) {
-    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !responded) {
+    String abortReason = endpoint.abortReason();
+    if (abortReason != null && status.getCode() == Status.Code.UNAVAILABLE && !responded) {
+      status = Status.UNAVAILABLE.withDescription(abortReason);
+    } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !responded) {
       // gRPC's own description is a dump of its internal state.
       status = status.withDescription(sent ? "no response in time" : "no connection in time");
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED

@@ -1,6 +1,7 @@
 package dev.balsa.etcd.client;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -11,23 +12,27 @@ import org.jspecify.annotations.Nullable;
  * @param requestTimeout the default timeout of a unary call, for all its attempts together; 1 ms to
  *     1 hour, or null for none. If it is shorter than the members' request timeout, a slow write
  *     has an unknown outcome even when the member could have reported one
- * @param tls the trusted CAs and the client certificate, or null for plaintext. A member's
- *     certificate must match the host of its endpoint
+ * @param tls supplies the trusted CAs and the client certificate, or null for plaintext. A member's
+ *     certificate must match the host of its endpoint. With a single connection, it is called for
+ *     each new one
  * @param retryAfter whether to wait and resend when no endpoint executed a request and one of them
  *     reported when to retry
  * @param extensions whether to request Balsa's extensions, which etcd ignores: learners serve every
  *     method, errors use Balsa's more precise messages, and serializable reads report their {@link
  *     Staleness}
+ * @param singleConnection whether to use one endpoint at a time; see {@link EtcdClient}. The connect
+ *     timeout then includes the TLS and HTTP/2 handshakes
  */
 public record ClientSettings(
     Duration connectTimeout,
     @Nullable Duration requestTimeout,
-    @Nullable SSLContext tls,
+    @Nullable Supplier<SSLContext> tls,
     boolean retryAfter,
-    boolean extensions) {
+    boolean extensions,
+    boolean singleConnection) {
   /** Plaintext, 1 s to connect, 10 s per request, with retries and without extensions. */
   public static final ClientSettings DEFAULT =
-      new ClientSettings(Duration.ofSeconds(1), Duration.ofSeconds(10), null, true, false);
+      new ClientSettings(Duration.ofSeconds(1), Duration.ofSeconds(10), null, true, false, false);
 
   /**
    * Validates the settings.
@@ -50,26 +55,41 @@ public record ClientSettings(
 
   /** Returns a copy with the given connect timeout. */
   public ClientSettings withConnectTimeout(Duration timeout) {
-    return new ClientSettings(timeout, requestTimeout, tls, retryAfter, extensions);
+    return new ClientSettings(
+        timeout, requestTimeout, tls, retryAfter, extensions, singleConnection);
   }
 
   /** Returns a copy with the given request timeout; null saves a timer per call on both sides. */
   public ClientSettings withRequestTimeout(@Nullable Duration timeout) {
-    return new ClientSettings(connectTimeout, timeout, tls, retryAfter, extensions);
+    return new ClientSettings(
+        connectTimeout, timeout, tls, retryAfter, extensions, singleConnection);
   }
 
   /** Returns a copy with the given TLS context, or for plaintext if it is null. */
   public ClientSettings withTls(@Nullable SSLContext context) {
-    return new ClientSettings(connectTimeout, requestTimeout, context, retryAfter, extensions);
+    return withTlsSupplier(context == null ? null : () -> context);
+  }
+
+  /** Like {@link #withTls}, for a context that changes. The supplier must not throw. */
+  public ClientSettings withTlsSupplier(@Nullable Supplier<SSLContext> contexts) {
+    return new ClientSettings(
+        connectTimeout, requestTimeout, contexts, retryAfter, extensions, singleConnection);
   }
 
   /** Returns a copy that fails instead of waiting when a member reports when to retry. */
   public ClientSettings withoutRetryAfter() {
-    return new ClientSettings(connectTimeout, requestTimeout, tls, false, extensions);
+    return new ClientSettings(
+        connectTimeout, requestTimeout, tls, false, extensions, singleConnection);
   }
 
   /** Returns a copy that requests Balsa's extensions. */
   public ClientSettings withExtensions() {
-    return new ClientSettings(connectTimeout, requestTimeout, tls, retryAfter, true);
+    return new ClientSettings(
+        connectTimeout, requestTimeout, tls, retryAfter, true, singleConnection);
+  }
+
+  /** Returns a copy that uses one endpoint at a time. */
+  public ClientSettings withSingleConnection() {
+    return new ClientSettings(connectTimeout, requestTimeout, tls, retryAfter, extensions, true);
   }
 }

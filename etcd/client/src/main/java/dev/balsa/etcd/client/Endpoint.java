@@ -11,26 +11,48 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** The connection to one member, which is opened on demand. Thread-safe. */
 final class Endpoint implements AutoCloseable {
   /** etcd allows one ping every 5 seconds. */
   private static final int KEEP_ALIVE_SECONDS = 10;
 
+  /** How long a single connection waits for the response to a ping. */
+  private static final int PING_TIMEOUT_SECONDS = 5;
+
+  /** Spreads clients over the addresses of a host name, and lets them escape a frozen one. */
+  private static final Map<String, ?> RANDOM_ADDRESS =
+      Map.of(
+          "loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
+
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final String name;
   private final ManagedChannel channel;
+  private final Set<AsyncStream<?>> streams = ConcurrentHashMap.newKeySet();
+  private volatile boolean connected;
+  private volatile boolean draining;
+  private volatile @Nullable String abortReason;
 
   Endpoint(InetSocketAddress address, ClientSettings settings) {
     String host = address.getHostString();
     name = (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     // grpc-java rejects underscores, which container names often have.
-    if (host.contains("_") && !address.isUnresolved()) {
-      host = address.getAddress().getHostAddress();
+    if (host.contains("_")) {
+      InetAddress resolved =
+          (address.isUnresolved() ? new InetSocketAddress(host, 0) : address).getAddress();
+      // No name in the domain "invalid" resolves, so calls report an unknown host.
+      host = resolved == null ? "unknown.invalid" : resolved.getHostAddress();
     }
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(host, address.getPort())
@@ -43,8 +65,13 @@ final class Endpoint implements AutoCloseable {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMessageSize(Integer.MAX_VALUE);
-    SSLContext tls = settings.tls();
-    channel = (tls == null ? builder.usePlaintext() : builder.sslContext(http2(tls))).build();
+    if (settings.singleConnection()) {
+      builder
+          .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .defaultServiceConfig(RANDOM_ADDRESS);
+    }
+    Supplier<SSLContext> tls = settings.tls();
+    channel = (tls == null ? builder.usePlaintext() : builder.sslContext(http2(tls.get()))).build();
   }
 
   private static JdkSslContext http2(SSLContext tls) {
@@ -76,6 +103,59 @@ final class Endpoint implements AutoCloseable {
 
   boolean isBackingOff() {
     return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
+  }
+
+  /** Runs an action once, when connecting fails, the connection breaks or it receives GOAWAY. */
+  void onDisconnect(Runnable action) {
+    ConnectivityState state = channel.getState(false);
+    if (state == ConnectivityState.READY) {
+      connected = true;
+    } else if (connected
+        || state == ConnectivityState.TRANSIENT_FAILURE
+        || state == ConnectivityState.SHUTDOWN) {
+      action.run();
+      return;
+    }
+    channel.notifyWhenStateChanged(state, () -> onDisconnect(action));
+  }
+
+  /** Returns whether {@link #onDisconnect} has seen a completed handshake. */
+  boolean hasConnected() {
+    return connected;
+  }
+
+  /** Registers a started stream, so that {@link #drain} ends it. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The stream's owner handles its failure.
+  void add(AsyncStream<?> stream) {
+    streams.add(stream);
+    stream.completion().whenComplete((done, failure) -> streams.remove(stream));
+    if (draining) {
+      drain();
+    }
+  }
+
+  /** Rejects new calls and ends the streams, but lets unary calls finish. */
+  void drain() {
+    draining = true;
+    channel.shutdown();
+    // A stream of a connection that was never established fails with the more useful reason.
+    if (connected) {
+      streams.forEach(stream -> stream.cancel("the connection is being replaced"));
+    }
+  }
+
+  /** Fails all calls with the given reason. */
+  void abort(String reason) {
+    abortReason = reason;
+    channel.shutdownNow();
+  }
+
+  @Nullable String abortReason() {
+    return abortReason;
+  }
+
+  boolean isTerminated() {
+    return channel.isTerminated();
   }
 
   @Override

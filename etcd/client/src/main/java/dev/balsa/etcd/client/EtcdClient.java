@@ -6,11 +6,13 @@ import dev.balsa.etcd.rpc.AuthenticateResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -36,10 +38,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Streams do not fail over, but the next stream after a failure uses the next endpoint. Futures
  * complete and callbacks run on a network thread, which they must not block.
+ *
+ * <p>With {@link ClientSettings#withSingleConnection}, all calls and streams share one connection
+ * to a random endpoint, and the caller decides what to resend. The client moves to the next
+ * endpoint after a failed handshake, a broken connection, a missed ping, GOAWAY, an {@code
+ * UNAVAILABLE} error or {@link #failOver}. Streams end with their connection. The client does not
+ * compare cluster IDs in this mode, because a long-lived caller must survive a restored cluster.
  */
 public final class EtcdClient implements AutoCloseable {
-  private static final Metadata.Key<String> TOKEN = Headers.key("token");
   private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
+
+  /** Authentication was enabled after the login, or users and roles have changed since then. */
+  private static final Set<String> OUTDATED_LOGIN =
+      Set.of("etcdserver: user name is empty", "etcdserver: revision of auth store is old");
 
   /**
    * The result of {@link #serializableRange}.
@@ -54,6 +65,10 @@ public final class EtcdClient implements AutoCloseable {
   final Function<Duration, Executor> delay;
   private final Map<Metadata.Key<String>, String> metadata = new ConcurrentHashMap<>();
   private volatile @Nullable AuthenticateRequest credentials;
+
+  /** The most recent renewal of the token. Guarded by {@code this}. */
+  private CompletableFuture<AuthenticateResponse> renewal =
+      CompletableFuture.completedFuture(AuthenticateResponse.getDefaultInstance());
 
   /** Creates a client for one member, with the default settings. */
   public EtcdClient(InetSocketAddress endpoint) {
@@ -74,7 +89,10 @@ public final class EtcdClient implements AutoCloseable {
     this(
         endpoints,
         settings,
-        time -> CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS));
+        // The tasks do not block, and the application may occupy the common pool.
+        time ->
+            CompletableFuture.delayedExecutor(
+                time.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
   }
 
   EtcdClient(
@@ -82,7 +100,10 @@ public final class EtcdClient implements AutoCloseable {
       ClientSettings settings,
       Function<Duration, Executor> delay) {
     this.endpoints =
-        new Endpoints(addresses.stream().map(each -> new Endpoint(each, settings)).toList());
+        settings.singleConnection()
+            ? new SingleConnection(addresses, settings, delay.apply(settings.connectTimeout()))
+            : new EndpointList(
+                addresses.stream().map(each -> new Endpoint(each, settings)).toList());
     this.settings = settings;
     this.delay = delay;
     if (settings.extensions()) {
@@ -97,9 +118,18 @@ public final class EtcdClient implements AutoCloseable {
    * @throws ClientException if the password is wrong or no member responds
    */
   public void login(String user, String password) {
+    login(user, password, settings.requestTimeout());
+  }
+
+  /**
+   * Like {@link #login(String, String)}, with the given timeout.
+   *
+   * @param timeout for all attempts together, or null for none
+   */
+  public void login(String user, String password, @Nullable Duration timeout) {
     credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
     try {
-      setToken(authenticate(settings.requestTimeout()).execute());
+      setToken(authenticate(timeout).execute());
     } catch (ClientException.Rejected rejected) {
       if (!rejected.reason().equals(AUTH_NOT_ENABLED)) {
         throw rejected;
@@ -186,6 +216,32 @@ public final class EtcdClient implements AutoCloseable {
     return new AsyncStream<>(this, rpc, receiver);
   }
 
+  /**
+   * Fails the calls and streams of the current connection. The next call uses the next endpoint.
+   *
+   * @throws IllegalStateException unless {@link ClientSettings#singleConnection} is set
+   */
+  public void failOver() {
+    singleConnection().failOver();
+  }
+
+  /**
+   * Replaces the endpoints for later connections.
+   *
+   * @throws IllegalArgumentException if the list is empty
+   * @throws IllegalStateException unless {@link ClientSettings#singleConnection} is set
+   */
+  public void setEndpoints(List<InetSocketAddress> addresses) {
+    singleConnection().setAddresses(addresses);
+  }
+
+  private SingleConnection singleConnection() {
+    if (endpoints instanceof SingleConnection connection) {
+      return connection;
+    }
+    throw new IllegalStateException("this requires ClientSettings.withSingleConnection()");
+  }
+
   /** Cancels all calls and closes the connections. */
   @Override
   public void close() {
@@ -197,20 +253,75 @@ public final class EtcdClient implements AutoCloseable {
     metadata.forEach(headers::put);
     if (rpc.equals(Rpc.AUTHENTICATE)) {
       // etcd rejects a login that carries an expired token.
-      headers.discardAll(TOKEN);
+      headers.discardAll(Headers.TOKEN);
     }
     return headers;
   }
 
-  boolean canLogInFor(Rpc<?, ?> rpc) {
-    return credentials != null && !rpc.equals(Rpc.AUTHENTICATE);
+  /** Returns whether a request was rejected for a reason that a new token would remove. */
+  boolean needsLogin(Rpc<?, ?> rpc, ClientException failure) {
+    return credentials != null
+        && !rpc.equals(Rpc.AUTHENTICATE)
+        && failure instanceof ClientException.Rejected
+        && (failure.code() == Status.Code.UNAUTHENTICATED
+            || OUTDATED_LOGIN.contains(failure.reason()));
   }
 
-  UnaryCall<AuthenticateRequest, AuthenticateResponse> authenticate(@Nullable Duration timeout) {
+  /**
+   * Replaces a rejected token. Concurrent callers share one login, because a password check takes
+   * the server about 100 ms of CPU time.
+   *
+   * @return a future that fails with a {@link ClientException}, at the latest after the timeout
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callbacks complete their futures either way.
+  CompletableFuture<?> renewToken(@Nullable String rejected, @Nullable Duration timeout) {
+    var own = new CompletableFuture<AuthenticateResponse>();
+    CompletableFuture<AuthenticateResponse> shared;
+    synchronized (this) {
+      if (!Objects.equals(rejected, metadata.get(Headers.TOKEN))) {
+        return CompletableFuture.completedFuture(null);
+      }
+      if (renewal.isDone()) {
+        renewal = own;
+      }
+      shared = renewal;
+    }
+    if (shared.equals(own)) {
+      authenticate(timeout)
+          .start()
+          .whenComplete((response, failure) -> {
+            if (failure == null) {
+              setToken(response);
+            }
+            complete(own, response, failure);
+          });
+    } else {
+      shared.whenComplete((response, failure) -> complete(own, response, failure));
+      if (timeout != null) {
+        delay
+            .apply(timeout)
+            .execute(
+                () -> own.completeExceptionally(ClientException.unavailable("no login in time")));
+      }
+    }
+    return own;
+  }
+
+  private static <T> void complete(
+      CompletableFuture<T> future, T result, @Nullable Throwable failure) {
+    if (failure == null) {
+      future.complete(result);
+    } else {
+      future.completeExceptionally(failure);
+    }
+  }
+
+  private UnaryCall<AuthenticateRequest, AuthenticateResponse> authenticate(
+      @Nullable Duration timeout) {
     return new UnaryCall<>(this, Rpc.AUTHENTICATE, Objects.requireNonNull(credentials), timeout);
   }
 
-  void setToken(AuthenticateResponse response) {
-    metadata.put(TOKEN, response.getToken());
+  private void setToken(AuthenticateResponse response) {
+    metadata.put(Headers.TOKEN, response.getToken());
   }
 }

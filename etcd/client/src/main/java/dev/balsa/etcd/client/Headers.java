@@ -3,9 +3,10 @@ package dev.balsa.etcd.client;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC metadata that Balsa adds to etcd's protocol. */
+/** The gRPC metadata of etcd's protocol and of Balsa's extensions. */
 final class Headers {
   static final String EXTENSIONS = "x-balsa-extensions";
+  static final Metadata.Key<String> TOKEN = key("token");
   static final Metadata.Key<String> OUTCOME = key("x-balsa-outcome");
   static final Metadata.Key<String> RETRY_AFTER = key("retry-after");
   static final Metadata.Key<String> APPLIED_INDEX = key("x-balsa-applied-index");

@@ -41,6 +41,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
   private List<Endpoint> round = List.of();
   private long retrySeconds;
   private boolean loggedInAgain;
+  private @Nullable String token;
   private volatile @Nullable Metadata responseTrailers;
 
   UnaryCall(EtcdClient client, Rpc<Q, R> rpc, Q request, @Nullable Duration timeout) {
@@ -108,6 +109,8 @@ final class UnaryCall<Q extends Message, R extends Message> {
     }
     Endpoint endpoint = round.get(failures.size());
     Attempt attempt = new Attempt(endpoint, rpc, isWrite);
+    Metadata headers = client.headers(rpc);
+    token = headers.get(Headers.TOKEN);
     ClientCall<Q, R> call;
     Context previous = context.attach();
     try {
@@ -135,7 +138,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
             }
           }
         },
-        client.headers(rpc));
+        headers);
     call.request(1);
     call.sendMessage(request);
     call.halfClose();
@@ -151,18 +154,21 @@ final class UnaryCall<Q extends Message, R extends Message> {
   }
 
   private void succeeded(Endpoint endpoint, R response, Metadata trailers) {
-    ClientException mismatch = client.endpoints.checkCluster(response, isWrite);
+    ClientException mismatch = client.endpoints.succeeded(endpoint, response, isWrite);
     if (mismatch != null) {
       result.completeExceptionally(mismatch);
       return;
     }
-    client.endpoints.prefer(endpoint);
     responseTrailers = trailers;
     result.complete(response);
   }
 
   private void failed(Endpoint endpoint, ClientException failure, Metadata trailers) {
-    if (failure instanceof ClientException.NotDone) {
+    if (!loggedInAgain && client.needsLogin(rpc, failure)) {
+      attemptEnded();
+      logInAndResend();
+    } else if (failure instanceof ClientException.NotDone) {
+      client.endpoints.attemptFailed(endpoint, failure);
       attemptEnded();
       failures.add(failure);
       Long seconds = Headers.number(trailers, Headers.RETRY_AFTER);
@@ -174,15 +180,9 @@ final class UnaryCall<Q extends Message, R extends Message> {
       } else {
         endRound();
       }
-    } else if (failure instanceof ClientException.Rejected
-        && failure.code() == Status.Code.UNAUTHENTICATED
-        && !loggedInAgain
-        && client.canLogInFor(rpc)) {
-      attemptEnded();
-      logInAndResend();
     } else {
       if (!(failure instanceof ClientException.Rejected)) {
-        client.endpoints.avoid(endpoint);
+        client.endpoints.callFailed(endpoint, failure);
       }
       result.completeExceptionally(failure);
     }
@@ -199,11 +199,9 @@ final class UnaryCall<Q extends Message, R extends Message> {
     Duration remaining =
         deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     client
-        .authenticate(remaining)
-        .start()
-        .whenComplete((response, failure) -> {
+        .renewToken(token, remaining)
+        .whenComplete((done, failure) -> {
           if (failure == null) {
-            client.setToken(response);
             send();
           } else {
             result.completeExceptionally(failure);

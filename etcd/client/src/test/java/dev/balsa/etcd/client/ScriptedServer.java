@@ -78,6 +78,11 @@ final class ScriptedServer implements AutoCloseable {
     return (InetSocketAddress) server.getListenSockets().getFirst();
   }
 
+  /** Sends GOAWAY, and lets the current calls continue. */
+  void goAway() {
+    server.shutdown();
+  }
+
   /** Drops all connections, and returns when the port is closed. */
   void stop() {
     server.shutdownNow();
