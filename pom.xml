@@ -86,6 +86,7 @@
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.83.1</version.grpc>
+    <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
     <version.jackson>3.1.10</version.jackson>
@@ -102,6 +103,8 @@
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.protobuf>4.36.1</version.protobuf>
+    <!-- Generated classes load on their own protobuf version and on later ones; see decision 0066. -->
+    <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>6.9.2</version.shedlock>
     <version.spring-integration>7.2.0</version.spring-integration>

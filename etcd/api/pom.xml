@@ -17,6 +17,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${version.protobuf-oldest}</version>
     </dependency>
   </dependencies>
 
@@ -26,7 +27,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc>${version.protobuf}</protoc>
+          <protoc>${version.protobuf-oldest}</protoc>
         </configuration>
         <executions>
           <execution>

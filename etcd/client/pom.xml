@@ -23,6 +23,16 @@
       <artifactId>grpc-netty</artifactId>
       <version>${version.grpc}</version>
     </dependency>
+    <!-- Applications would otherwise mix gRPC's Netty version with that of balsa-net. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
