@@ -22,6 +22,16 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-etcd-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-faults</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -38,4 +48,83 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>system</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- Spring Boot 3.5 manages Netty, but not gRPC or protobuf. This also uses the oldest supported protobuf. -->
+              <execution>
+                <id>spring-boot-3.5</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/SecureEtcdTest.java</include>
+                  </includes>
+                  <reportNameSuffix>spring-boot-3.5</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <balsa.jars>netty-codec-http2-${version.netty-4.1} netty-common-${version.netty-4.1} protobuf-java-${version.protobuf-oldest}</balsa.jars>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>com.google.protobuf:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-codec-http2</artifactId>
+                      <version>${version.netty-4.1}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-handler-proxy</artifactId>
+                      <version>${version.netty-4.1}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>com.google.protobuf</groupId>
+                      <artifactId>protobuf-java</artifactId>
+                      <version>${version.protobuf-oldest}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <!-- Spring Boot 4 manages Netty 4.2 and protobuf 4, as this build does, and a newer gRPC. -->
+              <execution>
+                <id>spring-boot-4</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/SecureEtcdTest.java</include>
+                  </includes>
+                  <reportNameSuffix>spring-boot-4</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <balsa.jars>grpc-netty-${version.grpc-spring-boot-4} grpc-api-${version.grpc-spring-boot-4}</balsa.jars>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>io.grpc:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-netty</artifactId>
+                      <version>${version.grpc-spring-boot-4}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
  *         .tls(Path.of("ca.pem"))
  *         .credentials("orders", System.getenv("BALSA_PASSWORD"))
  *         .connect()) {
- *   client.counter("visits").increment();
+ *   client.counter("visits").add(1);
  * }
  * }
  *
@@ -76,10 +76,10 @@ public interface ClientBuilder {
   ClientBuilder credentials(String user, String password);
 
   /**
-   * Sets how long a request, including its retries, waits for a response. It also limits {@link
-   * #connect}. The default is 10 seconds.
+   * Sets how long a request, including its retries, waits for a response. {@link #connect} waits
+   * this long for an endpoint, and again for a quorum. The default is 10 seconds.
    *
-   * @param timeout from 1 millisecond to 1 hour
+   * @param timeout from 10 milliseconds to 1 hour
    * @return this builder
    * @throws IllegalArgumentException if the timeout is out of range
    */

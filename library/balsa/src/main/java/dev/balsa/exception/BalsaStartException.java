@@ -3,13 +3,13 @@ package dev.balsa.exception;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a member cannot start. Also reports that a running member has stopped for a reason
- * that would prevent it from starting. The message says what to do next.
+ * Thrown when a member cannot start or a client cannot connect. Also reports that a running member
+ * has stopped for a reason that would prevent it from starting. The message says what to do next.
  */
 public final class BalsaStartException extends BalsaException {
   private static final long serialVersionUID = 1;
 
-  /** The reason that a member cannot start. */
+  /** The reason that a member cannot start or a client cannot connect. */
   public enum Kind {
     /** Another socket is bound to the member's address. */
     ADDRESS_IN_USE,
@@ -37,14 +37,23 @@ public final class BalsaStartException extends BalsaException {
     UNSUPPORTED_FORMAT,
     /** The data directory cannot be created, read or written. */
     DIRECTORY_UNUSABLE,
-    /** The member would accept unauthenticated connections from other hosts. */
+    /**
+     * The member would accept unauthenticated connections from other hosts, or a client with TLS has
+     * an {@code http} endpoint.
+     */
     TLS_REQUIRED,
     /** The certificate, key or CA file is missing or invalid. */
     INVALID_CERTIFICATES,
     /** The starting thread was interrupted. Its interrupt status remains set. */
     INTERRUPTED,
     /** Netty is missing from the class path, or its version is not supported. */
-    NETTY_INCOMPATIBLE
+    NETTY_INCOMPATIBLE,
+    /** A client reached no member that can serve it within the request timeout. */
+    UNREACHABLE,
+    /** The cluster rejected a client's password, or requires a login. */
+    LOGIN_FAILED,
+    /** A client requires exactly-once writes, but the cluster is etcd. */
+    EXACTLY_ONCE_UNSUPPORTED
   }
 
   private final Kind kind;

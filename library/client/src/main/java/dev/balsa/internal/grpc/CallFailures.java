@@ -1,0 +1,71 @@
+package dev.balsa.internal.grpc;
+
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.internal.remote.TransportException;
+import dev.balsa.internal.remote.TransportException.Kind;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import io.grpc.Status;
+import java.util.concurrent.CompletionException;
+
+/** Converts the failures of gRPC calls to those that a transport reports. */
+final class CallFailures {
+  private CallFailures() {}
+
+  /** Returns a {@link KvException} or a {@link TransportException}. */
+  static RuntimeException convert(Throwable thrown) {
+    return switch (thrown) {
+      case CompletionException e when e.getCause() != null -> convert(e.getCause());
+      case TransportException e -> e;
+      case ClientException e -> convertCall(e);
+      default -> new TransportException(Kind.UNKNOWN, "malformed response: " + thrown, thrown);
+    };
+  }
+
+  private static RuntimeException convertCall(ClientException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (exceedsMessageSize(failure)) {
+      return new KvException(KvError.TOO_LARGE);
+    }
+    if (mayHaveEffect(failure)) {
+      return new TransportException(Kind.UNKNOWN, message, failure);
+    }
+    for (KvError error : KvError.values()) {
+      if (error.text().equals(failure.reason())) {
+        return new KvException(error);
+      }
+    }
+    Kind kind =
+        switch (failure.code()) {
+          case UNIMPLEMENTED -> Kind.UNIMPLEMENTED;
+          // Not every member has the state machine, or can decode the command.
+          case FAILED_PRECONDITION ->
+              failure.reason().startsWith("balsa: ") ? Kind.UNIMPLEMENTED : Kind.NOT_SENT;
+          case RESOURCE_EXHAUSTED -> Kind.OVERLOADED;
+          default -> Kind.NOT_SENT;
+        };
+    return new TransportException(kind, message, failure);
+  }
+
+  /** The gRPC layer of etcd or Balsa rejected the request before the server saw it. */
+  private static boolean exceedsMessageSize(ClientException failure) {
+    return failure.code() == Status.Code.RESOURCE_EXHAUSTED
+        && (failure.reason().startsWith("grpc: received message larger than max")
+            || failure.reason().startsWith("gRPC message exceeds maximum size"));
+  }
+
+  /**
+   * etcd reports no outcome, but returns two errors only before it proposes a write. "Database
+   * space exceeded" is not among them: etcd applies the write that exceeds its quota.
+   */
+  private static boolean mayHaveEffect(ClientException failure) {
+    return switch (failure) {
+      case ClientException.NotDone e -> false;
+      case ClientException.Rejected e -> false;
+      case ClientException.ResponseLost e -> true;
+      case ClientException.Unknown e ->
+          !e.reason().equals("etcdserver: no leader")
+              && !e.reason().equals("etcdserver: too many requests");
+    };
+  }
+}

@@ -1,0 +1,245 @@
+package dev.balsa.internal.grpc;
+
+import com.google.protobuf.Message;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.ResponseHeader;
+import dev.balsa.etcd.session.CloseSessionRequest;
+import dev.balsa.etcd.session.ExecuteRequest;
+import dev.balsa.etcd.session.KeepSessionAliveRequest;
+import dev.balsa.etcd.session.OpenSessionRequest;
+import dev.balsa.etcd.session.OpenSessionResponse;
+import dev.balsa.etcd.session.SessionResponse;
+import dev.balsa.internal.remote.Transport;
+import dev.balsa.internal.remote.TransportException;
+import dev.balsa.internal.remote.WatchReceiver;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.LeaseGrantResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.RevisionResponse;
+import dev.balsa.node.sessions.SessionResult;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of a client over an {@link EtcdClient} that has a single connection. */
+final class GrpcTransport implements Transport {
+  private static final Rpc<OpenSessionRequest, OpenSessionResponse> OPEN_SESSION =
+      Rpc.write("balsa.Session/Open", OpenSessionResponse.getDefaultInstance());
+  private static final Rpc<ExecuteRequest, SessionResponse> EXECUTE =
+      Rpc.write("balsa.Session/Execute", SessionResponse.getDefaultInstance());
+  private static final Rpc<KeepSessionAliveRequest, SessionResponse> KEEP_SESSION_ALIVE =
+      Rpc.write("balsa.Session/KeepAlive", SessionResponse.getDefaultInstance());
+  private static final Rpc<CloseSessionRequest, SessionResponse> CLOSE_SESSION =
+      Rpc.write("balsa.Session/Close", SessionResponse.getDefaultInstance());
+
+  /** A platform thread, because the application may have pinned all carrier threads. */
+  private static final Executor NEW_THREAD =
+      task -> Thread.ofPlatform().daemon().name("balsa-client-watch").start(task);
+
+  private final EtcdClient client;
+  private final @Nullable EndpointDiscovery discovery;
+  private final ClusterIdCheck clusterId = new ClusterIdCheck();
+  private volatile @Nullable GrpcWatchStream watchStream;
+
+  /** Creates a transport that owns the client and the discovery. */
+  GrpcTransport(EtcdClient client, @Nullable EndpointDiscovery discovery) {
+    this.client = client;
+    this.discovery = discovery;
+  }
+
+  @Override
+  public CompletableFuture<Response> call(Request request, int timeoutMillis) {
+    return switch (request) {
+      case RangeRequest range ->
+          send(Rpc.RANGE, EtcdRequests.range(range), timeoutMillis, response -> {
+            checkCluster(response.getHeader());
+            return EtcdResponses.range(response);
+          });
+      case PutRequest put ->
+          send(Rpc.PUT, EtcdRequests.put(put), timeoutMillis, response -> {
+            checkCluster(response.getHeader());
+            return EtcdResponses.put(response);
+          });
+      case DeleteRangeRequest delete ->
+          send(Rpc.DELETE_RANGE, EtcdRequests.deleteRange(delete), timeoutMillis, response -> {
+            checkCluster(response.getHeader());
+            return EtcdResponses.deleteRange(response);
+          });
+      case TxnRequest txn ->
+          send(Rpc.TXN, EtcdRequests.txn(txn), timeoutMillis, response -> {
+            checkCluster(response.getHeader());
+            return EtcdResponses.txn(response);
+          });
+      case LeaseGrantRequest grant -> grantLease(grant, timeoutMillis);
+      case LeaseRevokeRequest revoke ->
+          send(
+              Rpc.LEASE_REVOKE,
+              dev.balsa.etcd.rpc.LeaseRevokeRequest.newBuilder().setID(revoke.id()).build(),
+              timeoutMillis,
+              response -> new RevisionResponse(revision(response.getHeader())));
+      case CompactionRequest compact ->
+          send(
+              Rpc.COMPACT,
+              dev.balsa.etcd.rpc.CompactionRequest.newBuilder()
+                  .setRevision(compact.revision())
+                  .build(),
+              timeoutMillis,
+              response -> new RevisionResponse(revision(response.getHeader())));
+      default ->
+          CompletableFuture.failedFuture(
+              new TransportException(
+                  TransportException.Kind.UNIMPLEMENTED,
+                  "etcd's API has no " + request.getClass().getSimpleName(),
+                  null));
+    };
+  }
+
+  private CompletableFuture<Response> grantLease(LeaseGrantRequest grant, int timeoutMillis) {
+    return send(
+        Rpc.LEASE_GRANT,
+        dev.balsa.etcd.rpc.LeaseGrantRequest.newBuilder()
+            .setID(grant.id())
+            .setTTL(grant.ttlSeconds())
+            .build(),
+        timeoutMillis,
+        response ->
+            new LeaseGrantResponse(
+                revision(response.getHeader()), response.getID(), response.getTTL()));
+  }
+
+  /** Uses one stream per renewal, which therefore has a deadline and a current token. */
+  @Override
+  public CompletableFuture<Long> renewLease(long lease, int timeoutMillis) {
+    var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return send(Rpc.LEASE_KEEP_ALIVE, request, timeoutMillis, response -> {
+      checkCluster(response.getHeader());
+      return Math.max(0, response.getTTL());
+    });
+  }
+
+  @Override
+  public WatchStream watch(WatchReceiver receiver) {
+    var stream =
+        new GrpcWatchStream(
+            client, receiver, response -> checkCluster(response.getHeader()), NEW_THREAD);
+    watchStream = stream;
+    return stream;
+  }
+
+  @Override
+  public CompletableFuture<Session> openSession(int timeoutMillis) {
+    return send(
+        OPEN_SESSION,
+        OpenSessionRequest.getDefaultInstance(),
+        timeoutMillis,
+        response ->
+            new Session(
+                EtcdResponses.bytes(response.getSession()),
+                response.getResultsMax(),
+                response.getTimeoutMillis()));
+  }
+
+  @Override
+  public CompletableFuture<SessionResult> execute(
+      Session session,
+      long number,
+      long acknowledgedBelow,
+      Operation operation,
+      int timeoutMillis) {
+    var header =
+        ExecuteRequest.newBuilder()
+            .setSession(EtcdRequests.bytes(session.id()))
+            .setNumber(number)
+            .setAcknowledgedBelow(acknowledgedBelow);
+    ExecuteRequest.Builder request =
+        switch (operation) {
+          case Operation.Write write ->
+              header.setStore(EtcdRequests.bytes(Commands.encodeRequest(write.request())));
+          case Operation.Apply apply ->
+              header.setMachine(
+                  ExecuteRequest.Machine.newBuilder()
+                      .setName(apply.machine())
+                      .setCommand(EtcdRequests.bytes(apply.command())));
+        };
+    return send(EXECUTE, request.build(), timeoutMillis, GrpcTransport::result);
+  }
+
+  @Override
+  public CompletableFuture<SessionResult> keepSessionAlive(
+      Session session, long acknowledgedBelow, int timeoutMillis) {
+    var request =
+        KeepSessionAliveRequest.newBuilder()
+            .setSession(EtcdRequests.bytes(session.id()))
+            .setAcknowledgedBelow(acknowledgedBelow);
+    return send(KEEP_SESSION_ALIVE, request.build(), timeoutMillis, GrpcTransport::result);
+  }
+
+  @Override
+  public CompletableFuture<SessionResult> closeSession(Session session, int timeoutMillis) {
+    var request = CloseSessionRequest.newBuilder().setSession(EtcdRequests.bytes(session.id()));
+    return send(CLOSE_SESSION, request.build(), timeoutMillis, GrpcTransport::result);
+  }
+
+  private static SessionResult result(SessionResponse response) {
+    return SessionResult.decode(EtcdResponses.bytes(response.getResult()));
+  }
+
+  @Override
+  public void failOver() {
+    client.failOver();
+  }
+
+  @Override
+  public void close() {
+    if (discovery != null) {
+      discovery.close();
+    }
+    client.close();
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the result either way.
+  private <Q extends Message, R extends Message, T> CompletableFuture<T> send(
+      Rpc<Q, R> rpc, Q request, int timeoutMillis, Function<R, T> convert) {
+    var result = new CompletableFuture<T>();
+    client
+        .callAsync(rpc, request, Duration.ofMillis(timeoutMillis))
+        .thenApply(convert)
+        .whenComplete((response, failure) -> {
+          if (failure == null) {
+            result.complete(response);
+          } else {
+            result.completeExceptionally(CallFailures.convert(failure));
+          }
+        });
+    return result;
+  }
+
+  private long revision(ResponseHeader header) {
+    checkCluster(header);
+    return header.getRevision();
+  }
+
+  /** Throws, and ends the watch stream, if a response comes from another cluster than before. */
+  private void checkCluster(ResponseHeader header) {
+    TransportException changed = clusterId.check(header);
+    if (changed != null) {
+      GrpcWatchStream stream = watchStream;
+      if (stream != null) {
+        stream.end(changed);
+      }
+      throw changed;
+    }
+  }
+}
