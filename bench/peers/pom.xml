@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Other Raft libraries, for bin/bench peers. This POM includes the main build, but not the reverse. It has no parent, so
+  Other libraries, for bin/bench peers and bin/bench curator. This POM includes the main build, but not the reverse. It has no parent, so
   each library gets its own dependency versions instead of Balsa's.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -13,6 +13,7 @@
 
   <modules>
     <module>../..</module>
+    <module>curator</module>
     <module>jgroups</module>
     <module>jraft</module>
   </modules>

@@ -20,7 +20,12 @@ import picocli.CommandLine.Option;
         "Runs one of Balsa's benchmarks. docs/reference/performance.md explains the results.",
     synopsisSubcommandLabel = "NAME",
     commandListHeading = "Benchmarks:%n",
-    footer = {"", "Exit codes: 0 success, 1 the benchmark failed, 2 invalid arguments."},
+    footer = {
+      // It is in bench/peers, and bin/bench starts it directly.
+      "  curator   Compares Balsa's lock and counter with Curator on ZooKeeper.",
+      "",
+      "Exit codes: 0 success, 1 the benchmark failed, 2 invalid arguments."
+    },
     subcommands = {
       LibraryBench.class,
       PeersBench.class,

@@ -1,0 +1,145 @@
+package dev.balsa.bench.curator;
+
+import dev.balsa.Balsa;
+import dev.balsa.bench.framework.Benchmark;
+import dev.balsa.faults.LocalCluster;
+import dev.balsa.faults.LocalMember;
+import dev.balsa.faults.MemberCommand;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Three servers that sync every write before they acknowledge it, and one client for each. */
+final class Deployment implements AutoCloseable {
+  static final int SIZE = 3;
+
+  /** Long, so that a busy machine slows the run down instead of failing it. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  enum Kind {
+    CURATOR("Curator on ZooKeeper"),
+    BALSA_CLIENT("Balsa client"),
+    BALSA_EMBEDDED("Balsa embedded");
+
+    final String title;
+
+    Kind(String title) {
+      this.title = title;
+    }
+  }
+
+  private final List<Client> clients = new ArrayList<>();
+  private @Nullable LocalCluster servers;
+
+  void start(Kind kind, Path directory) throws IOException, InterruptedException {
+    switch (kind) {
+      case CURATOR -> startZooKeeper(directory);
+      case BALSA_CLIENT -> startBalsaServers(directory);
+      case BALSA_EMBEDDED -> startEmbedded(directory);
+    }
+  }
+
+  List<Client> clients() {
+    return clients;
+  }
+
+  private void startZooKeeper(Path directory) throws IOException, InterruptedException {
+    List<String> java =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx1000m", // as in zkServer.sh
+            "-cp",
+            System.getProperty("java.class.path"),
+            "org.apache.zookeeper.server.quorum.QuorumPeerMain");
+    LocalCluster cluster =
+        LocalCluster.create(
+            SIZE,
+            (process, member, _) -> {
+              List<String> command = new ArrayList<>(java);
+              command.add(member.dataDirectory().resolve("zoo.cfg").toString());
+              process.command(command);
+            },
+            directory);
+    servers = cluster;
+    List<Integer> electionPorts = freePorts();
+    StringBuilder ensemble = new StringBuilder();
+    for (LocalMember member : cluster.members()) {
+      int electionPort = electionPorts.get((int) member.id() - 1);
+      ensemble.append(
+          "server.%d=%s:%d\n".formatted(member.id(), member.advertisedAddress(), electionPort));
+    }
+    for (LocalMember member : cluster.members()) {
+      Path data = Files.createDirectories(member.dataDirectory());
+      Files.writeString(data.resolve("myid"), Long.toString(member.id()));
+      Files.writeString(data.resolve("zoo.cfg"), zooKeeperConfig(member) + ensemble);
+    }
+    cluster.startAll();
+    for (LocalMember member : cluster.members()) {
+      clients.add(CuratorClient.connect(member.endpoint()));
+    }
+  }
+
+  private static String zooKeeperConfig(LocalMember member) {
+    return """
+        forceSync=yes
+        tickTime=2000
+        initLimit=10
+        syncLimit=5
+        admin.enableServer=false
+        clientPortAddress=127.0.0.1
+        clientPort=%d
+        dataDir=%s
+        """
+        .formatted(member.clientPort(), member.dataDirectory().toAbsolutePath());
+  }
+
+  private void startBalsaServers(Path directory) throws IOException, InterruptedException {
+    List<String> program = List.of(Benchmark.CHECKOUT.resolve("balsa").toString(), "etcd");
+    LocalCluster cluster = LocalCluster.start(SIZE, MemberCommand.etcd(program), directory);
+    servers = cluster;
+    for (LocalMember member : cluster.members()) {
+      var client = Balsa.client(member.endpoint()).requireExactlyOnce().requestTimeout(TIMEOUT);
+      clients.add(new BalsaClient(client.connect()));
+    }
+  }
+
+  private void startEmbedded(Path directory) throws IOException, InterruptedException {
+    String[] addresses =
+        freePorts().stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
+    List<Balsa> members = new ArrayList<>();
+    for (int id = 1; id <= SIZE; id++) {
+      var builder = Balsa.builder().members(addresses).id(id).requestTimeout(TIMEOUT);
+      members.add(builder.directory(directory.resolve("m" + id)).start());
+      clients.add(new BalsaClient(members.getLast()));
+    }
+    for (Balsa member : members) {
+      if (!member.waitUntilReady(TIMEOUT)) {
+        throw new IOException("the embedded members did not elect a leader");
+      }
+    }
+  }
+
+  private static List<Integer> freePorts() throws IOException {
+    try (var first = new ServerSocket(0);
+        var second = new ServerSocket(0);
+        var third = new ServerSocket(0)) {
+      return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      clients.forEach(Client::close);
+    } finally {
+      if (servers != null) {
+        servers.close();
+      }
+    }
+  }
+}
