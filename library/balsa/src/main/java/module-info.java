@@ -1,4 +1,5 @@
 /** The embedded library: replicated data structures, coordination recipes and state machines. */
+@SuppressWarnings("module") // dev.balsa.client is built later.
 module dev.balsa {
   requires static org.jspecify;
   requires transitive dev.balsa.kv;
@@ -10,6 +11,10 @@ module dev.balsa {
   exports dev.balsa.exception;
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
+  exports dev.balsa.internal.remote to
+      dev.balsa.client;
+  exports dev.balsa.internal.threads to
+      dev.balsa.client;
 
   uses dev.balsa.ClientBuilder;
   uses dev.balsa.MemberBuilder;
