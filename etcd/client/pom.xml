@@ -33,6 +33,11 @@
       <artifactId>netty-handler-proxy</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

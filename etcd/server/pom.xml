@@ -17,6 +17,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Netty returns a future for each write, but also reports failures through its pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
+    <!-- Not published, but bin/release builds it because the tests of balsa-client depend on it. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

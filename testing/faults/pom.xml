@@ -15,6 +15,8 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Not published, but bin/release builds it because the tests of balsa-client depend on it. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
