@@ -18,7 +18,7 @@ final class TicketOffice {
 
   /** Returns the next seat, or null if all are sold. */
   String sell() {
-    return seats.removeFirst();
+    return seats.pollFirst();
   }
 
   /** Runs three members in one process for brevity. Normally each has its own process. */

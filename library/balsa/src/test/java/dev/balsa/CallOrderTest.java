@@ -33,7 +33,7 @@ class CallOrderTest {
     DistributedValue<Integer> value = writer.value(name, Integer.class);
     List<CompletableFuture<?>> writes = new ArrayList<>();
     for (int i = 0; i < CALLS; i++) {
-      writes.add(list.addAsync(i));
+      writes.add(list.addLastAsync(i));
       writes.add(value.setAsync(i));
       if (i == CALLS / 2) {
         among.happen();

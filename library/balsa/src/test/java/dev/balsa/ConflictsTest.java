@@ -52,23 +52,23 @@ class ConflictsTest {
   }
 
   @Test
-  void removeLastTakesConcurrentlyAppendedElement() {
+  void pollLastTakesConcurrentlyAppendedElement() {
     DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
     DistributedDeque<String> list =
         balsa.deque("l", interrupted("second", () -> others.add("third")));
-    assertThat(list.removeLast()).isEqualTo("third");
+    assertThat(list.pollLast()).isEqualTo("third");
     assertThat(others.all()).containsExactly("first", "second");
   }
 
   @Test
-  void removeFirstTakesNextElementAfterConflict() {
+  void pollFirstTakesNextElementAfterConflict() {
     DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
-    DistributedDeque<String> list = balsa.deque("l", interrupted("first", others::removeFirst));
-    assertThat(list.removeFirst()).isEqualTo("second");
+    DistributedDeque<String> list = balsa.deque("l", interrupted("first", others::pollFirst));
+    assertThat(list.pollFirst()).isEqualTo("second");
     assertThat(others.all()).isEmpty();
   }
 

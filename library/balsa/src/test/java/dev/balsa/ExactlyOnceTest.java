@@ -31,7 +31,7 @@ class ExactlyOnceTest {
         DistributedDeque<Integer> list = writer.deque("appended", Integer.class);
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-          writes.add(list.addAsync(appended));
+          writes.add(list.addLastAsync(appended));
           appended++;
         }
         members.stop(leader);

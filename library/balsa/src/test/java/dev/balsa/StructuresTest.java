@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
@@ -144,7 +144,7 @@ class StructuresTest {
   }
 
   @Test
-  void r21TwoMapsNeverShareData() {
+  void twoMapsNeverShareData() {
     Map<String, DistributedMap<String, String>> maps = new HashMap<>();
     for (String name : List.of("r21", "r21.r21", "r21-", "R21")) {
       maps.put(name, members.get(2).map(name, String.class));
@@ -162,8 +162,8 @@ class StructuresTest {
   }
 
   @Test
-  void rejectsNamesThatCouldOverlapOtherStructures() {
-    for (String name : List.of("", "a/b", "a:1", "a b", "é", "x".repeat(201))) {
+  void rejectsMalformedNames() {
+    for (String name : List.of("", "\ud800", "x".repeat(1001))) {
       assertThatThrownBy(() -> members.get(1).map(name, String.class))
           .isInstanceOf(IllegalArgumentException.class);
     }
@@ -190,15 +190,15 @@ class StructuresTest {
             "l:0000000000000001=\"by 1\"",
             "l:0000000000000002=\"by 2\"",
             "l:0000000000000003=\"by 3\"");
-    assertThat(list.first()).isEqualTo("by 1");
-    assertThat(list.last()).isEqualTo("by 3");
-    assertThat(list.removeLast()).isEqualTo("by 3");
-    assertThat(list.removeFirst()).isEqualTo("by 1");
+    assertThat(list.peekFirst()).isEqualTo("by 1");
+    assertThat(list.peekLast()).isEqualTo("by 3");
+    assertThat(list.pollLast()).isEqualTo("by 3");
+    assertThat(list.pollFirst()).isEqualTo("by 1");
     assertThat(list.size()).isEqualTo(1);
     assertThat(list.clear()).isEqualTo(1);
-    assertThat(list.removeFirst()).isNull();
-    assertThat(list.removeLast()).isNull();
-    assertThat(list.first()).isNull();
+    assertThat(list.pollFirst()).isNull();
+    assertThat(list.pollLast()).isNull();
+    assertThat(list.peekFirst()).isNull();
   }
 
   @Test
@@ -207,7 +207,7 @@ class StructuresTest {
     for (EmbeddedMember balsa : members.all()) {
       DistributedDeque<String> list = balsa.deque("many", String.class);
       for (int i = 0; i < 20; i++) {
-        additions.add(list.addAsync(balsa.self().id() + "." + i));
+        additions.add(list.addLastAsync(balsa.self().id() + "." + i));
       }
     }
     CompletableFuture.allOf(additions.toArray(CompletableFuture[]::new)).get();
@@ -218,9 +218,9 @@ class StructuresTest {
       DistributedDeque<String> list = balsa.deque("many", String.class);
       for (int i = 0; i < 10; i++) {
         takers.add(
-            balsa.async(list::removeFirst).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
+            balsa.async(list::pollFirst).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
         takers.add(
-            balsa.async(list::removeLast).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
+            balsa.async(list::pollLast).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
       }
     }
     CompletableFuture.allOf(takers.toArray(CompletableFuture[]::new)).get();
@@ -254,21 +254,21 @@ class StructuresTest {
     members.get(1).deque("upgrade", New.class).add(New.REFUND);
     members.get(1).deque("upgrade", New.class).add(New.SHIP);
     DistributedDeque<Old> old = members.get(2).deque("upgrade", Old.class);
-    assertThatThrownBy(old::removeFirst).isInstanceOf(CodecException.class);
-    assertThat(members.get(2).deque("upgrade", Codec.bytes()).removeFirst())
+    assertThatThrownBy(old::pollFirst).isInstanceOf(CodecException.class);
+    assertThat(members.get(2).deque("upgrade", Codec.bytes()).pollFirst())
         .isEqualTo(Codec.utf8().encode("\"REFUND\""));
-    assertThat(old.removeFirst()).isEqualTo(Old.SHIP);
+    assertThat(old.pollFirst()).isEqualTo(Old.SHIP);
   }
 
   @Test
   void rejectsOversizedValue() {
     DistributedValue<String> large = members.get(1).value("large", Codec.utf8());
     String text = "x".repeat(2_000_000);
-    assertThatThrownBy(() -> large.set(text)).isInstanceOf(KvException.class);
+    assertThatThrownBy(() -> large.set(text)).isInstanceOf(RejectedException.class);
     assertThat(large.setAsync(text))
         .failsWithin(Await.TIMEOUT)
         .withThrowableThat()
-        .withCauseInstanceOf(KvException.class);
+        .withCauseInstanceOf(RejectedException.class);
     assertThat(large.get()).isNull();
   }
 
@@ -280,18 +280,13 @@ class StructuresTest {
   }
 
   @Test
-  void localReadReportsStaleness() throws Exception {
+  void localReadSeesOwnWrite() {
     EmbeddedMember follower = members.get(members.follower());
     DistributedValue<Integer> value = follower.value("local", Integer.class);
-    long startNanos = System.nanoTime();
     value.set(1);
     LocalRead<Integer> read = value.local();
     assertThat(read.value()).isEqualTo(1);
-    assertThat(read.appliedIndex()).isPositive();
-    assertThat(read.behindEntries()).isNotNegative();
-    // The follower has heard from the leader since the write began.
-    long elapsedMillis = Math.ceilDiv(System.nanoTime() - startNanos, 1_000_000);
-    assertThat(read.ageMillis()).isBetween(0L, elapsedMillis);
+    assertThat(read.revision()).isGreaterThan(1);
     EmbeddedMember leader = members.get(members.leader());
     assertThat(leader.map("nothing", Integer.class).local().value()).isEmpty();
     assertThat(leader.deque("nothing", Integer.class).local().value()).isEmpty();

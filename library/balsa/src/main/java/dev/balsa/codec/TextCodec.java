@@ -45,7 +45,7 @@ final class TextCodec {
 
   private static <T> Codec<T> through(Class<T> type, Function<String, ?> parser) {
     return Codec.of(
-        value -> encodeUtf8(text(value)),
+        value -> encodeUtf8(text(type.cast(value))),
         bytes -> {
           String text = decodeUtf8(bytes);
           T value;

@@ -1,27 +1,31 @@
 package dev.balsa.exception;
 
-import dev.balsa.DistributedMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value cannot be turned into bytes, or bytes are not the value they should be. Nothing was
- * written, unless the value is the result of {@link DistributedMachine#apply}.
+ * Thrown when a value cannot be encoded or decoded. A write whose argument cannot be encoded has no
+ * effect. If only the result of a write cannot be decoded, such as a previous value or the result
+ * of a state machine's command, the write has taken effect.
  */
 public final class CodecException extends BalsaException {
   private static final long serialVersionUID = 1;
 
-  /** Names the fault and its place. */
+  /**
+   * Creates an exception without a cause.
+   *
+   * @param message the detail message
+   */
   public CodecException(String message) {
     this(message, null);
   }
 
-  /** Names the fault, its place and its cause. */
+  /**
+   * Creates an exception.
+   *
+   * @param message the detail message
+   * @param cause the cause, or null
+   */
   public CodecException(String message, @Nullable Throwable cause) {
     super(message, cause);
-  }
-
-  /** The same complaint with the key it is about. */
-  public CodecException at(String key) {
-    return new CodecException("key " + key + ": " + getMessage(), this);
   }
 }

@@ -174,14 +174,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
-    boolean isOutermost = recipes.inTransaction().add(Thread.currentThread());
-    try {
-      return new Transactions(requests).run(body);
-    } finally {
-      if (isOutermost) {
-        recipes.inTransaction().remove(Thread.currentThread());
-      }
-    }
+    return new Transactions(requests).run(body);
   }
 
   @Override

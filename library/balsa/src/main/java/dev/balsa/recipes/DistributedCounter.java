@@ -1,36 +1,69 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RejectedException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number of 64 bits that all members of a cluster share; it begins at 0. It lives under the key
- * that is its name, as text, so {@code etcdctl put hits 0} sets the counter {@code hits}.
+ * A 64-bit counter that all members and clients of a cluster share. Its initial value is 0.
  *
- * <p>Each call of {@link #add} counts once, also if its answer was lost on the way and the request
- * was sent again. Members that add at the same time do not wait for each other. Answers, errors and
- * threads are as in {@link DistributedValue}; a value that is no number, or a sum beyond 64 bits,
- * ends with a {@link dev.balsa.kv.requests.KvException}.
+ * {@snippet :
+ * DistributedCounter hits = balsa.counter("hits");
+ * long total = hits.add(1);
+ * }
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
  */
 public interface DistributedCounter {
-  /** Adds a number, which may be negative; returns the sum. */
+  /**
+   * Atomically adds to the counter.
+   *
+   * @param delta the amount, which may be negative
+   * @return the new value
+   * @throws RejectedException with the reason {@code FAILED_PRECONDITION} if the sum overflows or
+   *     the stored value is not a number
+   */
   long add(long delta);
 
-  /** As {@link #add}. */
+  /**
+   * Starts {@link #add} without waiting for it.
+   *
+   * @param delta the amount, which may be negative
+   * @return a future for the result
+   */
   CompletableFuture<Long> addAsync(long delta);
 
-  /** The present number. */
+  /** {@return the current value} */
   long get();
 
-  /** Replaces the number. */
+  /**
+   * Sets the counter.
+   *
+   * @param value the new value
+   */
   void set(long value);
 
   /**
-   * Replaces the number if it equals another one.
+   * Atomically sets the counter if it has the expected value.
    *
-   * @return whether it did and is replaced
+   * @param expected the expected value
+   * @param update the new value
+   * @return whether the counter was set
    */
   boolean compareAndSet(long expected, long update);
 
-  /** This counter within a transaction. */
+  /**
+   * Deletes the counter from the cluster, which resets it to 0.
+   *
+   * @return whether the counter existed
+   */
+  boolean delete();
+
+  /**
+   * Returns a view of this counter whose reads and writes are part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return the view, which is valid until the transaction's body returns
+   */
   DistributedCounter within(Transaction transaction);
 }

@@ -1,77 +1,127 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.CodecException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list that all members of a cluster share, with appends at its end and removals at both ends: a
- * log, a queue, a stack. The elements of the list {@code l} live under {@code l:0000000000000001}
- * and so on.
+ * A double-ended queue that all members and clients of a cluster share.
  *
- * <p>An append finds its place when it is applied: appends of many members never collide, and none
- * is tried twice. Answers, errors and threads are as in {@link DistributedValue}.
+ * {@snippet :
+ * DistributedDeque<String> history = balsa.deque("history", String.class);
+ * history.addLast("opened");
+ * history.addLast("edited");
+ * String undone = history.pollLast();
+ * }
+ *
+ * <p>No method waits for an element; {@link DistributedQueue} does.
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
  *
  * @param <T> the type of the elements
  */
 public interface DistributedDeque<T> {
-  /** Adds an element at the end. */
-  void add(T element);
+  /**
+   * Inserts an element at the front.
+   *
+   * @param element the element
+   */
+  void addFirst(T element);
 
-  /** As {@link #add}. */
-  CompletableFuture<@Nullable Void> addAsync(T element);
+  /**
+   * Inserts an element at the end.
+   *
+   * @param element the element
+   */
+  void addLast(T element);
 
-  /** All elements as they are at one moment, first to last. */
+  /**
+   * Inserts an element at the end. This method is equivalent to {@link #addLast}.
+   *
+   * @param element the element
+   */
+  default void add(T element) {
+    addLast(element);
+  }
+
+  /**
+   * Starts {@link #addLast} without waiting for it.
+   *
+   * @param element the element
+   * @return a future that completes when the write is committed
+   */
+  CompletableFuture<@Nullable Void> addLastAsync(T element);
+
+  /** {@return the first element, or null if the deque is empty} */
+  @Nullable T peekFirst();
+
+  /** {@return the last element, or null if the deque is empty} */
+  @Nullable T peekLast();
+
+  /**
+   * Removes the first element. Concurrent callers get different elements.
+   *
+   * @return the element, or null if the deque is empty
+   * @throws CodecException if the element cannot be decoded; it is not removed
+   */
+  @Nullable T pollFirst();
+
+  /**
+   * Removes the last element. Concurrent callers get different elements.
+   *
+   * @return the element, or null if the deque is empty
+   * @throws CodecException if the element cannot be decoded; it is not removed
+   */
+  @Nullable T pollLast();
+
+  /** {@return an unmodifiable snapshot of all elements, from first to last} */
   List<T> all();
 
-  /** As {@link #all()}. */
+  /**
+   * Starts {@link #all} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<List<T>> allAsync();
 
-  /** The first element, or null if there is none. */
-  @Nullable T first();
-
-  /** As {@link #first}. */
-  CompletableFuture<@Nullable T> firstAsync();
-
-  /** The last element, or null if there is none. */
-  @Nullable T last();
-
-  /** As {@link #last}. */
-  CompletableFuture<@Nullable T> lastAsync();
-
-  /** The number of elements. */
+  /** {@return the number of elements} */
   long size();
 
-  /** As {@link #size()}. */
+  /**
+   * Starts {@link #size} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Long> sizeAsync();
 
   /**
-   * Removes the first element; of several callers each gets another one.
+   * Atomically removes all elements. An empty deque uses no space in the cluster.
    *
-   * @return the element, or null if there is none
-   */
-  @Nullable T removeFirst();
-
-  /**
-   * Removes the last element; of several callers each gets another one.
-   *
-   * @return the element, or null if there is none
-   */
-  @Nullable T removeLast();
-
-  /**
-   * Removes all elements at one moment.
-   *
-   * @return their number
+   * @return the number of removed elements
    */
   long clear();
 
-  /** As {@link #clear}. */
+  /**
+   * Starts {@link #clear} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Long> clearAsync();
 
-  /** The elements on this member, at once; they may be old, and say how old. */
+  /**
+   * Reads all elements from this process's memory. The result may be arbitrarily stale.
+   *
+   * @return an unmodifiable snapshot and its revision
+   */
   LocalRead<List<T>> local();
 
-  /** This list within a transaction. */
+  /**
+   * Returns a view of this deque whose reads and writes are part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return the view, which is valid until the transaction's body returns
+   */
   DistributedDeque<T> within(Transaction transaction);
 }

@@ -1,133 +1,335 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RejectedException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map that all members of a cluster share; the entry with key {@code k} of the map {@code m}
- * lives under the key {@code m/k}.
+ * A map that all members and clients of a cluster share.
  *
- * <p>Each entry is replicated on its own, so an entry, not the map, is limited in size, and
- * different entries are written without regard to each other. Answers, errors and threads are as in
- * {@link DistributedValue}.
+ * {@snippet :
+ * DistributedMap<String, Integer> stock = balsa.map("stock", Integer.class);
+ * stock.put("nail", 100);
+ * stock.compute("nail", count -> count == null ? null : count - 3);
+ * int left = stock.asMap().getOrDefault("nail", 0);
+ * }
+ *
+ * <p>Each entry is stored under its own key, so size limits apply to entries, and writes to
+ * different entries never conflict. Entries are sorted by their encoded keys.
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
 public interface DistributedMap<K, V> {
-  /** The value of a key, or null if there is none. */
+  /**
+   * Returns the value of a key.
+   *
+   * @param key the key
+   * @return the value, or null if the key is absent
+   */
   @Nullable V get(K key);
 
-  /** As {@link #get}. */
+  /**
+   * Starts {@link #get} without waiting for it.
+   *
+   * @param key the key
+   * @return a future for the result
+   */
   CompletableFuture<@Nullable V> getAsync(K key);
 
-  /** Puts a value, replacing the one that is there, and its time to live. */
+  /**
+   * Tests whether a key is present.
+   *
+   * @param key the key
+   * @return whether the key has a value
+   */
+  boolean containsKey(K key);
+
+  /**
+   * Sets the value of a key, and removes any time to live.
+   *
+   * @param key the key
+   * @param value the value
+   */
   void put(K key, V value);
 
   /**
-   * Puts a value that the cluster removes after a time: no earlier than that after this call began,
-   * and normally up to 2 s later. Time without a leader does not count. Any other write of the key
-   * ends the limit.
+   * Sets the value of a key for a limited time. The cluster removes the entry no earlier than the
+   * time to live after this call began, and normally up to 2 seconds later. Time without a leader
+   * does not count. Any later write of the key replaces the time to live.
    *
-   * @param timeToLive above zero, at most 100 years
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @throws IllegalArgumentException if the time to live is out of range
    */
   void put(K key, V value, Duration timeToLive);
 
-  /** As {@link #put(Object, Object)}. */
+  /**
+   * Starts {@link #put(Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @return a future that completes when the write is committed
+   */
   CompletableFuture<@Nullable Void> putAsync(K key, V value);
 
   /**
-   * Puts a value if there is none.
+   * Atomically sets the values of several keys.
    *
-   * @return the value that is there, or null if this one was put
+   * @param entries the entries; at most the cluster's limit for one transaction, 128 by default
+   * @throws RejectedException with the reason {@code TOO_LARGE} if there are too many entries
+   */
+  void putAll(Map<? extends K, ? extends V> entries);
+
+  /**
+   * Sets the value of a key if the key is absent.
+   *
+   * @param key the key
+   * @param value the value
+   * @return the existing value, or null if the value was set
    */
   @Nullable V putIfAbsent(K key, V value);
 
-  /** As {@link #putIfAbsent}. */
+  /**
+   * Sets the value of a key for a limited time if the key is absent. The entry expires as specified
+   * by {@link #put(Object, Object, Duration)}. An existing entry keeps its time to live.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive the minimum lifetime of the entry; positive and at most 100 years
+   * @return the existing value, or null if the value was set
+   * @throws IllegalArgumentException if the time to live is out of range
+   */
+  @Nullable V putIfAbsent(K key, V value, Duration timeToLive);
+
+  /**
+   * Starts {@link #putIfAbsent(Object, Object)} without waiting for it.
+   *
+   * @param key the key
+   * @param value the value
+   * @return a future for the result
+   */
   CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value);
 
-  /** As {@link DistributedValue#compareAndSet} for one key. */
+  /**
+   * Sets the value of a key if the key is present.
+   *
+   * @param key the key
+   * @param value the value
+   * @return the previous value, or null if the key is absent
+   */
+  @Nullable V replace(K key, V value);
+
+  /**
+   * Atomically sets the value of a key if it equals the expected value.
+   *
+   * @param key the key
+   * @param expected the expected value
+   * @param update the new value
+   * @return whether the value was set
+   */
+  default boolean replace(K key, V expected, V update) {
+    return compareAndSet(key, Objects.requireNonNull(expected, "expected"), update);
+  }
+
+  /**
+   * Atomically sets the value of a key if it has the expected value or is absent as expected.
+   *
+   * @param key the key
+   * @param expected the expected value, or null to expect an absent key
+   * @param update the new value
+   * @return whether the value was set
+   */
   boolean compareAndSet(K key, @Nullable V expected, V update);
 
-  /** As {@link DistributedValue#update} for one key. */
+  /**
+   * Atomically replaces the value of a key with the result of a function.
+   *
+   * @param key the key
+   * @param function receives the current value or null, and returns the new value or null to remove
+   *     it. It runs again after a conflict, so it must have no side effects. If it throws, nothing
+   *     changes and the caller gets the exception
+   * @return the new value, or null if there is none
+   */
   @Nullable V compute(K key, UnaryOperator<@Nullable V> function);
 
   /**
    * Removes a key.
    *
-   * @return whether it was there
+   * @param key the key
+   * @return whether the key was present
    */
   boolean remove(K key);
 
-  /** As {@link #remove}. */
+  /**
+   * Atomically removes a key if its value equals the expected value.
+   *
+   * @param key the key
+   * @param expected the expected value
+   * @return whether the key was removed
+   */
+  boolean remove(K key, V expected);
+
+  /**
+   * Starts {@link #remove(Object)} without waiting for it.
+   *
+   * @param key the key
+   * @return a future for the result
+   */
   CompletableFuture<Boolean> removeAsync(K key);
 
-  /** All entries as they are at one moment, ordered by the bytes of their keys. */
+  /**
+   * Reads all entries in one request. Use {@link #page} for a large map.
+   *
+   * @return an unmodifiable snapshot, in key order
+   */
   Map<K, V> entries();
 
-  /** As {@link #entries()}. */
+  /**
+   * Starts {@link #entries} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Map<K, V>> entriesAsync();
 
-  /** All keys as they are at one moment, ordered by their bytes. */
+  /** {@return an unmodifiable snapshot of all keys, in order} */
   Set<K> keys();
 
-  /** As {@link #keys()}. */
+  /**
+   * Starts {@link #keys} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Set<K>> keysAsync();
 
-  /** The number of entries. */
+  /**
+   * Starts reading a snapshot of all entries in pages.
+   *
+   * @param limit the maximum number of entries per page; at least 1
+   * @return the first page
+   * @throws IllegalArgumentException if the limit is not positive
+   */
+  MapPage<K, V> page(int limit);
+
+  /**
+   * Starts reading a snapshot of the entries whose encoded keys start with an encoded prefix.
+   *
+   * @param prefix the prefix, such as {@code "eu/"} for string keys
+   * @param limit the maximum number of entries per page; at least 1
+   * @return the first page
+   * @throws IllegalArgumentException if the limit is not positive
+   */
+  MapPage<K, V> pageWithPrefix(K prefix, int limit);
+
+  /**
+   * Starts reading a snapshot of the entries that follow a key.
+   *
+   * @param key the key to start after, which need not be present
+   * @param limit the maximum number of entries per page; at least 1
+   * @return the first page
+   * @throws IllegalArgumentException if the limit is not positive
+   */
+  MapPage<K, V> pageAfter(K key, int limit);
+
+  /** {@return the number of entries} */
   long size();
 
-  /** As {@link #size()}. */
+  /**
+   * Starts {@link #size} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Long> sizeAsync();
 
   /**
-   * Removes all entries at one moment.
+   * Atomically removes all entries. An empty map uses no space in the cluster.
    *
-   * @return their number
+   * @return the number of removed entries
    */
   long clear();
 
-  /** As {@link #clear}. */
+  /**
+   * Starts {@link #clear} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Long> clearAsync();
 
-  /** The value of one key on this member, at once; it may be old, and says how old. */
+  /**
+   * Reads the value of a key from this process's memory. The result may be arbitrarily stale.
+   *
+   * @param key the key
+   * @return the value or null, and its revision
+   */
   LocalRead<@Nullable V> local(K key);
 
-  /** The entries on this member, at once; they may be old, and say how old. */
+  /**
+   * Reads all entries from this process's memory. The result may be arbitrarily stale.
+   *
+   * @return an unmodifiable snapshot and its revision
+   */
   LocalRead<Map<K, V>> local();
 
-  /** This map within a transaction. */
+  /**
+   * Returns a view of this map as a {@link ConcurrentMap}. Its methods block and throw like those
+   * of this map. It does not permit null keys or values. Operations on one key, {@code size} and
+   * {@code clear} are atomic; other bulk operations are not. Iterators are weakly consistent, read
+   * in pages and support removal.
+   *
+   * @return the view
+   */
+  ConcurrentMap<K, V> asMap();
+
+  /**
+   * Returns a view of this map whose reads and writes are part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return the view, which is valid until the transaction's body returns
+   */
   DistributedMap<K, V> within(Transaction transaction);
 
   /**
-   * This map with reads from this member's own memory, as long as that is fresh enough; else the
-   * cluster is asked. Reads see every write that was answered here before, and never go back.
-   * Writes are as usual. The returned map keeps up to 10,000 decoded values and gives all readers
-   * the same objects, so values must be immutable.
+   * Returns a view of this map that serves reads from this process's memory.
    *
-   * @param staleAtMost how old an answer may be; 1 ms to 1 hour
-   * @throws IllegalStateException within a transaction
+   * @param staleAtMost the maximum staleness of a read; 1 millisecond to 1 hour
+   * @return the view, which the caller should keep and share
+   * @throws IllegalArgumentException if the staleness is out of range
+   * @throws IllegalStateException if this map is part of a transaction
    */
-  DistributedMap<K, V> near(Duration staleAtMost);
+  NearCache<K, V> near(Duration staleAtMost);
 
   /**
-   * Calls back with every change from now on: each once, in order, one call at a time, on a virtual
-   * thread. A slow listener costs no memory, because it reads the store's history. Its exceptions
-   * are logged.
+   * Passes every later change to a listener: once, in order and one call at a time, on a background
+   * thread. A listener may block. One that falls behind the cluster's history receives a {@link
+   * MapChange.Gap}. Exceptions that it throws are logged.
    *
-   * @throws IllegalStateException within a transaction
+   * @param listener the listener
+   * @return the subscription, which the caller must close
+   * @throws IllegalStateException if this map is part of a transaction
    */
   Subscription listen(Consumer<MapChange<K, V>> listener);
 
   /**
-   * As {@link #listen(Consumer)}, with every change after a revision. Sends no request.
+   * Passes every change after a revision to a listener, with the guarantees of {@link
+   * #listen(Consumer)}.
    *
-   * @param afterRevision from 0; the last revision of which the program has handled all changes
+   * @param afterRevision the last revision that the caller has seen in full, such as {@link
+   *     MapPage#revision}
+   * @param listener the listener
+   * @return the subscription, which the caller must close
+   * @throws IllegalArgumentException if the revision is negative
+   * @throws IllegalStateException if this map is part of a transaction
    */
   Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener);
 }

@@ -1,75 +1,94 @@
 package dev.balsa.recipes;
 
-import dev.balsa.exception.CodecException;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value that all members of a cluster share; it lives under the key that is its name.
+ * A value that all members and clients of a cluster share.
  *
- * <p>Every method but {@link #local} is linearizable on every member: it sees all writes that any
- * member answered before the call. Each ends within twice the request timeout of the cluster's
- * limits. A method whose name ends in {@code Async} returns at once and throws only if a codec
- * refuses an argument; callbacks on its future run on a virtual thread.
+ * {@snippet :
+ * DistributedValue<Integer> limit = balsa.value("limit", Integer.class);
+ * limit.set(100);
+ * limit.update(current -> current == null ? 100 : current * 2);
+ * }
  *
- * <p>Besides the exceptions below, each may end with a {@link RejectedException} (it did not happen
- * and never will), a {@link UnknownOutcomeException} (only reading can tell whether it happened), a
- * {@link dev.balsa.kv.requests.KvException} (a limit or quota of the store; nothing happened) or a
- * {@link CodecException} (the stored value is not of this type, or the argument cannot be written).
- * A waiting thread that is interrupted gets {@code UnknownOutcomeException} and keeps its interrupt
- * flag.
- *
- * <p>Safe for use by many threads. Instances of the same name are views of the same value.
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
  *
  * @param <T> the type of the value
  */
 public interface DistributedValue<T> {
-  /** The value, or null if there is none. */
+  /** {@return the value, or null if there is none} */
   @Nullable T get();
 
-  /** As {@link #get}. */
+  /**
+   * Starts {@link #get} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<@Nullable T> getAsync();
 
-  /** The value on this member, at once; it may be old, and says how old. */
+  /**
+   * Reads the value from this process's memory. The result may be arbitrarily stale.
+   *
+   * @return the value or null, and its revision
+   */
   LocalRead<@Nullable T> local();
 
-  /** Replaces the value. */
+  /**
+   * Sets the value.
+   *
+   * @param value the new value
+   */
   void set(T value);
 
-  /** As {@link #set}. */
+  /**
+   * Starts {@link #set} without waiting for it.
+   *
+   * @param value the new value
+   * @return a future that completes when the write is committed
+   */
   CompletableFuture<@Nullable Void> setAsync(T value);
 
   /**
-   * Replaces the value if it equals another one.
+   * Atomically sets the value if it equals the expected value.
    *
-   * @param expected the value that must be there, or null for none
-   * @return whether it was and is replaced
+   * @param expected the expected value, or null to expect none
+   * @param update the new value
+   * @return whether the value was set
    */
   boolean compareAndSet(@Nullable T expected, T update);
 
   /**
-   * Replaces the value by the result of a function, as one atomic step.
+   * Atomically replaces the value with the result of a function.
    *
-   * @param function gets the value, or null if there is none, and gives the new one, or null to
-   *     delete it. It is called again if another write came first, so it must have no side effects;
-   *     if it throws, the exception is passed on and nothing is changed
-   * @return the new value
+   * @param function receives the current value or null, and returns the new value or null to remove
+   *     it. It runs again after a conflict, so it must have no side effects. If it throws, nothing
+   *     changes and the caller gets the exception
+   * @return the new value, or null if there is none
    */
   @Nullable T update(UnaryOperator<@Nullable T> function);
 
   /**
    * Deletes the value.
    *
-   * @return whether there was one
+   * @return whether there was a value
    */
   boolean delete();
 
-  /** As {@link #delete}. */
+  /**
+   * Starts {@link #delete} without waiting for it.
+   *
+   * @return a future for the result
+   */
   CompletableFuture<Boolean> deleteAsync();
 
-  /** This value within a transaction. */
+  /**
+   * Returns a view of this value whose reads and writes are part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return the view, which is valid until the transaction's body returns
+   */
   DistributedValue<T> within(Transaction transaction);
 }

@@ -1,13 +1,33 @@
 package dev.balsa.recipes;
 
 /**
- * Gives numbers that are unique in the cluster for ever, from 1, and that rise on each member. It
- * lives under the key that is its name. Safe for use by many threads.
+ * Generates positive IDs that are unique in the cluster.
  *
- * <p>A member fetches {@value #BLOCK} numbers at once, so most calls send no request. Numbers that
- * a member has not used when it ends are never used.
+ * {@snippet :
+ * IdGenerator orderIds = balsa.ids("orders");
+ * long id = orderIds.next();
+ * }
+ *
+ * <p>Each generator reserves 1,000 IDs at a time, so keep it: most calls then send no request. Its
+ * IDs increase, and those that it does not use are skipped.
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
  */
 public interface IdGenerator {
-  /** The next number; errors as in {@link DistributedValue}. */
+  /**
+   * Returns the next ID. This method may be called in the body of a transaction; an attempt that
+   * does not commit leaves its IDs unused.
+   *
+   * @return the ID
+   */
   long next();
+
+  /**
+   * Deletes the generator's state from the cluster. IDs then start at 1 again, so call this method
+   * only when no process uses the generator or its IDs.
+   *
+   * @return whether the state existed
+   */
+  boolean delete();
 }

@@ -3,17 +3,15 @@ package dev.balsa.recipes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value from the state of one member, which may be old, and its greatest age.
+ * The result of a read from this process's memory, which may be arbitrarily stale.
  *
- * <p>Such a read sends no messages: it is answered at once, also by a member that is cut off from
- * the others. Only a witness refuses, because it has no state.
+ * <p>A member reads its own store, even without a quorum. A client loads a copy of the data
+ * structure on the first read, within the limits of a {@link NearCache}, and then follows its
+ * changes. Both see the writes that were acknowledged to the same {@code Balsa} instance; a client
+ * may have to contact the cluster for that.
  *
- * @param value the value, from some earlier state of the cluster
- * @param appliedIndex the log position up to which this member had applied when it was read
- * @param behindEntries how many entries more this member knows to be committed; a member that is
- *     cut off or catching up does not know of all
- * @param ageMillis milliseconds since this member last heard from the leader, 0 on the leader, -1
- *     if it never did
+ * @param <T> the type of the value
+ * @param value the value
+ * @param revision the revision of the store that the value reflects
  */
-public record LocalRead<T extends @Nullable Object>(
-    T value, long appliedIndex, long behindEntries, long ageMillis) {}
+public record LocalRead<T extends @Nullable Object>(T value, long revision) {}

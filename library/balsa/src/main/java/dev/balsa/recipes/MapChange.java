@@ -3,28 +3,45 @@ package dev.balsa.recipes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a {@link DistributedMap}, as its listeners get it.
+ * A change to a {@link DistributedMap}, as passed to its listeners.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
 public sealed interface MapChange<K, V> {
-  /** The revision of the store. Changes that happened in one step have the same one. */
+  /** {@return the revision of the store, which all changes of one atomic write share} */
   long revision();
 
   /**
-   * A key was written, perhaps with the value that it had.
+   * Reports that a key was written, possibly with the value that it already had.
    *
-   * @param before null if the key had no value
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @param revision the revision of the write
+   * @param key the key
+   * @param value the new value
+   * @param before the previous value, or null if the key was absent
    */
   record Put<K, V>(long revision, K key, V value, @Nullable V before) implements MapChange<K, V> {}
 
-  /** A key was removed, or its time to live has ended. */
+  /**
+   * Reports that a key was removed or has expired.
+   *
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @param revision the revision of the removal
+   * @param key the key
+   * @param before the previous value
+   */
   record Remove<K, V>(long revision, K key, V before) implements MapChange<K, V> {}
 
   /**
-   * Changes up to this revision may be missing: they were compacted, or the map's codecs cannot
-   * read one. Read the map again. The listener goes on with the later changes.
+   * Reports that changes may be missing, because they were compacted or cannot be decoded. The
+   * application should read the map again. The listener continues with later changes.
+   *
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @param revision the last revision that may be incomplete
    */
   record Gap<K, V>(long revision) implements MapChange<K, V> {}
 }

@@ -1,11 +1,11 @@
 package dev.balsa.recipes;
 
 /**
- * A listener of a {@link DistributedMap}, until it is closed or its member stops. Safe for use by
- * many threads.
+ * The registration of a listener, which lasts until it or its {@code Balsa} instance is closed.
+ * Instances are thread-safe.
  */
 public interface Subscription extends AutoCloseable {
-  /** Ends the calls. Does not wait for one that has begun. Idempotent. */
+  /** Stops calling the listener, without waiting for a call in progress. Idempotent. */
   @Override
   void close();
 }

@@ -1,28 +1,42 @@
 package dev.balsa.recipes;
 
-import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
 
 /**
- * A transaction of {@link Balsa#transaction}. The method {@code in} of a structure gives the same
- * structure within the transaction. For the thread that runs the body, until the body returns.
+ * An atomic group of reads and writes on several data structures. Pass it to the {@code within}
+ * method of each structure.
+ *
+ * {@snippet :
+ * DistributedCounter checking = balsa.counter("checking");
+ * DistributedCounter savings = balsa.counter("savings");
+ * boolean moved = balsa.transaction(tx -> {
+ *   if (checking.within(tx).get() < 100) {
+ *     return false;
+ *   }
+ *   checking.within(tx).add(-100);
+ *   savings.within(tx).add(100);
+ *   return true;
+ * });
+ * }
+ *
+ * <p>Only the thread that runs the body may use a transaction, and only until the body returns.
  */
 public interface Transaction {
   /**
-   * Lets the writes happen only if a hold still exists at the moment when they are applied. So a
-   * program that was paused cannot write after the next holder has begun.
+   * Makes the commit conditional on a hold. A process that was paused therefore cannot write after
+   * the next holder has started.
    *
-   * @param hold taken before the transaction
-   * @throws LockLostException if it has ended; then the transaction writes nothing
+   * @param hold a hold that was acquired before the transaction
+   * @throws LockLostException if the hold has ended; the transaction then writes nothing
    */
   void require(Hold hold);
 
   /**
-   * Removes an element from its queue together with the other writes, and ends its delivery. So the
-   * writes happen exactly once for each element.
+   * Removes a delivered element from its queue as part of the commit, so the transaction takes
+   * effect exactly once per element.
    *
-   * @param delivery received before the transaction
-   * @throws LockLostException if it has ended; then the transaction writes nothing
+   * @param delivery a delivery that was received before the transaction
+   * @throws LockLostException if the delivery has ended; the transaction then writes nothing
    */
   void done(Delivery<?> delivery);
 }

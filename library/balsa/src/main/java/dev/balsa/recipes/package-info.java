@@ -1,6 +1,20 @@
 /**
- * Locks, semaphores, elections, latches, barriers and queues. They are created by {@link
- * dev.balsa.Balsa} and share the contract of {@link dev.balsa.recipes.Hold}.
+ * Provides distributed data structures and coordination recipes.
+ *
+ * <p>Objects of the same kind and name share their state, on all members and clients. Creating an
+ * object sends no request. Different kinds never share state, even if they have the same name.
+ *
+ * <p>The operations of data structures are linearizable, except for {@code local} reads and a
+ * {@link dev.balsa.recipes.NearCache}: each sees every write that was acknowledged before it began.
+ * A method whose name ends in {@code Async} returns without waiting, and its callbacks may block.
+ * Asynchronous writes to the same key take effect in call order.
+ *
+ * <p>Unless otherwise noted, a null argument causes a {@link java.lang.NullPointerException}. Any
+ * request may fail with a {@link dev.balsa.exception.RejectedException}, if it had no effect, or
+ * with an {@link dev.balsa.exception.UnknownOutcomeException}, if it may have had one. A thread
+ * that is interrupted while it waits for a response gets the latter and keeps its interrupt status.
+ * A {@link dev.balsa.exception.CodecException} reports an argument that cannot be encoded or a
+ * stored value that cannot be decoded.
  */
 @NullMarked
 package dev.balsa.recipes;

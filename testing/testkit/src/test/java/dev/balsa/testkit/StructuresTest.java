@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.data.IdBlocks;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
@@ -19,15 +19,15 @@ import org.junit.jupiter.api.Test;
 @BalsaTest
 class StructuresTest {
   @Test
-  void counterIsStoredAsTextUnderItsName(TestCluster cluster) {
+  void counterAddsAndRejectsOverflow(TestCluster cluster) {
     DistributedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
     assertThat(hits.add(3)).isEqualTo(3);
     assertThat(hits.compareAndSet(2, 9)).isFalse();
     assertThat(hits.compareAndSet(3, 9)).isTrue();
-    assertThat(cluster.member(2).value("hits", Long.class).get()).isEqualTo(9);
-    cluster.member(3).value("hits", String.class).set("many");
-    assertThatExceptionOfType(KvException.class)
+    assertThat(cluster.member(2).counter("hits").get()).isEqualTo(9);
+    hits.set(Long.MAX_VALUE);
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> hits.add(1))
         .withMessageContaining("not an integer");
     hits.set(-1);
@@ -49,7 +49,7 @@ class StructuresTest {
   }
 
   @Test
-  void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
+  void setsAndMultimapsHoldEachElementOnce(TestCluster cluster) {
     DistributedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
@@ -64,7 +64,8 @@ class StructuresTest {
     assertThat(tags.put("a", 1)).isTrue();
     assertThat(tags.get("a/b")).containsExactly(5, 7);
     assertThat(tags.get("a")).containsExactly(1);
-    assertThat(cluster.member(3).map("tags", String.class).keys()).contains("a%2Fb/5");
+    assertThat(tags.containsEntry("a/b", 5)).isTrue();
+    assertThat(tags.containsEntry("a", 5)).isFalse();
     assertThat(tags.remove("a/b", 5)).isTrue();
     assertThat(tags.removeAll("a/b")).isEqualTo(1);
     assertThat(tags.get("a")).containsExactly(1);
@@ -110,9 +111,9 @@ class StructuresTest {
         member.transaction(tx -> {
           long found = map.within(tx).size();
           if (runs[0]++ == 0) {
-            map.put("a", 1);
+            cluster.member(2).map("m", Integer.class).put("a", 1);
           } else if (runs[0] == 2) {
-            map.remove("b");
+            cluster.member(2).map("m", Integer.class).remove("b");
           }
           map.within(tx).put("size", (int) found);
           return found;
@@ -130,7 +131,7 @@ class StructuresTest {
         member.transaction(tx -> {
           String found = owners.within(tx).get("desk");
           if (found == null) {
-            owners.put("desk", "ann");
+            cluster.member(2).map("owners", String.class).put("desk", "ann");
             owners.within(tx).put("desk", "bob");
           }
           return found;

@@ -134,7 +134,7 @@ class TestClusterTest {
         all.add(
             member
                 .deque("list", Integer.class)
-                .addAsync(i)
+                .addLastAsync(i)
                 .thenRun(() -> member.deque("list", Integer.class).add(100 + next)));
       }
       all.forEach(CompletableFuture::join);

@@ -52,6 +52,11 @@ public interface Backend extends AutoCloseable {
    */
   Watch watch(KeyRange keys, long afterRevision, WatchListener listener);
 
+  /** Returns the store of an embedded member, or null for a client, which has to copy keys. */
+  default @Nullable Replica replica() {
+    return null;
+  }
+
   /** Returns the threads and the clock of the application. */
   ApplicationThreads threads();
 

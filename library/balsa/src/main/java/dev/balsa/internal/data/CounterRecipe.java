@@ -55,7 +55,12 @@ public final class CounterRecipe implements DistributedCounter {
   }
 
   @Override
+  public boolean delete() {
+    return handle.delete().await();
+  }
+
+  @Override
   public DistributedCounter within(Transaction transaction) {
-    return new CounterRecipe(((TransactionAttempt) transaction).requests(), handle.key());
+    return new CounterRecipe(TransactionAttempt.requests(transaction), handle.key());
   }
 }

@@ -2,17 +2,21 @@ package dev.balsa.internal.data;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
@@ -21,87 +25,149 @@ import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.Transaction;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedDeque}. */
+/** Stores the elements of a deque under numbered keys. */
 public final class DequeRecipe<T> implements DistributedDeque<T> {
   /*
-   * Removal needs a condition only on the key at the end. New keys are always greater than existing
-   * ones, so an unmodified first key is still the first. The last key may no longer be the last, so
-   * removing it also requires that no greater key exists.
+   * The store numbers appended elements upward from 1. Prepended elements have a '-' before the
+   * number, which sorts before all digits, and are numbered downward from the maximum. Every write
+   * other than an append requires that no key exists beyond the end that it has read.
    */
 
   private final StoreRequests requests;
   private final Bytes prefix;
+  private final Bytes frontPrefix;
   private final Codec<T> codec;
+  private final RangeRequest all;
 
   public DequeRecipe(StoreRequests requests, Bytes prefix, Codec<T> codec) {
     this.requests = requests;
     this.prefix = prefix;
-    this.codec = codec;
+    this.frontPrefix = KeyLayout.concat(prefix, Bytes.utf8("-"));
+    this.codec = Objects.requireNonNull(codec, "codec");
+    this.all = RangeRequest.range(frontPrefix, KeyRange.prefixEnd(prefix));
   }
 
   @Override
-  public void add(T element) {
-    addition(element).await();
+  public void addFirst(T element) {
+    Bytes value = KeyHandle.encode(codec, element);
+    long deadlineNanos = requests.cluster().deadlineNanos();
+    KeyValue first = KeyHandle.first(requests.range(end(SortOrder.ASCEND)).await());
+    while (true) {
+      long number =
+          first != null && first.key().compareTo(KeyRange.prefixEnd(frontPrefix)) < 0
+              ? Math.max(0, PutSequentialRequest.numberAbove(frontPrefix, first.key()) - 2)
+              : PutSequentialRequest.NUMBER_MAX;
+      Bytes key = PutSequentialRequest.key(frontPrefix, number);
+      List<Compare> isFirst = List.of(KeyHandle.noKeys(frontPrefix, KeyLayout.after(key)));
+      TxnResponse response = attempt(isFirst, PutRequest.of(key, value), SortOrder.ASCEND);
+      if (response.succeeded()) {
+        return;
+      }
+      first = newEnd(response, deadlineNanos);
+    }
   }
 
   @Override
-  public CompletableFuture<@Nullable Void> addAsync(T element) {
-    return addition(element).<@Nullable Void>as(done -> null).async();
+  public void addLast(T element) {
+    appending(element).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> addLastAsync(T element) {
+    return appending(element).<@Nullable Void>as(done -> null).async();
+  }
+
+  private PendingResult<?, PutSequentialResponse> appending(T element) {
+    var request = new PutSequentialRequest(prefix, KeyHandle.encode(codec, element));
+    return requests.write(request, PutSequentialResponse.class);
+  }
+
+  @Override
+  public @Nullable T peekFirst() {
+    return peek(SortOrder.ASCEND);
+  }
+
+  @Override
+  public @Nullable T peekLast() {
+    return peek(SortOrder.DESCEND);
+  }
+
+  private @Nullable T peek(SortOrder order) {
+    KeyValue end = KeyHandle.first(requests.range(end(order)).await());
+    return end == null ? null : KeyHandle.decode(codec, end);
+  }
+
+  @Override
+  public @Nullable T pollFirst() {
+    return poll(SortOrder.ASCEND);
+  }
+
+  @Override
+  public @Nullable T pollLast() {
+    return poll(SortOrder.DESCEND);
+  }
+
+  private @Nullable T poll(SortOrder order) {
+    if (requests instanceof Requests cluster) {
+      cluster.rejectWriteInTransaction();
+    }
+    long deadlineNanos = requests.cluster().deadlineNanos();
+    KeyValue end = KeyHandle.first(requests.range(end(order)).await());
+    while (end != null) {
+      T value = KeyHandle.decode(codec, end);
+      Compare isEnd =
+          order == SortOrder.ASCEND
+              ? KeyHandle.noKeys(frontPrefix, end.key())
+              : KeyHandle.noKeys(KeyLayout.after(end.key()), all.rangeEnd());
+      List<Compare> conditions = List.of(Compare.unchanged(end.key(), end.modRevision()), isEnd);
+      TxnResponse response = attempt(conditions, DeleteRangeRequest.of(end.key()), order);
+      if (response.succeeded()) {
+        return value;
+      }
+      end = newEnd(response, deadlineNanos);
+    }
+    return null;
+  }
+
+  private TxnResponse attempt(List<Compare> conditions, RequestOp change, SortOrder order) {
+    var request = new TxnRequest(conditions, List.of(change), List.of(end(order)));
+    return requests.write(request, TxnResponse.class).await();
+  }
+
+  private @Nullable KeyValue newEnd(TxnResponse failed, long deadlineNanos) {
+    requests.cluster().rejectConflictAfter(deadlineNanos, prefix);
+    return KeyHandle.first(failed.responses().getFirst().as(RangeResponse.class));
+  }
+
+  private RangeRequest end(SortOrder order) {
+    // etcd loads the whole range to sort it, unless the order is left unspecified.
+    SortOrder explicit = order == SortOrder.ASCEND ? SortOrder.NONE : order;
+    return all.sorted(RangeRequest.SortTarget.KEY, explicit).withLimit(1);
   }
 
   @Override
   public List<T> all() {
-    return requests.read(this::all).await();
+    return elements(requests.range(all).await());
   }
 
   @Override
   public CompletableFuture<List<T>> allAsync() {
-    return requests.read(this::all).async();
-  }
-
-  @Override
-  public @Nullable T first() {
-    return requests.read(view -> value(end(view, SortOrder.ASCEND))).await();
-  }
-
-  @Override
-  public CompletableFuture<@Nullable T> firstAsync() {
-    return requests.read(view -> value(end(view, SortOrder.ASCEND))).async();
-  }
-
-  @Override
-  public @Nullable T last() {
-    return requests.read(view -> value(end(view, SortOrder.DESCEND))).await();
-  }
-
-  @Override
-  public CompletableFuture<@Nullable T> lastAsync() {
-    return requests.read(view -> value(end(view, SortOrder.DESCEND))).async();
+    return requests.range(all).as(this::elements).async();
   }
 
   @Override
   public long size() {
-    return requests.read(this::size).await();
+    return requests.range(all.counting()).await().count();
   }
 
   @Override
   public CompletableFuture<Long> sizeAsync() {
-    return requests.read(this::size).async();
-  }
-
-  @Override
-  public @Nullable T removeFirst() {
-    return take(SortOrder.ASCEND);
-  }
-
-  @Override
-  public @Nullable T removeLast() {
-    return take(SortOrder.DESCEND);
+    return requests.range(all.counting()).as(RangeResponse::count).async();
   }
 
   @Override
@@ -114,102 +180,24 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
     return deletion().async();
   }
 
-  @Override
-  public LocalRead<List<T>> local() {
-    return requests.local(this::all);
-  }
-
-  @Override
-  public DistributedDeque<T> within(Transaction transaction) {
-    return new DequeRecipe<>(((TransactionAttempt) transaction).requests(), prefix, codec);
-  }
-
-  private PendingResult<?, PutSequentialResponse> addition(T element) {
-    return requests.write(
-        new PutSequentialRequest(prefix, KeyHandle.encode(codec, element)),
-        PutSequentialResponse.class);
-  }
-
   private PendingResult<?, Long> deletion() {
     return requests
         .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
         .as(DeleteRangeResponse::deleted);
   }
 
-  private @Nullable T take(SortOrder order) {
-    long deadlineNanos = requests.deadlineNanos();
-    KeyValue end = requests.read(view -> end(view, order)).await();
-    while (end != null) {
-      T value = KeyHandle.decode(codec, end);
-      TxnResponse response = requests.write(taking(end, order), TxnResponse.class).await();
-      if (response.succeeded()) {
-        return value;
-      }
-      List<KeyValue> left = ((RangeResponse) response.responses().getFirst()).kvs();
-      end = left.isEmpty() ? null : left.getFirst();
-      if (requests.isOver(deadlineNanos)) {
-        throw new RejectedException(
-            RejectedException.Reason.CONFLICT,
-            "too many concurrent removals from " + prefix + "; it is safe to retry");
-      }
-    }
-    return null;
+  @Override
+  public LocalRead<List<T>> local() {
+    RangeResponse found = requests.cached(all, all, Replica.ANY_AGE).await();
+    return new LocalRead<>(elements(found), found.revision());
   }
 
-  private TxnRequest taking(KeyValue end, SortOrder order) {
-    List<Compare> conditions = new ArrayList<>();
-    conditions.add(Compare.unchanged(end.key(), end.modRevision()));
-    if (order == SortOrder.DESCEND) {
-      byte[] behind = new byte[end.key().length() + 1];
-      System.arraycopy(end.key().toArray(), 0, behind, 0, end.key().length());
-      conditions.add(
-          new Compare(
-              Bytes.wrap(behind),
-              KeyRange.prefixEnd(prefix),
-              Compare.Relation.EQUAL,
-              Compare.Target.VERSION,
-              0,
-              Bytes.EMPTY));
-    }
-    return new TxnRequest(
-        conditions, List.of(DeleteRangeRequest.of(end.key())), List.of(end(order)));
+  @Override
+  public DistributedDeque<T> within(Transaction transaction) {
+    return new DequeRecipe<>(TransactionAttempt.requests(transaction), prefix, codec);
   }
 
-  private RangeRequest end(SortOrder order) {
-    return new RangeRequest(
-        prefix,
-        KeyRange.prefixEnd(prefix),
-        1,
-        0,
-        order,
-        RangeRequest.SortTarget.KEY,
-        false,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
-  }
-
-  private @Nullable KeyValue end(StoreRequests.Reader view, SortOrder order) {
-    List<KeyValue> found = view.range(end(order)).kvs();
-    return found.isEmpty() ? null : found.getFirst();
-  }
-
-  private @Nullable T value(@Nullable KeyValue pair) {
-    return pair == null ? null : KeyHandle.decode(codec, pair);
-  }
-
-  private List<T> all(StoreRequests.Reader view) {
-    List<T> elements = new ArrayList<>();
-    for (KeyValue pair : view.range(RangeRequest.prefix(prefix)).kvs()) {
-      elements.add(KeyHandle.decode(codec, pair));
-    }
-    return List.copyOf(elements);
-  }
-
-  private long size(StoreRequests.Reader view) {
-    return view.range(RangeRequest.prefix(prefix).counting()).count();
+  private List<T> elements(RangeResponse found) {
+    return found.kvs().stream().map(pair -> KeyHandle.decode(codec, pair)).toList();
   }
 }

@@ -2,30 +2,29 @@ package dev.balsa.internal.data;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.requests.ContentionBackoff;
-import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.recipes.IdGenerator;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Implements {@link IdGenerator}. */
 public final class IdBlocks implements IdGenerator {
-  /** How many numbers a member fetches at once. */
+  /** The number of IDs that are reserved at a time. */
   public static final int BLOCK = 1000;
 
   /** A block of reserved IDs. {@code end} is exclusive, and {@code next} may exceed it. */
   private record Block(AtomicLong next, long end) {}
 
-  private final StoreRequests requests;
-  private final DistributedCounter last;
+  private final Requests requests;
   private final Bytes key;
   private final AtomicReference<Block> block =
       new AtomicReference<>(new Block(new AtomicLong(), 0));
 
-  public IdBlocks(StoreRequests requests, Bytes key) {
+  public IdBlocks(Requests requests, Bytes key) {
     this.requests = requests;
     this.key = key;
-    this.last = new CounterRecipe(requests, key);
   }
 
   @Override
@@ -40,13 +39,22 @@ public final class IdBlocks implements IdGenerator {
     }
   }
 
+  @Override
+  public boolean delete() {
+    boolean existed = new CounterRecipe(requests, key).delete();
+    block.set(new Block(new AtomicLong(), 0));
+    return existed;
+  }
+
   private void fetch(Block used) {
     try (ContentionBackoff.Permit turn = requests.turn(key)) {
       turn.begins(0);
       if (block.get().end() != used.end()) {
         return;
       }
-      long end = last.add(BLOCK) + 1;
+      // Unlike other writes, this one is allowed in a transaction: a retry only skips IDs.
+      var reservation = requests.write(new AddRequest(key, BLOCK), AddResponse.class);
+      long end = requests.result(reservation::send).await().sum() + 1;
       Block fetched = new Block(new AtomicLong(end - BLOCK), end);
       // If two blocks were fetched concurrently, discard the lower one so that IDs keep increasing.
       block.accumulateAndGet(fetched, (now, next) -> next.end() > now.end() ? next : now);

@@ -2,150 +2,267 @@ package dev.balsa.internal.data;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.CodecException;
-import dev.balsa.internal.requests.ChangeCursor;
-import dev.balsa.internal.requests.DecodedValues;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
-import dev.balsa.internal.requests.NearRequests;
+import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.MapPage;
+import dev.balsa.recipes.NearCache;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedMap}. */
-public final class MapRecipe<K, V> implements DistributedMap<K, V> {
+/** Stores each entry of a map under its own key. */
+public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits NearMapRecipe {
   private final StoreRequests requests;
   private final Bytes prefix;
   private final Codec<K> keys;
   private final Codec<V> values;
-  private final Function<KeyValue, V> decoder;
+
+  /** Selects all entries. */
+  final RangeRequest all;
 
   public MapRecipe(StoreRequests requests, Bytes prefix, Codec<K> keys, Codec<V> values) {
     this.requests = requests;
     this.prefix = prefix;
-    this.keys = keys;
-    this.values = values;
-    this.decoder =
-        requests instanceof NearRequests
-            ? new DecodedValues<>(values)::of
-            : pair -> KeyHandle.decode(values, pair);
+    this.keys = Objects.requireNonNull(keys, "keys");
+    this.values = Objects.requireNonNull(values, "values");
+    this.all = RangeRequest.prefix(prefix);
   }
 
-  private KeyHandle<V> cell(K key) {
-    Bytes name = KeyHandle.encode(keys, key);
-    byte[] whole = new byte[prefix.length() + name.length()];
-    System.arraycopy(prefix.sharedArray(), prefix.sharedOffset(), whole, 0, prefix.length());
-    System.arraycopy(
-        name.sharedArray(), name.sharedOffset(), whole, prefix.length(), name.length());
-    return new KeyHandle<>(requests, Bytes.wrap(whole), values);
+  /** Creates a read, which a near cache serves from memory. */
+  PendingResult<?, RangeResponse> read(RangeRequest range) {
+    return requests.range(range);
+  }
+
+  /** Decodes a value, which a near cache does once per revision. */
+  V decode(KeyValue pair) {
+    return KeyHandle.decode(values, pair);
+  }
+
+  KeyHandle<V> entry(K key) {
+    return new KeyHandle<>(requests, storeKey(key), values);
+  }
+
+  private Bytes storeKey(K key) {
+    return KeyLayout.concat(prefix, KeyHandle.encode(keys, key));
   }
 
   @Override
   public @Nullable V get(K key) {
-    return reading(key).await();
+    return firstValue(read(RangeRequest.of(storeKey(key))).await());
   }
 
   @Override
   public CompletableFuture<@Nullable V> getAsync(K key) {
-    return reading(key).async();
+    return read(RangeRequest.of(storeKey(key))).<@Nullable V>as(this::firstValue).async();
+  }
+
+  @Override
+  public boolean containsKey(K key) {
+    return read(RangeRequest.of(storeKey(key)).counting()).await().count() > 0;
   }
 
   @Override
   public void put(K key, V value) {
-    cell(key).put(value).await();
+    entry(key).put(value).await();
   }
 
   @Override
   public void put(K key, V value, Duration timeToLive) {
-    cell(key).put(value, timeToLive);
+    entry(key).put(value, timeToLive);
   }
 
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
-    return cell(key).put(value).<@Nullable Void>as(done -> null).async();
+    return entry(key).put(value).<@Nullable Void>as(done -> null).async();
+  }
+
+  @Override
+  public void putAll(Map<? extends K, ? extends V> entries) {
+    Map<Bytes, RequestOp> puts = new LinkedHashMap<>();
+    entries.forEach((key, value) -> {
+      PutRequest put = PutRequest.of(storeKey(key), KeyHandle.encode(values, value));
+      puts.put(put.key(), put);
+    });
+    if (!puts.isEmpty()) {
+      var request = new TxnRequest(List.of(), List.copyOf(puts.values()), List.of());
+      requests.write(request, TxnResponse.class).await();
+    }
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return cell(key).putIfAbsent(value).await();
+    return entry(key).putIfAbsent(value).await();
+  }
+
+  @Override
+  public @Nullable V putIfAbsent(K key, V value, Duration timeToLive) {
+    return entry(key).putIfAbsent(value, timeToLive);
   }
 
   @Override
   public CompletableFuture<@Nullable V> putIfAbsentAsync(K key, V value) {
-    return cell(key).putIfAbsent(value).async();
+    return entry(key).putIfAbsent(value).async();
+  }
+
+  @Override
+  public @Nullable V replace(K key, V value) {
+    return entry(key).replace(value);
   }
 
   @Override
   public boolean compareAndSet(K key, @Nullable V expected, V update) {
-    return cell(key).compareAndSet(expected, update);
+    return entry(key).compareAndSet(expected, Objects.requireNonNull(update, "update"));
   }
 
   @Override
   public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
-    return cell(key).update(function);
+    return entry(key).update(function);
   }
 
   @Override
   public boolean remove(K key) {
-    return cell(key).delete().await();
+    return entry(key).delete().await();
+  }
+
+  @Override
+  public boolean remove(K key, V expected) {
+    return entry(key).compareAndSet(Objects.requireNonNull(expected, "expected"), null);
   }
 
   @Override
   public CompletableFuture<Boolean> removeAsync(K key) {
-    return cell(key).delete().async();
+    return entry(key).delete().async();
   }
 
   @Override
   public Map<K, V> entries() {
-    return requests.read(this::entries).await();
+    return entries(read(all).await());
   }
 
   @Override
   public CompletableFuture<Map<K, V>> entriesAsync() {
-    return requests.read(this::entries).async();
+    return read(all).as(this::entries).async();
   }
 
   @Override
   public Set<K> keys() {
-    return requests.read(this::keys).await();
+    return keys(read(all).await());
   }
 
   @Override
   public CompletableFuture<Set<K>> keysAsync() {
-    return requests.read(this::keys).async();
+    return read(all).as(this::keys).async();
+  }
+
+  @Override
+  public MapPage<K, V> page(int limit) {
+    return firstPage(all, limit);
+  }
+
+  @Override
+  public MapPage<K, V> pageWithPrefix(K keyPrefix, int limit) {
+    return firstPage(RangeRequest.prefix(storeKey(keyPrefix)), limit);
+  }
+
+  @Override
+  public MapPage<K, V> pageAfter(K key, int limit) {
+    return firstPage(RangeRequest.range(KeyLayout.after(storeKey(key)), all.rangeEnd()), limit);
+  }
+
+  private MapPage<K, V> firstPage(RangeRequest range, int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be positive: " + limit);
+    }
+    return new Page(range.withLimit(limit));
+  }
+
+  /** Reads the page after a store key at the current revision, for iterators. */
+  RangeResponse pairsAfter(@Nullable Bytes last, int limit) {
+    Bytes from = last == null ? prefix : KeyLayout.after(last);
+    return read(RangeRequest.range(from, all.rangeEnd()).withLimit(limit)).await();
+  }
+
+  private final class Page implements MapPage<K, V> {
+    private final Map<K, V> entries;
+    private final long revision;
+    private final @Nullable RangeRequest rest;
+
+    Page(RangeRequest range) {
+      RangeResponse response = requests.range(range).await();
+      this.entries = MapRecipe.this.entries(response);
+      this.revision = range.revision() == 0 ? response.revision() : range.revision();
+      this.rest =
+          response.more()
+              ? RangeRequest.range(KeyLayout.after(response.kvs().getLast().key()), range.rangeEnd())
+                  .withLimit(range.limit())
+                  .at(revision)
+              : null;
+    }
+
+    @Override
+    public Map<K, V> entries() {
+      return entries;
+    }
+
+    @Override
+    public long revision() {
+      return revision;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return rest != null;
+    }
+
+    @Override
+    public MapPage<K, V> next() {
+      if (rest == null) {
+        throw new NoSuchElementException("this is the last page");
+      }
+      return new Page(rest);
+    }
   }
 
   @Override
   public long size() {
-    return requests.read(this::size).await();
+    return read(all.counting()).await().count();
   }
 
   @Override
   public CompletableFuture<Long> sizeAsync() {
-    return requests.read(this::size).async();
+    return read(all.counting()).as(RangeResponse::count).async();
   }
 
   @Override
@@ -158,107 +275,96 @@ public final class MapRecipe<K, V> implements DistributedMap<K, V> {
     return deletion().async();
   }
 
-  @Override
-  public LocalRead<@Nullable V> local(K key) {
-    return cell(key).local();
-  }
-
-  @Override
-  public LocalRead<Map<K, V>> local() {
-    return requests.local(this::entries);
-  }
-
-  @Override
-  public DistributedMap<K, V> within(Transaction transaction) {
-    return new MapRecipe<>(((TransactionAttempt) transaction).requests(), prefix, keys, values);
-  }
-
-  @Override
-  public DistributedMap<K, V> near(Duration staleAtMost) {
-    if (!(requests instanceof Requests cluster)) {
-      throw new IllegalStateException(
-          "this map is already a near cache, or belongs to a transaction");
-    }
-    return new MapRecipe<>(new NearRequests(cluster, staleAtMost.toMillis()), prefix, keys, values);
-  }
-
-  @Override
-  public Subscription listen(Consumer<MapChange<K, V>> listener) {
-    return listen(cluster().state().await().revision(), listener);
-  }
-
-  @Override
-  public Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener) {
-    if (afterRevision < 0) {
-      throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
-    }
-    cluster().rejectIfWitness();
-    KeyRange range = RangeRequest.prefix(prefix).keys();
-    var subscription =
-        new MapSubscription(new ChangeCursor(cluster().watches(), range, afterRevision));
-    ApplicationThreads threads = requests.threads();
-    threads.callbacks().execute(() -> subscription.run(threads, this::decoded, listener));
-    return subscription;
-  }
-
-  private Requests cluster() {
-    return switch (requests) {
-      case Requests cluster -> cluster;
-      case NearRequests near -> near.cluster();
-      default -> throw new IllegalStateException("cannot listen within a transaction");
-    };
-  }
-
-  private MapChange<K, V> decoded(Change change) {
-    KeyValue after = change.after();
-    if (after != null) {
-      return new MapChange.Put<>(
-          change.revision(), key(after), decoder.apply(after), value(change.before()));
-    }
-    KeyValue before = Objects.requireNonNull(change.before());
-    return new MapChange.Remove<>(change.revision(), key(before), decoder.apply(before));
-  }
-
-  private PendingResult<?, @Nullable V> reading(K key) {
-    KeyHandle<V> cell = cell(key);
-    return requests.<@Nullable V>read(view -> value(cell.pair(view)));
-  }
-
-  private @Nullable V value(@Nullable KeyValue pair) {
-    return pair == null ? null : decoder.apply(pair);
-  }
-
   private PendingResult<?, Long> deletion() {
     return requests
         .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
         .as(DeleteRangeResponse::deleted);
   }
 
-  private Map<K, V> entries(StoreRequests.Reader view) {
-    Map<K, V> entries = new LinkedHashMap<>();
-    for (KeyValue pair : view.range(RangeRequest.prefix(prefix)).kvs()) {
-      entries.put(key(pair), decoder.apply(pair));
+  @Override
+  public LocalRead<@Nullable V> local(K key) {
+    RangeRequest range = RangeRequest.of(storeKey(key));
+    RangeResponse found = requests.cached(all, range, Replica.ANY_AGE).await();
+    return new LocalRead<@Nullable V>(firstValue(found), found.revision());
+  }
+
+  @Override
+  public LocalRead<Map<K, V>> local() {
+    RangeResponse found = requests.cached(all, all, Replica.ANY_AGE).await();
+    return new LocalRead<>(entries(found), found.revision());
+  }
+
+  @Override
+  public ConcurrentMap<K, V> asMap() {
+    return new MapView<>(this);
+  }
+
+  @Override
+  public MapRecipe<K, V> within(Transaction transaction) {
+    return new MapRecipe<>(TransactionAttempt.requests(transaction), prefix, keys, values);
+  }
+
+  @Override
+  public NearCache<K, V> near(Duration staleAtMost) {
+    return new NearMapRecipe<>(cluster("create a near cache"), prefix, keys, values, staleAtMost);
+  }
+
+  @Override
+  public Subscription listen(Consumer<MapChange<K, V>> listener) {
+    return listen(revision(ReadMode.LINEARIZABLE), listener);
+  }
+
+  @Override
+  public Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    if (afterRevision < 0) {
+      throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
     }
+    // Fails on a witness or without permission, where a watch would never report a change.
+    revision(new ReadMode.AtLeast(0));
+    KeyRange range = all.keys();
+    return MapSubscription.start(
+        requests.cluster().backend(), range, afterRevision, this::decoded, listener);
+  }
+
+  private long revision(ReadMode mode) {
+    return cluster("listen").read(mode, RangeRequest.of(prefix).counting()).await().revision();
+  }
+
+  private Requests cluster(String action) {
+    if (requests instanceof Requests cluster) {
+      return cluster;
+    }
+    throw new IllegalStateException("cannot " + action + " within a transaction");
+  }
+
+  private MapChange<K, V> decoded(Change change) {
+    KeyValue before = change.before();
+    KeyValue after = change.after();
+    V old = before == null ? null : KeyHandle.decode(values, before);
+    return after != null
+        ? new MapChange.Put<>(change.revision(), key(after), decode(after), old)
+        : new MapChange.Remove<>(
+            change.revision(), key(Objects.requireNonNull(before)), Objects.requireNonNull(old));
+  }
+
+  private @Nullable V firstValue(RangeResponse found) {
+    return found.kvs().isEmpty() ? null : decode(found.kvs().getFirst());
+  }
+
+  private Map<K, V> entries(RangeResponse found) {
+    Map<K, V> entries = new LinkedHashMap<>();
+    found.kvs().forEach(pair -> entries.put(key(pair), decode(pair)));
     return Collections.unmodifiableMap(entries);
   }
 
-  private Set<K> keys(StoreRequests.Reader view) {
-    Set<K> found = new LinkedHashSet<>();
-    for (KeyValue pair : view.range(RangeRequest.prefix(prefix)).kvs()) {
-      found.add(key(pair));
-    }
-    return Collections.unmodifiableSet(found);
+  private Set<K> keys(RangeResponse found) {
+    Set<K> decoded = new LinkedHashSet<>();
+    found.kvs().forEach(pair -> decoded.add(key(pair)));
+    return Collections.unmodifiableSet(decoded);
   }
 
-  private long size(StoreRequests.Reader view) {
-    return view.range(RangeRequest.prefix(prefix).counting()).count();
-  }
-
-  private K key(KeyValue pair) {
-    try {
-      return keys.decode(pair.key().slice(prefix.length(), pair.key().length()).toArray());
-    } catch (CodecException e) {
-      throw e.at(pair.key().utf8());
-    }
+  K key(KeyValue pair) {
+    return KeyHandle.decodeKey(keys, pair, prefix);
   }
 }

@@ -1,47 +1,124 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.requests.ChangeCursor;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Subscription}. */
-public final class MapSubscription implements Subscription {
+/** Passes the events of a watch to an application's listener, on a thread of its own. */
+final class MapSubscription<K, V> implements Subscription, WatchListener {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
 
-  private final ChangeCursor cursor;
+  /** The size of undelivered changes at which the watch pauses. */
+  private static final long BUFFER_BYTES_MAX = 256 << 10;
+
+  private final Function<Change, MapChange<K, V>> decoder;
+  private final Consumer<MapChange<K, V>> listener;
+  private final Signal arrived = new Signal();
+  private volatile @Nullable Watch watch;
   private volatile boolean isClosed;
 
-  public MapSubscription(ChangeCursor cursor) {
-    this.cursor = cursor;
+  /** Decoding runs the application's codecs, so it is left to the listener's thread. */
+  private List<Supplier<MapChange<K, V>>> buffer = new ArrayList<>();
+
+  private long bufferBytes;
+
+  private MapSubscription(
+      Function<Change, MapChange<K, V>> decoder, Consumer<MapChange<K, V>> listener) {
+    this.decoder = decoder;
+    this.listener = listener;
   }
 
-  /** Calls the listener on the current thread until the subscription is closed. */
-  <K, V> void run(
-      ApplicationThreads threads,
+  static <K, V> Subscription start(
+      Backend backend,
+      KeyRange keys,
+      long afterRevision,
       Function<Change, MapChange<K, V>> decoder,
       Consumer<MapChange<K, V>> listener) {
-    try (cursor) {
-      while (!isClosed) {
-        ChangeCursor.Batch batch = cursor.next(Deadline.never(threads));
-        if (batch.gapRevision() != 0) {
-          deliver(listener, new MapChange.Gap<>(batch.gapRevision()));
-        }
-        batch.changes().forEach(change -> deliver(listener, decoded(change, decoder)));
+    var subscription = new MapSubscription<>(decoder, listener);
+    Watch watch = backend.watch(keys, afterRevision, subscription);
+    subscription.watch = watch;
+    backend.threads().callbacks().execute(() -> subscription.run(backend.threads(), watch));
+    return subscription;
+  }
+
+  @Override
+  public boolean onChanges(List<Change> changes) {
+    boolean hasRoom;
+    synchronized (this) {
+      for (Change change : changes) {
+        buffer.add(() -> decoded(change));
+        bufferBytes += sizeBytes(change.before()) + sizeBytes(change.after());
       }
-    } catch (InterruptedException | RejectedException stopped) {
-      // The member has stopped, which also closes the subscription.
+      hasRoom = bufferBytes < BUFFER_BYTES_MAX;
+    }
+    arrived.raise();
+    return hasRoom;
+  }
+
+  private static long sizeBytes(@Nullable KeyValue pair) {
+    return pair == null ? 0 : pair.sizeBytes();
+  }
+
+  @Override
+  public void onGap(long revision) {
+    synchronized (this) {
+      buffer.add(() -> new MapChange.Gap<>(revision));
+    }
+    arrived.raise();
+  }
+
+  @Override
+  public void onFailure(RuntimeException failure) {
+    if (!(Failures.convert(failure) instanceof RejectedException rejected
+        && rejected.reason() == RejectedException.Reason.CLOSED)) {
+      LOGGER.log(System.Logger.Level.ERROR, "a listener has stopped: " + failure.getMessage());
+    }
+    isClosed = true;
+    arrived.raise();
+  }
+
+  private void run(ApplicationThreads threads, Watch source) {
+    try (source) {
+      while (!isClosed) {
+        List<Supplier<MapChange<K, V>>> batch;
+        boolean isPaused;
+        synchronized (this) {
+          batch = buffer;
+          isPaused = bufferBytes >= BUFFER_BYTES_MAX;
+          buffer = new ArrayList<>();
+          bufferBytes = 0;
+        }
+        if (isPaused) {
+          source.resume();
+        }
+        if (batch.isEmpty()) {
+          arrived.await(Deadline.never(threads));
+        }
+        batch.forEach(this::deliver);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private static <K, V> MapChange<K, V> decoded(
-      Change change, Function<Change, MapChange<K, V>> decoder) {
+  private MapChange<K, V> decoded(Change change) {
     try {
       return decoder.apply(change);
     } catch (RuntimeException unreadable) {
@@ -52,10 +129,10 @@ public final class MapSubscription implements Subscription {
     }
   }
 
-  private <C> void deliver(Consumer<C> listener, C change) {
+  private void deliver(Supplier<MapChange<K, V>> change) {
     try {
       if (!isClosed) {
-        listener.accept(change);
+        listener.accept(change.get());
       }
     } catch (Throwable thrown) {
       LOGGER.log(
@@ -70,6 +147,10 @@ public final class MapSubscription implements Subscription {
   @Override
   public void close() {
     isClosed = true;
-    cursor.close();
+    Watch source = watch;
+    if (source != null) {
+      source.close();
+    }
+    arrived.raise();
   }
 }

@@ -2,18 +2,16 @@ package dev.balsa.internal.data;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.CodecException;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.Transaction;
 import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Implements {@link DistributedMultimap}. */
 public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
@@ -25,8 +23,8 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
   public MultimapRecipe(StoreRequests requests, Bytes prefix, Codec<K> keys, Codec<V> values) {
     this.requests = requests;
     this.prefix = prefix;
-    this.keys = keys;
-    this.values = values;
+    this.keys = Objects.requireNonNull(keys, "keys");
+    this.values = Objects.requireNonNull(values, "values");
   }
 
   @Override
@@ -40,15 +38,31 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
   }
 
   @Override
+  public boolean containsEntry(K key, V value) {
+    return handle(key, value).get().await() != null;
+  }
+
+  @Override
   public List<V> get(K key) {
     Bytes all = prefix(key);
-    return requests.read(view -> values(view, all)).await();
+    return requests.range(RangeRequest.prefix(all)).await().kvs().stream()
+        .map(pair -> KeyHandle.decodeKey(values, pair, all))
+        .toList();
   }
 
   @Override
   public long removeAll(K key) {
+    return deleteAll(prefix(key));
+  }
+
+  @Override
+  public long clear() {
+    return deleteAll(prefix);
+  }
+
+  private long deleteAll(Bytes keyPrefix) {
     return requests
-        .write(DeleteRangeRequest.prefix(prefix(key)), DeleteRangeResponse.class)
+        .write(DeleteRangeRequest.prefix(keyPrefix), DeleteRangeResponse.class)
         .as(DeleteRangeResponse::deleted)
         .await();
   }
@@ -56,24 +70,12 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
   @Override
   public DistributedMultimap<K, V> within(Transaction transaction) {
     return new MultimapRecipe<>(
-        ((TransactionAttempt) transaction).requests(), prefix, keys, values);
-  }
-
-  private List<V> values(StoreRequests.Reader view, Bytes all) {
-    List<V> found = new ArrayList<>();
-    for (KeyValue pair : view.range(RangeRequest.prefix(all)).kvs()) {
-      try {
-        found.add(values.decode(pair.key().slice(all.length(), pair.key().length()).toArray()));
-      } catch (CodecException e) {
-        throw e.at(pair.key().utf8());
-      }
-    }
-    return List.copyOf(found);
+        TransactionAttempt.requests(transaction), prefix, keys, values);
   }
 
   private KeyHandle<byte[]> handle(K key, V value) {
     ByteArrayOutputStream name = name(key);
-    name.writeBytes(values.encode(value));
+    name.writeBytes(KeyHandle.encode(values, value).toArray());
     return new KeyHandle<>(requests, Bytes.wrap(name.toByteArray()), Codec.bytes());
   }
 
@@ -84,7 +86,7 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
   private ByteArrayOutputStream name(K key) {
     ByteArrayOutputStream name = new ByteArrayOutputStream();
     name.writeBytes(prefix.toArray());
-    for (byte each : keys.encode(key)) {
+    for (byte each : KeyHandle.encode(keys, key).toArray()) {
       if (each == '/' || each == '%') {
         name.writeBytes(Bytes.utf8(each == '/' ? "%2F" : "%25").toArray());
       } else {

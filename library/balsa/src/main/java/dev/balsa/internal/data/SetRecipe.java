@@ -1,21 +1,22 @@
 package dev.balsa.internal.data;
 
-import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.Transaction;
 import java.util.Set;
 
 /** Implements {@link DistributedSet}. */
 public final class SetRecipe<T> implements DistributedSet<T> {
-  private final DistributedMap<T, byte[]> elements;
+  private static final byte[] NO_VALUE = {};
 
-  public SetRecipe(DistributedMap<T, byte[]> elements) {
+  private final MapRecipe<T, byte[]> elements;
+
+  public SetRecipe(MapRecipe<T, byte[]> elements) {
     this.elements = elements;
   }
 
   @Override
   public boolean add(T element) {
-    return elements.putIfAbsent(element, new byte[0]) == null;
+    return elements.putIfAbsent(element, NO_VALUE) == null;
   }
 
   @Override
@@ -25,7 +26,7 @@ public final class SetRecipe<T> implements DistributedSet<T> {
 
   @Override
   public boolean contains(T element) {
-    return elements.get(element) != null;
+    return elements.containsKey(element);
   }
 
   @Override
@@ -36,6 +37,16 @@ public final class SetRecipe<T> implements DistributedSet<T> {
   @Override
   public long size() {
     return elements.size();
+  }
+
+  @Override
+  public long clear() {
+    return elements.clear();
+  }
+
+  @Override
+  public Set<T> asSet() {
+    return new KeySetView<>(elements, NO_VALUE);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.balsa.recipes.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -22,13 +23,17 @@ public final class TransactionAttempt implements Transaction {
     this.requests = requests;
   }
 
-  TransactionRequests requests() {
-    return requests;
+  /** Returns the requests of a transaction that the application has passed in. */
+  public static TransactionRequests requests(Transaction transaction) {
+    if (Objects.requireNonNull(transaction, "transaction") instanceof TransactionAttempt attempt) {
+      return attempt.requests;
+    }
+    throw new IllegalArgumentException("transaction was not created by Balsa: " + transaction);
   }
 
   @Override
   public void require(Hold hold) {
-    if (!(hold instanceof LeasedKey key)) {
+    if (!(Objects.requireNonNull(hold, "hold") instanceof LeasedKey key)) {
       throw new IllegalArgumentException("hold was not created by Balsa: " + hold);
     }
     key.requireIn(requests);
@@ -37,7 +42,7 @@ public final class TransactionAttempt implements Transaction {
 
   @Override
   public void done(Delivery<?> delivery) {
-    if (!(delivery instanceof ReceivedElement<?> element)) {
+    if (!(Objects.requireNonNull(delivery, "delivery") instanceof ReceivedElement<?> element)) {
       throw new IllegalArgumentException("delivery was not created by Balsa: " + delivery);
     }
     if (!deliveries.contains(element)) {

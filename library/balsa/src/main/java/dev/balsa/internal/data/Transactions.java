@@ -18,10 +18,20 @@ public record Transactions(Requests requests) {
   public <R extends @Nullable Object> R run(Function<Transaction, R> body) {
     long deadlineNanos = requests.deadlineNanos();
     for (int lost = 0; ; lost++) {
-      var own = new TransactionAttempt(new TransactionRequests(requests, requests.state().await()));
-      R result = body.apply(own);
-      if (own.commit()) {
-        return result;
+      TransactionRequests buffer = new TransactionRequests(requests);
+      TransactionAttempt attempt = new TransactionAttempt(buffer);
+      try {
+        R result = requests.runInTransaction(() -> body.apply(attempt));
+        if (!buffer.isCompacted() && attempt.commit()) {
+          return result;
+        }
+      } catch (RuntimeException e) {
+        // The body may have caught or wrapped the exception of the compacted read.
+        if (!buffer.isCompacted()) {
+          throw e;
+        }
+      } finally {
+        buffer.end();
       }
       if (requests.isOver(deadlineNanos)) {
         throw new RejectedException(

@@ -1,9 +1,13 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.LocalRead;
 import dev.balsa.recipes.Transaction;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +32,9 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
 
   @Override
   public LocalRead<@Nullable T> local() {
-    return handle.local();
+    RangeRequest key = RangeRequest.of(handle.key());
+    RangeResponse found = handle.requests().cached(key, key, Replica.ANY_AGE).await();
+    return new LocalRead<@Nullable T>(handle.value(KeyHandle.first(found)), found.revision());
   }
 
   @Override
@@ -43,7 +49,7 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
 
   @Override
   public boolean compareAndSet(@Nullable T expected, T update) {
-    return handle.compareAndSet(expected, update);
+    return handle.compareAndSet(expected, Objects.requireNonNull(update, "update"));
   }
 
   @Override
@@ -65,6 +71,6 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   public DistributedValue<T> within(Transaction transaction) {
     return new ValueRecipe<>(
         new KeyHandle<>(
-            ((TransactionAttempt) transaction).requests(), handle.key(), handle.codec()));
+            TransactionAttempt.requests(transaction), handle.key(), handle.codec()));
   }
 }

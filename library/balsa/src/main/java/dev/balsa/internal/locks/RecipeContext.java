@@ -9,8 +9,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The state shared by all recipes of a member, which makes two objects with the same name behave as
@@ -20,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
  *     waiters
  * @param elections the member's elections, oldest first, each with the action that closes it when
  *     the member closes
- * @param inTransaction the threads that are running a transaction body
  */
 public record RecipeContext(
     Requests requests,
@@ -28,8 +25,7 @@ public record RecipeContext(
     String address,
     ThreadHolds threadHolds,
     IdleConsumers idleConsumers,
-    Map<LeaderElection, Runnable> elections,
-    Set<Thread> inTransaction) {
+    Map<LeaderElection, Runnable> elections) {
   public RecipeContext(Requests requests, MemberLease lease, String address) {
     this(
         requests,
@@ -37,8 +33,7 @@ public record RecipeContext(
         address,
         new ThreadHolds(),
         new IdleConsumers(),
-        Collections.synchronizedMap(new LinkedHashMap<>()),
-        ConcurrentHashMap.newKeySet());
+        Collections.synchronizedMap(new LinkedHashMap<>()));
   }
 
   /** Returns the local state, which includes every write acknowledged by this member. */
@@ -51,7 +46,7 @@ public record RecipeContext(
    * lose the element that it took.
    */
   public void rejectInTransaction() {
-    if (inTransaction.contains(Thread.currentThread())) {
+    if (requests.isInTransaction()) {
       throw new IllegalStateException(
           "cannot wait within a transaction, because its body may be retried: make "
               + "this call first, then call require(hold) or done(delivery) in the "

@@ -8,7 +8,7 @@ import dev.balsa.internal.machine.CommandNames;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
-import dev.balsa.internal.requests.StoreRequests;
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -83,7 +83,7 @@ final class KnownCommands {
           requests.writeWithoutResult(PutRequest.of(key, Bytes.utf8(EVERYTHING)));
         } else {
           Bytes line = Bytes.utf8(String.join(" ", type.known()));
-          if (!requests.read(view -> Objects.equals(line, value(view, key))).await()) {
+          if (!requests.state().as(view -> Objects.equals(line, value(view, key))).await()) {
             requests.write(PutRequest.of(key, line), PutResponse.class).await();
           }
         }
@@ -96,7 +96,7 @@ final class KnownCommands {
     }
   }
 
-  private static @Nullable Bytes value(StoreRequests.Reader view, Bytes key) {
+  private static @Nullable Bytes value(StoreView view, Bytes key) {
     List<KeyValue> found = view.range(RangeRequest.of(key)).kvs();
     return found.isEmpty() ? null : found.getFirst().value();
   }
@@ -109,7 +109,7 @@ final class KnownCommands {
   void await(MachineType<?, ?, ?> type, Object command) {
     Name name = new Name(type.name(), CommandNames.of(type, command));
     while (!knownToAll.contains(name)) {
-      Blocker holder = requests.read(view -> blocker(view, name)).await();
+      Blocker holder = requests.state().as(view -> blocker(view, name)).await();
       if (holder == null) {
         knownToAll.add(name);
       } else if (holder.line() != null || hasMissedDeadline(holder.member())) {
@@ -130,7 +130,7 @@ final class KnownCommands {
     }
   }
 
-  private @Nullable Blocker blocker(StoreRequests.Reader view, Name name) {
+  private @Nullable Blocker blocker(StoreView view, Name name) {
     Blocker silent = null;
     for (Member other : members.get()) {
       long id = other.id();

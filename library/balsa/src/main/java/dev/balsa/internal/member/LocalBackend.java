@@ -3,6 +3,7 @@ package dev.balsa.internal.member;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.machine.MachineCommand;
@@ -10,7 +11,6 @@ import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.requests.RequestObservers;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Commands;
-import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
@@ -47,6 +47,7 @@ public final class LocalBackend implements Backend {
 
   private final RequestObservers observers;
   private final KeyWatches watches;
+  private final LocalReads reads;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
   LocalBackend(RunningMember member, MemberSettings settings, RequestObservers observers) {
@@ -69,6 +70,7 @@ public final class LocalBackend implements Backend {
                 nodeSettings.limits().timeouts().retryMillis()));
     this.observers = observers;
     this.watches = new KeyWatches(store);
+    this.reads = new LocalReads(node, watches, threads);
   }
 
   @Override
@@ -111,10 +113,14 @@ public final class LocalBackend implements Backend {
         && local.revision() >= revision
         && !node.status().witness()
         && !stopped.isDone()) {
-      return CompletableFuture.completedFuture(local)
-          .thenApply(view -> view.txn(ranges, RequestBudget.unlimited()));
+      return reads.execute(local, ranges);
     }
-    return query(store::view).thenApply(view -> view.txn(ranges, RequestBudget.unlimited()));
+    return query(store::view).thenCompose(view -> reads.execute(view, ranges));
+  }
+
+  @Override
+  public Replica replica() {
+    return reads;
   }
 
   @Override

@@ -81,6 +81,11 @@ public final class ContentionBackoff {
     return new Permit(slots[Math.floorMod(key.hashCode(), SLOTS)], threads);
   }
 
+  /** Returns a permit that never waits, for a write that is only buffered. */
+  static Permit uncontended(ApplicationThreads threads) {
+    return new Permit(new Slot(), threads);
+  }
+
   /** One read-modify-write call, including its retries. */
   public static final class Permit implements AutoCloseable {
     private final Slot slot;

@@ -24,6 +24,10 @@ public final class DecodedValues<V> {
     this.codec = codec;
   }
 
+  public void clear() {
+    values.clear();
+  }
+
   /** Returns the decoded value of a pair. */
   public V of(KeyValue pair) {
     Decoded<V> known = values.get(pair.key());

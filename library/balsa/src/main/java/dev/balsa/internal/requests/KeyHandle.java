@@ -17,38 +17,69 @@ import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.recipes.DistributedMap;
-import dev.balsa.recipes.DistributedValue;
-import dev.balsa.recipes.LocalRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A key with a typed value. Backs a {@link DistributedValue} and each entry of a {@link
- * DistributedMap}.
- */
+/** A key with a typed value. Backs a value, a counter and each entry of a map. */
 public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
-  public PendingResult<?, @Nullable T> get() {
-    return requests.read(this::value);
+  public KeyHandle {
+    Objects.requireNonNull(codec, "codec");
   }
 
-  public LocalRead<@Nullable T> local() {
-    return requests.local(this::value);
+  public PendingResult<?, @Nullable T> get() {
+    return requests.range(RangeRequest.of(key)).<@Nullable T>as(found -> value(first(found)));
   }
 
   public PendingResult<?, PutResponse> put(T value) {
-    return requests.write(PutRequest.of(key, encode(codec, value)), PutResponse.class);
+    return requests.write(putting(value), PutResponse.class);
   }
 
   /** Puts a value that expires after the given time. */
   public void put(T value, Duration timeToLive) {
-    PutRequest put = PutRequest.of(key, encode(codec, value));
+    expiring(value, timeToLive, put -> requests.write(put, PutResponse.class).await());
+  }
+
+  /** Puts a value, and returns the previous one or null. */
+  public @Nullable T getAndPut(T value) {
+    return value(requests.write(putting(value).withPrevKv(), PutResponse.class).await().prevKv());
+  }
+
+  /** Puts a value if the key is absent. The result is the existing value or null. */
+  public PendingResult<?, @Nullable T> putIfAbsent(T value) {
+    return putIfAbsent(putting(value));
+  }
+
+  /** Puts an expiring value if the key is absent, and returns the existing value or null. */
+  public @Nullable T putIfAbsent(T value, Duration timeToLive) {
+    return this.<@Nullable T>expiring(value, timeToLive, put -> putIfAbsent(put).await());
+  }
+
+  private PendingResult<?, @Nullable T> putIfAbsent(PutRequest put) {
+    return requests
+        .write(ifUnchanged(null, put), TxnResponse.class)
+        .<@Nullable T>as(response -> response.succeeded() ? null : value(pair(response)));
+  }
+
+  /** Puts a value if the key exists, and returns the previous value or null. */
+  public @Nullable T replace(T value) {
+    Compare exists = Compare.of(key, Compare.Target.VERSION, Compare.Relation.GREATER, 0);
+    var request = new TxnRequest(List.of(exists), List.of(putting(value).withPrevKv()), List.of());
+    TxnResponse response = requests.write(request, TxnResponse.class).await();
+    return response.succeeded()
+        ? value(response.responses().getFirst().as(PutResponse.class).prevKv())
+        : null;
+  }
+
+  private <R extends @Nullable Object> R expiring(
+      T value, Duration timeToLive, Function<PutRequest, R> write) {
+    PutRequest put = putting(value);
     try {
-      requests.write(put.withLease(requests.expiryLease(timeToLive)), PutResponse.class).await();
+      return write.apply(put.withLease(requests.cluster().expiryLease(timeToLive)));
     } catch (RejectedException rejected) {
       Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
       throw new RejectedException(
@@ -59,15 +90,6 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     }
   }
 
-  /**
-   * Puts a value if the key is absent. The result is the existing value, or null if there was none.
-   */
-  public PendingResult<?, @Nullable T> putIfAbsent(T value) {
-    return requests
-        .write(ifUnchanged(null, PutRequest.of(key, encode(codec, value))), TxnResponse.class)
-        .as(response -> response.succeeded() ? null : value(pair(response)));
-  }
-
   /** Deletes the key. The result is whether it existed. */
   public PendingResult<?, Boolean> delete() {
     return requests
@@ -75,44 +97,62 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
         .as(response -> response.deleted() > 0);
   }
 
-  public boolean compareAndSet(@Nullable T expected, T update) {
+  /** Deletes the key, and returns the previous value or null. */
+  public @Nullable T getAndDelete() {
+    var request = new DeleteRangeRequest(key, Bytes.EMPTY, true);
+    List<KeyValue> deleted = requests.write(request, DeleteRangeResponse.class).await().prevKvs();
+    return deleted.isEmpty() ? null : value(deleted.getFirst());
+  }
+
+  /** Replaces the value if it equals the expected one. Null means absent in both arguments. */
+  public boolean compareAndSet(@Nullable T expected, @Nullable T update) {
     // Compare values rather than bytes, because different codecs may encode the same value
     // differently. Round-trip the expected value so that it matches what a read would return.
-    T wanted = expected == null ? null : codec.decode(encode(codec, expected).toArray());
-    PutRequest put = PutRequest.of(key, encode(codec, update));
-    long deadlineNanos = requests.deadlineNanos();
-    try (ContentionBackoff.Permit turn = requests.turn(key)) {
-      KeyValue pair = requests.read(this::pair).await();
-      while (Objects.equals(value(pair), wanted)) {
-        TxnResponse response = attempt(turn, pair, put);
-        if (response.succeeded()) {
-          return true;
-        }
-        pair = pair(response);
-        checkTime(deadlineNanos);
-      }
-      return false;
-    }
+    T wanted = expected == null ? null : codec.decode(codec.encode(expected));
+    RequestOp change = change(update);
+    return modify(value -> Objects.deepEquals(value, wanted) ? change : null);
+  }
+
+  /** Deletes the key if its value equals an object of any type. */
+  public boolean deleteIfEqual(Object expected) {
+    return modify(value -> Objects.deepEquals(value, expected) ? change(null) : null);
   }
 
   /** Replaces the value with the result of a function. Null means absent in both directions. */
   public @Nullable T update(UnaryOperator<@Nullable T> function) {
-    long deadlineNanos = requests.deadlineNanos();
+    Objects.requireNonNull(function, "function");
+    List<@Nullable T> result = new ArrayList<>(1);
+    modify(value -> {
+      T next = function.apply(value);
+      result.clear();
+      result.add(next);
+      return next == null && value == null ? null : change(next);
+    });
+    return result.getFirst();
+  }
+
+  /**
+   * Applies the write that a function derives from the current value, and repeats after a conflict.
+   * Returns false if the function returns null instead of a write.
+   */
+  private boolean modify(Function<@Nullable T, @Nullable RequestOp> decision) {
+    if (requests instanceof Requests cluster) {
+      cluster.rejectWriteInTransaction();
+    }
+    long deadlineNanos = requests.cluster().deadlineNanos();
     try (ContentionBackoff.Permit turn = requests.turn(key)) {
-      KeyValue pair = requests.read(this::pair).await();
+      KeyValue pair = first(requests.range(RangeRequest.of(key)).await());
       while (true) {
-        T next = function.apply(value(pair));
-        if (next == null && pair == null) {
-          return null;
+        RequestOp change = decision.apply(value(pair));
+        if (change == null) {
+          return false;
         }
-        RequestOp change =
-            next == null ? DeleteRangeRequest.of(key) : PutRequest.of(key, encode(codec, next));
         TxnResponse response = attempt(turn, pair, change);
         if (response.succeeded()) {
-          return next;
+          return true;
         }
         pair = pair(response);
-        checkTime(deadlineNanos);
+        requests.cluster().rejectConflictAfter(deadlineNanos, key);
       }
     }
   }
@@ -138,33 +178,31 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
     return new TxnRequest(List.of(condition), List.of(change), List.of(RangeRequest.of(key)));
   }
 
-  private void checkTime(long deadlineNanos) {
-    if (requests.isOver(deadlineNanos)) {
-      throw new RejectedException(
-          RejectedException.Reason.CONFLICT,
-          "too many concurrent writes to key " + key + "; it is safe to retry");
-    }
+  private RequestOp change(@Nullable T value) {
+    return value == null ? DeleteRangeRequest.of(key) : putting(value);
   }
 
-  /** Returns this key's pair in the given state, or null. */
-  public @Nullable KeyValue pair(StoreRequests.Reader view) {
-    return first(view.range(RangeRequest.of(key)));
+  private PutRequest putting(T value) {
+    return PutRequest.of(key, encode(codec, value));
   }
 
-  private @Nullable KeyValue pair(TxnResponse failed) {
-    return first((RangeResponse) failed.responses().getLast());
+  private static @Nullable KeyValue pair(TxnResponse failed) {
+    return first(failed.responses().getLast().as(RangeResponse.class));
   }
 
-  private static @Nullable KeyValue first(RangeResponse response) {
+  /** Decodes a pair of this key, or returns null for null. */
+  public @Nullable T value(@Nullable KeyValue pair) {
+    return pair == null ? null : decode(codec, pair);
+  }
+
+  /** Returns the first pair of a response, or null if it is empty. */
+  public static @Nullable KeyValue first(RangeResponse response) {
     return response.kvs().isEmpty() ? null : response.kvs().getFirst();
   }
 
-  private @Nullable T value(StoreRequests.Reader view) {
-    return value(pair(view));
-  }
-
-  private @Nullable T value(@Nullable KeyValue pair) {
-    return pair == null ? null : decode(codec, pair);
+  /** Returns the condition that a range is empty. */
+  public static Compare noKeys(Bytes from, Bytes to) {
+    return new Compare(from, to, Compare.Relation.EQUAL, Compare.Target.VERSION, 0, Bytes.EMPTY);
   }
 
   /**
@@ -178,10 +216,19 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   /** Decodes the value of a pair, and adds the key to any error message. */
   public static <T> T decode(Codec<T> codec, KeyValue pair) {
+    return decode(codec, pair, pair.value());
+  }
+
+  /** Decodes the part of a pair's key that follows a prefix. */
+  public static <T> T decodeKey(Codec<T> codec, KeyValue pair, Bytes prefix) {
+    return decode(codec, pair, pair.key().slice(prefix.length(), pair.key().length()));
+  }
+
+  private static <T> T decode(Codec<T> codec, KeyValue pair, Bytes bytes) {
     try {
-      return codec.decode(pair.value().toArray());
+      return codec.decode(bytes.toArray());
     } catch (CodecException e) {
-      throw e.at(pair.key().utf8());
+      throw new CodecException("key " + pair.key().utf8() + ": " + e.getMessage(), e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.internal.requests;
 
+import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import java.util.Objects;
 
@@ -84,6 +85,15 @@ public final class KeyLayout {
   /** Returns the prefix of the keys that record a member's leases. */
   public static Bytes leases(long memberId) {
     return below("/lease/", Long.toString(memberId));
+  }
+
+  public static Bytes concat(Bytes prefix, Bytes rest) {
+    return new ByteWriter(prefix.length() + rest.length()).raw(prefix).raw(rest).written();
+  }
+
+  /** Returns the smallest key that is greater than the given one. */
+  public static Bytes after(Bytes key) {
+    return concat(key, Bytes.wrap(new byte[1]));
   }
 
   private static Bytes sharedWithEtcd(String kind, String name) {

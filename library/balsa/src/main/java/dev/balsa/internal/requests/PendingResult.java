@@ -18,9 +18,23 @@ public final class PendingResult<A, T extends @Nullable Object> {
   private final Supplier<CompletableFuture<A>> request;
   private final Function<A, T> mapper;
   private final BlockingCall blockingCall;
+  private final Runnable precondition;
 
   public PendingResult(
       Supplier<CompletableFuture<A>> request, Function<A, T> meaning, BlockingCall blockingCall) {
+    this(request, meaning, blockingCall, () -> {});
+  }
+
+  /**
+   * Creates a request with a precondition, which throws to reject a call of the application. {@link
+   * #send} skips it.
+   */
+  PendingResult(
+      Supplier<CompletableFuture<A>> request,
+      Function<A, T> meaning,
+      BlockingCall blockingCall,
+      Runnable precondition) {
+    this.precondition = precondition;
     this.request = request;
     this.mapper = meaning;
     this.blockingCall = blockingCall;
@@ -29,16 +43,18 @@ public final class PendingResult<A, T extends @Nullable Object> {
   /** Returns the same request with an additional mapping of its result. */
   public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
     return new PendingResult<>(
-        request, response -> next.apply(mapper.apply(response)), blockingCall);
+        request, response -> next.apply(mapper.apply(response)), blockingCall, precondition);
   }
 
   /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
+    precondition.run();
     return mapper.apply(blockingCall.join(request.get()));
   }
 
   /** Like {@link #await}, for a response that must not be lost to an interrupt. */
   public T awaitUninterruptibly() {
+    precondition.run();
     return mapper.apply(blockingCall.joinUninterruptibly(request.get()));
   }
 
@@ -55,6 +71,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
    * ApplicationThreads#callbacks}.
    */
   public CompletableFuture<T> async() {
+    precondition.run();
     try {
       return blockingCall.threads().after(converted(request.get()), mapper);
     } catch (RuntimeException e) {

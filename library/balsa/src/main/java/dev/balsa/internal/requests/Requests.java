@@ -2,24 +2,26 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.member.LocalBackend;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.node.Consistency;
-import dev.balsa.node.NodeStatus;
-import dev.balsa.recipes.LocalRead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +34,10 @@ public final class Requests implements StoreRequests {
   private final BlockingCall blockingCall;
   private final ContentionBackoff turns;
   private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
+  private final RangeCopies copies = new RangeCopies(this);
 
-  /**
-   * The local store contains every write acknowledged before this time, so near reads can skip the
-   * applier.
-   */
-  private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
+  /** The threads that are running the body of a transaction. */
+  private final Set<Thread> inTransaction = ConcurrentHashMap.newKeySet();
 
   public Requests(Backend backend) {
     this.backend = backend;
@@ -57,13 +57,51 @@ public final class Requests implements StoreRequests {
 
   @Override
   public <R extends Response> PendingResult<Response, R> write(Request request, Class<R> kind) {
-    return new PendingResult<>(() -> backend.write(request), kind::cast, blockingCall);
+    return writing(() -> send(request), kind::cast);
+  }
+
+  private CompletableFuture<Response> send(Request request) {
+    CompletableFuture<Response> response = backend.write(request);
+    return backend.replica() == null
+        ? response.thenApply(done -> copies.acknowledged(request, done))
+        : response;
+  }
+
+  private <A, R> PendingResult<A, R> writing(
+      Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
+    return new PendingResult<>(request, mapper, blockingCall, this::rejectWriteInTransaction);
+  }
+
+  /** Runs the body of a transaction, during which the current thread cannot write directly. */
+  public <R extends @Nullable Object> R runInTransaction(Supplier<R> body) {
+    if (!inTransaction.add(Thread.currentThread())) {
+      throw new IllegalStateException("transactions cannot be nested: use the outer transaction");
+    }
+    try {
+      return body.get();
+    } finally {
+      inTransaction.remove(Thread.currentThread());
+    }
+  }
+
+  /** Returns whether the current thread is running the body of a transaction. */
+  public boolean isInTransaction() {
+    return inTransaction.contains(Thread.currentThread());
+  }
+
+  /** Rejects a write in the body of a transaction, because a retry would repeat it. */
+  public void rejectWriteInTransaction() {
+    if (isInTransaction()) {
+      throw new IllegalStateException(
+          "this call is not part of the transaction, so a retry of the body would repeat it: use"
+              + " within(transaction), or make the call before or after the transaction");
+    }
   }
 
   /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */
   public <R extends Response> PendingResult<Response, R> writeIdempotent(
       Request request, Class<R> kind) {
-    return new PendingResult<>(() -> backend.writeIdempotent(request), kind::cast, blockingCall);
+    return writing(() -> backend.writeIdempotent(request), kind::cast);
   }
 
   /** Creates a read of several ranges from one state. The response has one element per range. */
@@ -73,10 +111,8 @@ public final class Requests implements StoreRequests {
 
   /** Creates a command for an application state machine. */
   public <R> PendingResult<Bytes, R> command(String machine, Bytes command, Codec<R> responses) {
-    return new PendingResult<>(
-        () -> backend.apply(machine, command),
-        result -> responses.decode(result.toArray()),
-        blockingCall);
+    return writing(
+        () -> backend.apply(machine, command), result -> responses.decode(result.toArray()));
   }
 
   /**
@@ -94,10 +130,28 @@ public final class Requests implements StoreRequests {
     blockingCall.join(embedded().writeWithoutResult(request));
   }
 
+  /** Creates a read of a range, which is linearizable unless it names a revision. */
   @Override
-  public <T extends @Nullable Object> PendingResult<StoreView, T> read(
-      Function<Reader, T> question) {
-    return state().as(view -> question.apply(view::range));
+  public PendingResult<?, RangeResponse> range(RangeRequest range) {
+    long revision = range.revision();
+    return read(revision == 0 ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(revision), range)
+        .as(response -> {
+          // etcd does not always fill in the header of a nested response.
+          RangeResponse found = response.responses().getFirst().as(RangeResponse.class);
+          return new RangeResponse(response.revision(), found.kvs(), found.more(), found.count());
+        });
+  }
+
+  @Override
+  public PendingResult<?, RangeResponse> cached(
+      RangeRequest structure, RangeRequest range, long staleMillisMax) {
+    Replica own = backend.replica();
+    return result(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax));
+  }
+
+  /** Releases a client's copy of a structure. The next cached read loads it again. */
+  public void closeCopy(RangeRequest structure) {
+    copies.close(structure);
   }
 
   /** Wraps work that is started on the calling thread. */
@@ -109,28 +163,6 @@ public final class Requests implements StoreRequests {
   /** Creates a linearizable read of the whole state. */
   public PendingResult<StoreView, StoreView> state() {
     return query(watches()::view);
-  }
-
-  /**
-   * Creates a read with bounded staleness, which is served locally if this member is fresh enough.
-   */
-  public PendingResult<?, StoreView> state(long staleMillisMax) {
-    Consistency bounded = Consistency.bounded(staleMillisMax);
-    return result(() -> {
-      long nowNanos = threads.nanos();
-      if (freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax)) {
-        watches().requireOpen();
-        return CompletableFuture.completedFuture(watches().view());
-      }
-      return embedded()
-          .node()
-          .read(bounded, watches()::view)
-          .thenApply(read -> {
-            long asOfNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(read.staleMillis());
-            freshNanos.accumulateAndGet(asOfNanos, Math::max);
-            return read.value();
-          });
-    });
   }
 
   /**
@@ -147,21 +179,9 @@ public final class Requests implements StoreRequests {
     return embedded().watches();
   }
 
-  @Override
+  /** Returns the ID of a lease that lasts at least the given time and is not renewed. */
   public long expiryLease(Duration timeToLive) {
     return expiryLeases.outliving(timeToLive);
-  }
-
-  @Override
-  public <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question) {
-    NodeStatus status = embedded().node().status();
-    rejectIfWitness();
-    T value = question.apply(watches().view()::range);
-    return new LocalRead<>(
-        value,
-        status.appliedIndex(),
-        Math.max(0, status.commitIndex() - status.appliedIndex()),
-        status.lastContactMillis());
   }
 
   @Override
@@ -170,16 +190,28 @@ public final class Requests implements StoreRequests {
   }
 
   @Override
+  public Requests cluster() {
+    return this;
+  }
+
   public ApplicationThreads threads() {
     return threads;
   }
 
-  @Override
+  /** Returns the deadline for a request that starts now; see {@link #isOver}. */
   public long deadlineNanos() {
     return threads.nanos() + timeoutNanos;
   }
 
-  @Override
+  /** Gives up on a contended key or prefix once the deadline has passed. */
+  public void rejectConflictAfter(long deadlineNanos, Bytes key) {
+    if (isOver(deadlineNanos)) {
+      throw new RejectedException(
+          RejectedException.Reason.CONFLICT,
+          "too many concurrent writes to " + key + "; it is safe to retry");
+    }
+  }
+
   public boolean isOver(long deadlineNanos) {
     return threads.nanos() - deadlineNanos > 0;
   }

@@ -3,62 +3,75 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Compare;
-import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
-import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.recipes.LocalRead;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Buffers the reads and writes of a transaction until it commits. Not thread-safe. */
+/** Records the reads and buffers the writes of one attempt of a transaction. Not thread-safe. */
 public final class TransactionRequests implements StoreRequests {
   /*
-   * The body runs against a private copy of the store, in which it sees its own writes. The commit
-   * is a single etcd transaction with a condition for every key read and an operation for every key
-   * written, so it fails as a whole if another write intervened. A range read adds a condition for
-   * each key found, and one that no key in the range is newer.
+   * Reads go to the cluster at the revision of the first read, and the buffered writes are laid
+   * over the result. The commit is a single etcd transaction with a condition for every key read
+   * and an operation for every key written, so it fails as a whole if another write intervened. A
+   * range read adds a condition for each key found, and one that no key in the range is newer.
    */
 
+  /** Buffered pairs have revisions above this one, which no store reaches. */
+  private static final long UNCOMMITTED = 1L << 62;
+
   private final Requests cluster;
-  private final StoreView before;
+  private final Thread owner = Thread.currentThread();
   private final Set<Compare> conditions = new LinkedHashSet<>();
-  private final Set<Bytes> written = new LinkedHashSet<>();
-  private final ContentionBackoff turns;
-  private StoreView now;
+
+  /** The buffered writes. An empty value is a deletion. */
+  private final NavigableMap<Bytes, Optional<KeyValue>> written = new TreeMap<>();
+
+  /** The responses to earlier reads, which cannot change. */
+  private final Map<RangeRequest, RangeResponse> fetched = new HashMap<>();
+
+  /** The last sequence number that this attempt has used, by prefix. */
+  private final Map<Bytes, Long> sequences = new HashMap<>();
+
+  /** The revision of all reads, or 0 before the first. */
+  private long revision;
+
+  private long putCount;
+  private boolean isCompacted;
   private boolean isOver;
 
-  public TransactionRequests(Requests cluster, StoreView before) {
+  public TransactionRequests(Requests cluster) {
     this.cluster = cluster;
-    this.before = before;
-    this.turns = new ContentionBackoff(cluster.threads());
-    this.now = before;
   }
 
   @Override
@@ -66,119 +79,20 @@ public final class TransactionRequests implements StoreRequests {
     return result(() -> run(request).as(kind));
   }
 
-  private Response run(Request request) {
-    StoreView.Trial trial =
-        request instanceof PutSequentialRequest put ? append(put) : now.attempt(request);
-    record(request, trial.response());
-    now = trial.after();
-    return trial.response();
-  }
-
-  /**
-   * Avoids the key of a delivery that this transaction has removed. The commit would overwrite that
-   * key, and the new element would inherit its version, which counts the attempts.
-   */
-  private StoreView.Trial append(PutSequentialRequest put) {
-    StoreView.Trial trial = now.attempt(put);
-    if (trial.response() instanceof PutSequentialResponse done) {
-      KeyValue removed = before.get(done.key());
-      if (removed != null && removed.version() > 1) {
-        Bytes key = before.attempt(put).response().as(PutSequentialResponse.class).key();
-        return new StoreView.Trial(
-            new PutSequentialResponse(done.revision(), key),
-            now.attempt(PutRequest.of(key, put.value())).after());
-      }
-    }
-    return trial;
-  }
-
-  /** Records the keys that a completed request has read and written. */
-  private void record(Request request, Response response) {
-    switch (request) {
-      case ControlRequest control ->
-          throw new IllegalArgumentException("not supported in a transaction: " + control);
-      case RangeRequest range -> recordRead(range);
-      case PutRequest put -> {
-        if (put.prevKv() || put.ignoreValue() || put.ignoreLease()) {
-          recordRead(RangeRequest.of(put.key()));
-        }
-        written.add(put.key());
-      }
-      case TakeRequest take ->
-          throw new IllegalArgumentException("not supported in a transaction: " + take);
-      case AddRequest add -> {
-        recordRead(RangeRequest.of(add.key()));
-        written.add(add.key());
-      }
-      case PutSequentialRequest put -> {
-        KeyRange numbered = PutSequentialRequest.numbered(put.prefix());
-        recordRead(
-            RangeRequest.range(numbered.from(), Objects.requireNonNull(numbered.to()))
-                .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND)
-                .withLimit(1));
-        if (response instanceof PutSequentialResponse done) {
-          written.add(done.key());
-        }
-      }
-      case DeleteRangeRequest delete -> {
-        RangeRequest deleted = RangeRequest.range(delete.key(), delete.rangeEnd());
-        recordRead(deleted).forEach(pair -> written.add(pair.key()));
-      }
-      case TxnRequest txn -> {
-        for (Compare compare : txn.compare()) {
-          recordRead(RangeRequest.range(compare.key(), compare.rangeEnd()));
-        }
-        if (response instanceof TxnResponse done) {
-          List<RequestOp> operations = done.succeeded() ? txn.success() : txn.failure();
-          for (int i = 0; i < operations.size(); i++) {
-            record(operations.get(i), done.responses().get(i));
-          }
-        }
-      }
-    }
-  }
-
-  private List<KeyValue> recordRead(RangeRequest read) {
-    RangeRequest pairs = read.countOnly() ? RangeRequest.range(read.key(), read.rangeEnd()) : read;
-    List<KeyValue> found = now.range(pairs).kvs();
-    for (KeyValue pair : found) {
-      if (pair.modRevision() <= before.revision()) {
-        conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));
-      }
-    }
-    if (!read.rangeEnd().isEmpty()) {
-      conditions.add(
-          new Compare(
-              read.key(),
-              read.rangeEnd(),
-              Compare.Relation.LESS,
-              Compare.Target.MOD,
-              before.revision() + 1,
-              Bytes.EMPTY));
-    } else if (found.isEmpty() && !written.contains(read.key())) {
-      conditions.add(Compare.absent(read.key()));
-    }
-    return found;
+  @Override
+  public PendingResult<?, RangeResponse> range(RangeRequest range) {
+    return result(() -> read(range));
   }
 
   @Override
-  public <T extends @Nullable Object> PendingResult<?, T> read(Function<Reader, T> question) {
-    return result(() -> question.apply(this::range));
+  public PendingResult<?, RangeResponse> cached(
+      RangeRequest structure, RangeRequest range, long staleMillisMax) {
+    return range(range);
   }
 
-  private RangeResponse range(RangeRequest request) {
-    recordRead(request);
-    return now.range(request);
-  }
-
-  @Override
-  public <T extends @Nullable Object> LocalRead<T> local(Function<Reader, T> question) {
-    return new LocalRead<>(read(question).await(), before.appliedIndex(), 0, 0);
-  }
-
-  private <T extends @Nullable Object> PendingResult<?, T> result(Supplier<T> work) {
+  private <T> PendingResult<?, T> result(Supplier<T> work) {
+    requireOpen();
     return cluster.result(() -> {
-      requireOpen();
       try {
         return CompletableFuture.completedFuture(work.get());
       } catch (KvException rejected) {
@@ -187,7 +101,162 @@ public final class TransactionRequests implements StoreRequests {
     });
   }
 
+  private Response run(Request request) {
+    return switch (request) {
+      case RangeRequest range -> read(range);
+      case PutRequest put -> put(put);
+      case DeleteRangeRequest delete -> delete(delete);
+      case AddRequest add -> add(add);
+      case PutSequentialRequest put -> append(put);
+      case TxnRequest txn -> {
+        boolean holds = txn.compare().stream().allMatch(this::holds);
+        List<ResponseOp> responses = new ArrayList<>();
+        for (RequestOp operation : holds ? txn.success() : txn.failure()) {
+          responses.add(run(operation).as(ResponseOp.class));
+        }
+        yield new TxnResponse(revision, holds, responses);
+      }
+      default -> throw new IllegalArgumentException("not supported in a transaction: " + request);
+    };
+  }
+
+  private boolean holds(Compare compare) {
+    List<KeyValue> pairs = read(RangeRequest.range(compare.key(), compare.rangeEnd())).kvs();
+    return pairs.isEmpty()
+        ? compare.target() != Compare.Target.VALUE
+            && compare.holds(new KeyValue(compare.key(), Bytes.EMPTY, 0, 0, 0, 0))
+        : pairs.stream().allMatch(compare::holds);
+  }
+
+  private PutResponse put(PutRequest put) {
+    boolean keepsPart = put.ignoreValue() || put.ignoreLease();
+    KeyValue old = put.prevKv() || keepsPart ? get(put.key()) : null;
+    if (old == null && keepsPart) {
+      throw new KvException(KvError.KEY_NOT_FOUND);
+    }
+    Bytes value = old != null && put.ignoreValue() ? old.value() : put.value();
+    long lease = old != null && put.ignoreLease() ? old.lease() : put.lease();
+    long own = UNCOMMITTED + ++putCount;
+    written.put(put.key(), Optional.of(new KeyValue(put.key(), value, own, own, 1, lease)));
+    return new PutResponse(revision, put.prevKv() ? old : null);
+  }
+
+  private DeleteRangeResponse delete(DeleteRangeRequest delete) {
+    List<KeyValue> pairs = read(RangeRequest.range(delete.key(), delete.rangeEnd())).kvs();
+    pairs.forEach(pair -> written.put(pair.key(), Optional.empty()));
+    return new DeleteRangeResponse(revision, pairs.size(), delete.prevKv() ? pairs : List.of());
+  }
+
+  private AddResponse add(AddRequest add) {
+    KeyValue old = get(add.key());
+    long sum;
+    try {
+      sum = Math.addExact(old == null ? 0 : Long.parseLong(old.value().utf8()), add.delta());
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new KvException(KvError.NO_SUM);
+    }
+    Bytes text = Bytes.utf8(Long.toString(sum));
+    put(PutRequest.of(add.key(), text).withLease(old == null ? 0 : old.lease()));
+    return new AddResponse(revision, sum);
+  }
+
+  /**
+   * Never reuses the key of an element that this attempt has removed. The commit would overwrite
+   * that key, and the new element would inherit its version, which counts the deliveries.
+   */
+  private PutSequentialResponse append(PutSequentialRequest put) {
+    Bytes prefix = put.prefix();
+    Long previous = sequences.get(prefix);
+    long number = previous == null ? reserveSequence(prefix) : previous + 1;
+    if (number > PutSequentialRequest.NUMBER_MAX) {
+      throw new KvException(KvError.SEQUENCE_EXHAUSTED);
+    }
+    sequences.put(prefix, number);
+    Bytes key = PutSequentialRequest.key(prefix, number);
+    put(PutRequest.of(key, put.value()));
+    return new PutSequentialResponse(revision, key);
+  }
+
+  /** Returns the next sequence number, and requires that it and all higher ones stay unused. */
+  private long reserveSequence(Bytes prefix) {
+    KeyRange numbered = PutSequentialRequest.numbered(prefix);
+    Bytes end = Objects.requireNonNull(numbered.to());
+    RangeRequest highest =
+        RangeRequest.range(numbered.from(), end)
+            .sorted(RangeRequest.SortTarget.KEY, RangeRequest.SortOrder.DESCEND)
+            .withLimit(1);
+    KeyValue last = KeyHandle.first(fetch(highest));
+    long number = last == null ? 1 : PutSequentialRequest.numberAbove(prefix, last.key());
+    conditions.add(KeyHandle.noKeys(PutSequentialRequest.key(prefix, number), end));
+    return number;
+  }
+
+  private @Nullable KeyValue get(Bytes key) {
+    return KeyHandle.first(read(RangeRequest.of(key)));
+  }
+
+  /** Reads a range with the buffered writes, and makes the commit depend on the result. */
+  private RangeResponse read(RangeRequest request) {
+    NavigableMap<Bytes, Optional<KeyValue>> own = SortedPairs.within(written, request.keys());
+    boolean isSingleKey = request.rangeEnd().isEmpty();
+    NavigableMap<Bytes, KeyValue> pairs = new TreeMap<>();
+    boolean isCut = false;
+    if (!isSingleKey || own.isEmpty()) {
+      // Each buffered write can hide one stored pair.
+      long limit = request.limit() == 0 || request.countOnly() ? 0 : request.limit() + own.size();
+      RangeRequest stored = RangeRequest.range(request.key(), request.rangeEnd()).withLimit(limit);
+      RangeResponse response =
+          fetch(stored.sorted(RangeRequest.SortTarget.KEY, request.sortOrder()));
+      response.kvs().forEach(pair -> pairs.put(pair.key(), pair));
+      isCut = response.more();
+    }
+    own.forEach((key, pair) -> pairs.compute(key, (same, stored) -> pair.orElse(null)));
+    RangeResponse merged = SortedPairs.range(pairs, request, revision);
+    for (KeyValue pair : request.countOnly() ? pairs.values() : merged.kvs()) {
+      if (pair.modRevision() < UNCOMMITTED) {
+        conditions.add(Compare.unchanged(pair.key(), pair.modRevision()));
+      }
+    }
+    boolean more = isCut || merged.more();
+    if (!isSingleKey) {
+      conditions.add(nothingNewer(request, more ? merged.kvs().getLast().key() : null));
+    } else if (pairs.isEmpty() && own.isEmpty()) {
+      conditions.add(Compare.absent(request.key()));
+    }
+    return new RangeResponse(revision, merged.kvs(), more, merged.count());
+  }
+
+  /** Returns the condition that no key was written in a range, up to where the read stopped. */
+  private Compare nothingNewer(RangeRequest range, @Nullable Bytes lastKey) {
+    boolean isDescending = SortedPairs.isDescending(range);
+    return new Compare(
+        lastKey != null && isDescending ? lastKey : range.key(),
+        lastKey != null && !isDescending ? KeyLayout.after(lastKey) : range.rangeEnd(),
+        Compare.Relation.LESS,
+        Compare.Target.MOD,
+        revision + 1,
+        Bytes.EMPTY);
+  }
+
+  private RangeResponse fetch(RangeRequest range) {
+    RangeResponse response = fetched.get(range);
+    if (response == null) {
+      try {
+        response = cluster.range(range.at(revision)).await();
+      } catch (RejectedException rejected) {
+        isCompacted |= rejected.reason() == RejectedException.Reason.COMPACTED;
+        throw rejected;
+      }
+      revision = revision == 0 ? response.revision() : revision;
+      fetched.put(range, response);
+    }
+    return response;
+  }
+
   private void requireOpen() {
+    if (!Thread.currentThread().equals(owner)) {
+      throw new IllegalStateException("only the thread that runs a transaction's body may use it");
+    }
     if (isOver) {
       throw new IllegalStateException("the transaction has already completed");
     }
@@ -199,26 +268,25 @@ public final class TransactionRequests implements StoreRequests {
     conditions.add(condition);
   }
 
-  @Override
-  public long expiryLease(Duration timeToLive) {
-    long id = cluster.expiryLease(timeToLive);
-    // The copy may predate the lease, and would then reject the put.
-    now = now.attempt(new LeaseGrantRequest(id, 1)).after();
-    return id;
+  /** Returns whether a read has failed because the revision of this attempt was compacted. */
+  public boolean isCompacted() {
+    return isCompacted;
+  }
+
+  /** Rejects all further reads and writes. */
+  public void end() {
+    isOver = true;
   }
 
   /** Commits atomically and returns whether the commit succeeded. */
   public boolean commit() {
-    isOver = true;
+    end();
     List<RequestOp> writes = new ArrayList<>();
-    for (Bytes key : written) {
-      List<KeyValue> pair = now.range(RangeRequest.of(key)).kvs();
-      if (!pair.isEmpty()) {
-        writes.add(PutRequest.of(key, pair.getFirst().value()).withLease(pair.getFirst().lease()));
-      } else if (!before.range(RangeRequest.of(key)).kvs().isEmpty()) {
-        writes.add(DeleteRangeRequest.of(key));
-      }
-    }
+    written.forEach((key, pair) ->
+        writes.add(
+            pair.isPresent()
+                ? PutRequest.of(key, pair.get().value()).withLease(pair.get().lease())
+                : DeleteRangeRequest.of(key)));
     try {
       return writes.isEmpty()
           || cluster
@@ -234,21 +302,11 @@ public final class TransactionRequests implements StoreRequests {
 
   @Override
   public ContentionBackoff.Permit turn(Bytes key) {
-    return turns.acquire(key);
+    return ContentionBackoff.uncontended(cluster.threads());
   }
 
   @Override
-  public ApplicationThreads threads() {
-    return cluster.threads();
-  }
-
-  @Override
-  public long deadlineNanos() {
-    return cluster.deadlineNanos();
-  }
-
-  @Override
-  public boolean isOver(long deadlineNanos) {
-    return cluster.isOver(deadlineNanos);
+  public Requests cluster() {
+    return cluster;
   }
 }

@@ -114,9 +114,9 @@ class DataSeedsTest {
               return number;
             });
           }));
-      assertThat(history(run, "m/").map(Change::revision))
+      assertThat(history(run, "/multimap/m/").map(Change::revision))
           .as("all or nothing")
-          .isEqualTo(history(run, "s/").map(Change::revision).toList());
+          .isEqualTo(history(run, "/set/s/").map(Change::revision).toList());
     }
   }
 
@@ -137,8 +137,8 @@ class DataSeedsTest {
           unanswered.decrementAndGet();
         }
       });
-      List<Long> removed = values(history(run, "q:").map(Change::before));
-      assertThat(values(history(run, "q:").map(Change::after)))
+      List<Long> removed = values(history(run, "/queue/q/").map(Change::before));
+      assertThat(values(history(run, "/queue/q/").map(Change::after)))
           .as("first in, first out")
           .startsWith(removed.toArray(Long[]::new));
       assertThat(taken)

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.codec.Codec;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.recipes.DistributedMap;
@@ -110,18 +111,20 @@ class MapTest {
 
   @Test
   void slowListenerContinuesUntilCompaction(TestCluster cluster) {
-    map(cluster, 1)
-        .listen(change -> {
-          heard.add(change);
-          cluster.advance(ofSeconds(1));
-        });
-    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
-    cluster.advance(ofSeconds(6));
-    assertThat(heard).hasSize(5).hasOnlyElementsOfType(MapChange.Put.class);
-    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
-    compact(cluster, 11);
-    cluster.advance(ofSeconds(6));
-    assertThat(heard.getLast()).isEqualTo(new MapChange.Gap<>(11));
+    // Two of these changes fill the listener's buffer, which pauses its watch.
+    var large = cluster.member(1).map("m", Codec.utf8(), Codec.bytes());
+    List<MapChange<String, byte[]>> changes = new ArrayList<>();
+    large.listen(change -> {
+      changes.add(change);
+      cluster.advance(ofSeconds(1));
+    });
+    IntStream.range(0, 8).forEach(i -> large.put("a", new byte[100_000]));
+    cluster.advance(ofSeconds(9));
+    assertThat(changes).hasSize(8).hasOnlyElementsOfType(MapChange.Put.class);
+    IntStream.range(0, 8).forEach(i -> large.put("a", new byte[100_000]));
+    compact(cluster, 17);
+    cluster.advance(ofSeconds(9));
+    assertThat(changes.getLast()).isEqualTo(new MapChange.Gap<>(17));
   }
 
   @Test

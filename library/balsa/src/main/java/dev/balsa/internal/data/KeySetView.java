@@ -1,0 +1,59 @@
+package dev.balsa.internal.data;
+
+import java.util.AbstractSet;
+import java.util.Iterator;
+import java.util.Spliterator;
+import org.jspecify.annotations.Nullable;
+
+/** Adapts the keys of a distributed map to {@link java.util.Set}. */
+final class KeySetView<K, V> extends AbstractSet<K> {
+  private final MapRecipe<K, V> map;
+
+  /** The value of added keys, or null if keys cannot be added. */
+  private final @Nullable V addedValue;
+
+  KeySetView(MapRecipe<K, V> map, @Nullable V addedValue) {
+    this.map = map;
+    this.addedValue = addedValue;
+  }
+
+  @Override
+  public boolean add(K key) {
+    if (addedValue == null) {
+      throw new UnsupportedOperationException("a key cannot be added without a value");
+    }
+    return map.putIfAbsent(key, addedValue) == null;
+  }
+
+  @Override
+  public boolean contains(@Nullable Object candidate) {
+    K key = MapView.asKey(map, candidate);
+    return key != null && map.containsKey(key);
+  }
+
+  @Override
+  public boolean remove(@Nullable Object candidate) {
+    K key = MapView.asKey(map, candidate);
+    return key != null && map.remove(key);
+  }
+
+  @Override
+  public Iterator<K> iterator() {
+    return new MapIterator<>(map, map::key);
+  }
+
+  @Override
+  public Spliterator<K> spliterator() {
+    return MapIterator.spliterator(iterator(), Spliterator.DISTINCT);
+  }
+
+  @Override
+  public int size() {
+    return (int) Math.min(map.size(), Integer.MAX_VALUE);
+  }
+
+  @Override
+  public void clear() {
+    map.clear();
+  }
+}

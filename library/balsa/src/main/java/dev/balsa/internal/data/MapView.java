@@ -1,0 +1,176 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.exception.CodecException;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/** Adapts a distributed map to {@link ConcurrentMap}. */
+final class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
+  private final MapRecipe<K, V> map;
+
+  MapView(MapRecipe<K, V> map) {
+    this.map = map;
+  }
+
+  /** Returns an argument as a key of the map, or null if the map cannot contain it. */
+  @SuppressWarnings("unchecked") // Encoding fails if it is not a K.
+  static <K> @Nullable K asKey(MapRecipe<K, ?> map, @Nullable Object candidate) {
+    K key = (K) Objects.requireNonNull(candidate);
+    try {
+      var unused = map.entry(key);
+      return key;
+    } catch (ClassCastException | CodecException foreign) {
+      return null;
+    }
+  }
+
+  @Override
+  public int size() {
+    return (int) Math.min(map.size(), Integer.MAX_VALUE);
+  }
+
+  @Override
+  public boolean containsKey(@Nullable Object candidate) {
+    K key = asKey(map, candidate);
+    return key != null && map.containsKey(key);
+  }
+
+  @Override
+  public @Nullable V get(@Nullable Object candidate) {
+    K key = asKey(map, candidate);
+    return key == null ? null : map.get(key);
+  }
+
+  @Override
+  public @Nullable V put(K key, V value) {
+    return map.entry(key).getAndPut(value);
+  }
+
+  @Override
+  public @Nullable V putIfAbsent(K key, V value) {
+    return map.putIfAbsent(key, value);
+  }
+
+  @Override
+  public @Nullable V remove(@Nullable Object candidate) {
+    K key = asKey(map, candidate);
+    return key == null ? null : map.entry(key).getAndDelete();
+  }
+
+  @Override
+  public boolean remove(@Nullable Object candidate, @Nullable Object value) {
+    K key = asKey(map, candidate);
+    return key != null && value != null && map.entry(key).deleteIfEqual(value);
+  }
+
+  @Override
+  public boolean replace(K key, V expected, V update) {
+    return map.replace(key, expected, update);
+  }
+
+  @Override
+  public @Nullable V replace(K key, V value) {
+    return map.replace(key, value);
+  }
+
+  @Override
+  public void clear() {
+    map.clear();
+  }
+
+  @Override
+  public Set<K> keySet() {
+    return new KeySetView<>(map, null);
+  }
+
+  @Override
+  public Collection<V> values() {
+    return new Values();
+  }
+
+  @Override
+  public Set<Entry<K, V>> entrySet() {
+    return new Entries();
+  }
+
+  private final class Values extends AbstractCollection<V> {
+    @Override
+    public Iterator<V> iterator() {
+      return new MapIterator<>(map, map::decode);
+    }
+
+    @Override
+    public Spliterator<V> spliterator() {
+      return MapIterator.spliterator(iterator(), 0);
+    }
+
+    @Override
+    public int size() {
+      return MapView.this.size();
+    }
+
+    @Override
+    public void clear() {
+      map.clear();
+    }
+  }
+
+  private final class Entries extends AbstractSet<Entry<K, V>> {
+    @Override
+    public Iterator<Entry<K, V>> iterator() {
+      return new MapIterator<>(map, pair -> new WrittenEntry(map.key(pair), map.decode(pair)));
+    }
+
+    @Override
+    public Spliterator<Entry<K, V>> spliterator() {
+      return MapIterator.spliterator(iterator(), Spliterator.DISTINCT);
+    }
+
+    @Override
+    public boolean contains(@Nullable Object candidate) {
+      return candidate instanceof Entry<?, ?> entry
+          && entry.getKey() != null
+          && entry.getValue() != null
+          && entry.getValue().equals(get(entry.getKey()));
+    }
+
+    @Override
+    public boolean remove(@Nullable Object candidate) {
+      return candidate instanceof Entry<?, ?> entry
+          && entry.getKey() != null
+          && MapView.this.remove(entry.getKey(), entry.getValue());
+    }
+
+    @Override
+    public int size() {
+      return MapView.this.size();
+    }
+
+    @Override
+    public void clear() {
+      map.clear();
+    }
+  }
+
+  /** An entry whose {@code setValue} writes to the map. */
+  @SuppressWarnings("serial") // Like the map, it cannot be serialized.
+  private final class WrittenEntry extends SimpleEntry<K, V> {
+    WrittenEntry(K key, V value) {
+      super(key, value);
+    }
+
+    @Override
+    public V setValue(V value) {
+      map.put(getKey(), value);
+      return super.setValue(value);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package dev.balsa.recipes;
+
+/**
+ * A view of a {@link DistributedMap} that serves reads from this process's memory, with bounded
+ * staleness.
+ *
+ * {@snippet :
+ * try (var prices = balsa.map("prices", Long.class).near(Duration.ofSeconds(1))) {
+ *   Long price = prices.get("nail");
+ * }
+ * }
+ *
+ * <p>A read sees every write that was acknowledged to this {@code Balsa} instance, and never an
+ * older state than an earlier read. If the state in memory may be older than the bound, the read
+ * contacts the cluster, and fails if that is unavailable. Writes, conditional writes and pages
+ * always go to the cluster.
+ *
+ * <p>A member reads its own store. A client loads a copy of the whole map on the first read and
+ * follows its changes. It keeps the 64 most recently read copies, of up to 32 MiB each; reads of a
+ * larger map go to the cluster.
+ *
+ * <p>Instances are thread-safe. Each keeps up to 10,000 decoded values and returns the same objects
+ * to all callers, so values must be immutable.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public interface NearCache<K, V> extends DistributedMap<K, V>, AutoCloseable {
+  /** Releases the memory of this cache. Later reads go to the cluster. Idempotent. */
+  @Override
+  void close();
+}
