@@ -2,6 +2,7 @@ package dev.balsa;
 
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.telemetry.Metric;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,9 @@ public interface BalsaMember extends Balsa {
 
   /** {@return the current status of this member} Sends no request, and works after closing. */
   MemberStatus status();
+
+  /** {@return the counters and gauges of this member} */
+  List<Metric> metrics();
 
   /** {@return the ID and address of this member} */
   Member self();
@@ -82,9 +86,10 @@ public interface BalsaMember extends Balsa {
 
   /**
    * Removes a voter or a learner, and waits until the change is committed. The removed member stops
-   * when it learns of the change, so a member that removes itself may not learn the outcome.
+   * when it learns of the change. If it is the leader, it transfers leadership first.
    *
    * @param id the member's ID
+   * @throws IllegalArgumentException if the ID is invalid
    * @throws RejectedException if there is no such member, there is no leader, or the change would
    *     endanger the quorum
    * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
@@ -96,6 +101,7 @@ public interface BalsaMember extends Balsa {
    * Transfers leadership to a voter, and waits until it is the leader.
    *
    * @param id the ID of the new leader
+   * @throws IllegalArgumentException if the ID is invalid
    * @throws RejectedException if that member is not an eligible voter, there is no leader, or
    *     another member is elected
    * @throws UnknownOutcomeException if no new leader is seen in time, or the thread is interrupted

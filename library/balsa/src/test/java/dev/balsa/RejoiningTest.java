@@ -152,7 +152,7 @@ class RejoiningTest {
         assertThat(again.leader()).contains(again.self());
         assertThat(again.map("m", String.class).get("a")).isEqualTo("1");
         ThreeMembers.handOver(one, two, again);
-        ThreeMembers.change(now -> now.without(3), one);
+        one.removeMember(3);
         assertThat(one.members()).containsExactly(one.self(), two.self());
       }
     }

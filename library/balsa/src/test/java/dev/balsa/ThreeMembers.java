@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberNumbers;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
@@ -18,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Three members in this process, with real connections and real disks. */
-final class ThreeMembers implements AutoCloseable {
+public final class ThreeMembers implements AutoCloseable {
 
   final MemberConfig cluster;
   private final Path root;
@@ -45,7 +44,7 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** Transfers leadership to a member from whichever of the others is the leader. */
-  static void handOver(EmbeddedMember to, EmbeddedMember... others) {
+  public static void handOver(EmbeddedMember to, EmbeddedMember... others) {
     Await.until(
         "member " + to.self().id() + " leads",
         () -> {
@@ -85,12 +84,7 @@ final class ThreeMembers implements AutoCloseable {
           for (EmbeddedMember each : members) {
             if (each.isLeader()) {
               return Await.result(
-                  each.raftNode()
-                      .changeMembers(now -> {
-                        MemberNumbers numbers = new MemberNumbers(now);
-                        return numbers.withIds(change.apply(numbers.withNumbers()));
-                      })
-                      .handle(ThreeMembers::wasAccepted));
+                  each.raftNode().changeMembers(change).handle(ThreeMembers::wasAccepted));
             }
           }
           return false;

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Generates seeded random messages of every kind, favoring edge values. */
 public final class RandomMessages {
-  public static final int KINDS = 17;
+  public static final int KINDS = 19;
 
   private final SplittableRandom random;
 
@@ -68,6 +68,17 @@ public final class RandomMessages {
       case 14 -> stateDiffers();
       case 15 -> new PeerMessage.Quiesce(count(), count());
       case 16 -> new PeerMessage.SnapshotRequest(count());
+      case 17 ->
+          new PeerMessage.ForwardedChange(
+              random.nextLong(),
+              PeerMessage.ForwardedChange.Kind.values()[random.nextInt(4)],
+              member(),
+              "höst:" + size());
+      case 18 ->
+          new PeerMessage.ForwardedChangeResponse(
+              random.nextLong(),
+              PeerMessage.ForwardedChangeResponse.Outcome.values()[random.nextInt(4)],
+              bool() ? "" : "reason " + count());
       default -> throw new IllegalArgumentException("kind " + kind);
     };
   }

@@ -36,6 +36,8 @@ public sealed interface PeerMessage {
           case ForwardedProposalResponse none -> 0;
           case ForwardedRead none -> 0;
           case ForwardedReadResponse none -> 0;
+          case ForwardedChange change -> change.address().length();
+          case ForwardedChangeResponse response -> response.text().length();
           case SnapshotRequest none -> 0;
           case Quiesce none -> 0;
         };
@@ -50,6 +52,8 @@ public sealed interface PeerMessage {
       case ForwardedProposalResponse response -> true;
       case ForwardedRead read -> true;
       case ForwardedReadResponse response -> true;
+      case ForwardedChange change -> true;
+      case ForwardedChangeResponse response -> true;
       case SnapshotChunkResponse response -> true;
       case SnapshotRequest request -> true;
       case StateHashes hashes -> true;
@@ -108,6 +112,41 @@ public sealed interface PeerMessage {
    */
   record ForwardedReadResponse(long id, @Nullable Rejection rejection, long readIndex, long leader)
       implements PeerMessage {}
+
+  /**
+   * Requests that the leader change one member or transfer leadership.
+   *
+   * @param member the number of the member
+   * @param address the address of a member that is added, or else empty
+   */
+  record ForwardedChange(long id, Kind kind, long member, String address) implements PeerMessage {
+    /** The requested change. */
+    public enum Kind {
+      ADD_VOTER,
+      ADD_LEARNER,
+      REMOVE,
+      TRANSFER_LEADERSHIP
+    }
+  }
+
+  /**
+   * The response to a {@link ForwardedChange}.
+   *
+   * @param text the reason for a failure, or else empty
+   */
+  record ForwardedChangeResponse(long id, Outcome outcome, String text) implements PeerMessage {
+    /** The outcome of a change. */
+    public enum Outcome {
+      /** The change is complete. */
+      DONE,
+      /** The change was not made, and may be sent again to the current leader. */
+      RETRY,
+      /** The leader rejected the change. */
+      REJECTED,
+      /** The change may or may not take effect. */
+      UNKNOWN
+    }
+  }
 
   /**
    * A chunk of a snapshot, sent to a follower that needs entries that the sender has compacted

@@ -1,43 +1,54 @@
 package dev.balsa.telemetry;
 
-import dev.balsa.kv.requests.KvException;
-import dev.balsa.node.RequestException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives each request of the structures of one member. The member does not depend on it: the
- * first exception from an observer is logged, and all are ignored. Called by many threads; every
- * method must return at once.
+ * Observes the requests of a member or a client, for metrics and tracing.
+ *
+ * {@snippet :
+ * balsa.observe(operation -> {
+ *   long start = System.nanoTime();
+ *   return failure -> System.out.println(operation + ": " + (System.nanoTime() - start) + " ns");
+ * });
+ * }
+ *
+ * <p>Implementations must be thread-safe and must not block. Their exceptions do not affect the
+ * request; the first one is logged.
  */
 @FunctionalInterface
 public interface RequestObserver {
   /**
-   * A request begins. Called on the thread that makes it, so the context of a trace is at hand.
+   * Called when a request begins, on the calling thread, so that its trace context is available.
    *
-   * @param operation {@code Read}, {@code Command} for a state machine of the program, or etcd's
-   *     name of a write, such as {@code Put} or {@code Txn}; there are fewer than 20
+   * @param operation {@code Read}, {@code Command} for a state machine, or etcd's name of a write,
+   *     such as {@code Put} or {@code Txn}; there are fewer than 20 values
+   * @return the receiver of the request's further events
    */
   Observation begin(String operation);
 
-  /** The progress of one request. A read only ends. */
+  /** Receives the events of one request. Reads, and the requests of a client, only end. */
+  @FunctionalInterface
   interface Observation {
-    /** The write was handed to the node; again for each repetition. */
+    /** Called each time an embedded member sends or resends a write. */
     default void sent() {}
 
     /**
-     * This member has applied an entry with the write.
+     * Called when an embedded member has applied a log entry that contains the write.
      *
-     * @param index of the entry in the log
-     * @param sinceCommitNanos how long ago this member learned that the entry is committed
+     * @param index the index of the entry
+     * @param sinceCommitNanos the time since the member learned that the entry is committed
      */
     default void applied(long index, long sinceCommitNanos) {}
 
     /**
-     * The request has ended. Called once.
+     * Called once, when the request ends.
      *
-     * @param failure null if it is done; a {@link RequestException}, or the {@link KvException} of
-     *     a write that the store refused
+     * @param failure null on success, or else a {@link RejectedException} or an {@link
+     *     UnknownOutcomeException}
      */
-    void ended(@Nullable Throwable failure);
+    void ended(@Nullable RequestFailedException failure);
   }
 }

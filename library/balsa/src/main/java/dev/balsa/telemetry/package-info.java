@@ -1,4 +1,4 @@
-/** Member gauges and request observers, for metrics and tracing. */
+/** Metrics and request observers, for monitoring and tracing. */
 @NullMarked
 package dev.balsa.telemetry;
 

@@ -1,57 +1,57 @@
 package dev.balsa.micrometer;
 
+import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
-import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.node.Counter;
-import dev.balsa.node.RequestException;
-import dev.balsa.telemetry.MemberGauge;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.telemetry.Metric;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a member's metrics: each {@link Counter}, each {@link MemberGauge}, and the timer
- * {@code balsa.requests} with the tags {@code operation} and {@code outcome} ({@code done}, {@code
- * not-done}, {@code unknown}). In Prometheus, counters and gauges have the same names as the
- * server's. Spring Boot binds this automatically if it is a bean. Thread-safe.
+ * Publishes the metrics of a member or a client to Micrometer.
+ *
+ * {@snippet :
+ * new BalsaMetrics(balsa).bindTo(io.micrometer.core.instrument.Metrics.globalRegistry);
+ * }
+ *
+ * <p>The timer {@code balsa.requests} has the tags {@code operation} and {@code outcome} ({@code
+ * success}, {@code rejected} or {@code unknown}). A member also publishes its {@linkplain
+ * BalsaMember#metrics counters and gauges}, which have the same names in Prometheus as the
+ * server's. Thread-safe.
  */
 public final class BalsaMetrics implements MeterBinder {
-  private final EmbeddedMember balsa;
+  private final Balsa balsa;
   private final Tags tags;
 
   /**
-   * Creates a binder for the given member.
+   * Creates a binder.
    *
-   * @param tags alternating tag names and values, for an application with several members
+   * @param balsa the member or client
+   * @param tags alternating tag names and values, for an application with several instances
    * @throws IllegalArgumentException if the last name has no value
    */
-  public BalsaMetrics(BalsaMember balsa, String... tags) {
-    this.balsa = (EmbeddedMember) balsa;
+  public BalsaMetrics(Balsa balsa, String... tags) {
+    this.balsa = balsa;
     this.tags = Tags.of(tags);
   }
 
   /**
    * Registers the metrics. Call it once per registry; a second call would count each request twice.
+   *
+   * @param registry the registry
    */
   @Override
   public void bindTo(MeterRegistry registry) {
-    for (Counter counter : Counter.values()) {
-      FunctionCounter.builder(
-              name(counter), balsa, member -> (double) member.raftNode().count(counter))
-          .description(counter.description())
-          .tags(tags)
-          .register(registry);
-    }
-    for (MemberGauge gauge : MemberGauge.values()) {
-      Gauge.builder(name(gauge), balsa, member -> read(gauge, member))
-          .description(gauge.description())
-          .tags(tags)
-          .register(registry);
+    if (balsa instanceof BalsaMember member) {
+      member.metrics().forEach(metric -> register(metric, registry));
     }
     var timers =
         Timer.builder("balsa.requests")
@@ -65,19 +65,27 @@ public final class BalsaMetrics implements MeterBinder {
     });
   }
 
-  private static double read(MemberGauge gauge, EmbeddedMember member) {
-    return (double)
-        gauge.read(member.raftNode().status(), member.store().view(), member.memberSettings().store());
-  }
-
-  private static String name(Enum<?> metric) {
-    return "balsa." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.');
-  }
-
-  private static String outcome(@Nullable Throwable failure) {
-    if (failure == null) {
-      return "done";
+  private void register(Metric metric, MeterRegistry registry) {
+    // Micrometer references the measured object weakly, so it must not be the metric.
+    ToDoubleFunction<Balsa> value = unused -> (double) metric.value().getAsLong();
+    if (metric.isCounter()) {
+      FunctionCounter.builder(metric.name(), balsa, value)
+          .description(metric.description())
+          .tags(tags)
+          .register(registry);
+    } else {
+      Gauge.builder(metric.name(), balsa, value)
+          .description(metric.description())
+          .tags(tags)
+          .register(registry);
     }
-    return failure instanceof RequestException.Unknown ? "unknown" : "not-done";
+  }
+
+  private static String outcome(@Nullable RequestFailedException failure) {
+    return switch (failure) {
+      case null -> "success";
+      case RejectedException rejected -> "rejected";
+      case UnknownOutcomeException unknown -> "unknown";
+    };
   }
 }

@@ -1,4 +1,4 @@
-/** Micrometer metrics for an embedded member. */
+/** Micrometer metrics for a member or a client. */
 @NullMarked
 package dev.balsa.micrometer;
 

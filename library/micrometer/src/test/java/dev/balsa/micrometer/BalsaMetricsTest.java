@@ -47,9 +47,9 @@ class BalsaMetricsTest {
 
     assertThat(
             List.of(
-                requests("Add", "done"),
-                requests("Read", "done"),
-                requests("Add", "not-done"),
+                requests("Add", "success"),
+                requests("Read", "success"),
+                requests("Add", "rejected"),
                 requests("Add", "unknown")))
         .containsOnly(1L);
   }

@@ -1,5 +1,6 @@
 package dev.balsa.opentelemetry;
 
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.telemetry.RequestObserver;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -10,16 +11,25 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a span for each request. Register it with {@code balsa.observe(new
- * BalsaTracing(openTelemetry))}. The parent is the calling thread's current span. A write has the
- * events {@code sent}, {@code committed} and {@code applied}, repeated for each retry, and the
- * attribute {@code balsa.log.index}. Keys and values are never recorded. The other attributes
- * follow OpenTelemetry's database conventions. Thread-safe.
+ * Creates an OpenTelemetry span for each request of a member or a client.
+ *
+ * {@snippet :
+ * balsa.observe(new BalsaTracing(io.opentelemetry.api.GlobalOpenTelemetry.get()));
+ * }
+ *
+ * <p>The parent is the calling thread's current span. A member's write has the events {@code sent},
+ * {@code committed} and {@code applied}, repeated for each retry, and the attribute {@code
+ * balsa.log.index}. Keys and values are never recorded. The other attributes follow OpenTelemetry's
+ * database conventions. Thread-safe.
  */
 public final class BalsaTracing implements RequestObserver {
   private final Tracer tracer;
 
-  /** Creates an observer that uses the tracer {@code dev.balsa}. */
+  /**
+   * Creates an observer.
+   *
+   * @param openTelemetry provides the tracer {@code dev.balsa}
+   */
   public BalsaTracing(OpenTelemetry openTelemetry) {
     this.tracer = openTelemetry.getTracer("dev.balsa");
   }
@@ -55,7 +65,7 @@ public final class BalsaTracing implements RequestObserver {
     }
 
     @Override
-    public void ended(@Nullable Throwable failure) {
+    public void ended(@Nullable RequestFailedException failure) {
       if (failure != null) {
         span.setAttribute("error.type", failure.getClass().getSimpleName())
             .setStatus(StatusCode.ERROR, String.valueOf(failure.getMessage()));

@@ -1,4 +1,4 @@
-/** OpenTelemetry tracing for the requests of an embedded member. */
+/** OpenTelemetry tracing for the requests of a member or a client. */
 @NullMarked
 package dev.balsa.opentelemetry;
 

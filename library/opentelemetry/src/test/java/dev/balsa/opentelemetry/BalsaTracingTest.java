@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -39,7 +38,7 @@ class BalsaTracingTest {
         .extracting(EventData::getName)
         .containsExactly("sent", "committed", "applied");
     assertThat(span.getAttributes().get(AttributeKey.longKey("balsa.log.index")))
-        .isEqualTo(((EmbeddedMember) follower).store().appliedIndex());
+        .isEqualTo(follower.status().appliedIndex());
   }
 
   @Test
@@ -53,7 +52,8 @@ class BalsaTracingTest {
 
     SpanData span = TELEMETRY.getSpans().getLast();
     assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
-    assertThat(span.getAttributes().get(AttributeKey.stringKey("error.type"))).isEqualTo("Unknown");
+    assertThat(span.getAttributes().get(AttributeKey.stringKey("error.type")))
+        .isEqualTo("UnknownOutcomeException");
     assertThat(span.getEvents()).extracting(EventData::getName).containsOnly("sent");
   }
 

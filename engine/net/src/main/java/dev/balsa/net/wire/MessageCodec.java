@@ -15,6 +15,8 @@ import dev.balsa.core.Message.RequestVoteResponse;
 import dev.balsa.core.Message.TimeoutNow;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.PeerMessage.Consensus;
+import dev.balsa.node.PeerMessage.ForwardedChange;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.PeerMessage.ForwardedProposalResponse;
 import dev.balsa.node.PeerMessage.ForwardedRead;
@@ -59,6 +61,8 @@ public final class MessageCodec {
   private static final int STATE_DIFFERS = 39;
   private static final int QUIESCE = 40;
   private static final int SNAPSHOT_WANTED = 41;
+  private static final int FORWARDED_CHANGE = 42;
+  private static final int FORWARDED_CHANGE_RESPONSE = 43;
 
   /** The flags of an AppendEntriesResponse. */
   private static final int SUCCESS = 1;
@@ -93,6 +97,8 @@ public final class MessageCodec {
       case StateDiffers m -> 1 + StateHashCodec.measure(m);
       case Quiesce m -> 1 + 2 * 8;
       case SnapshotRequest m -> 1 + 8;
+      case ForwardedChange m -> 1 + ChangeCodec.measure(m);
+      case ForwardedChangeResponse m -> 1 + ChangeCodec.measure(m);
     };
   }
 
@@ -171,6 +177,9 @@ public final class MessageCodec {
         out.writeByte(SNAPSHOT_WANTED);
         out.writeLong(m.afterIndex());
       }
+      case ForwardedChange m -> ChangeCodec.encode(m, out.writeByte(FORWARDED_CHANGE));
+      case ForwardedChangeResponse m ->
+          ChangeCodec.encode(m, out.writeByte(FORWARDED_CHANGE_RESPONSE));
     }
   }
 
@@ -284,6 +293,8 @@ public final class MessageCodec {
       case STATE_DIFFERS -> StateHashCodec.differs(in);
       case QUIESCE -> new Quiesce(in.count("term"), in.count("index"));
       case SNAPSHOT_WANTED -> new SnapshotRequest(in.count("afterIndex"));
+      case FORWARDED_CHANGE -> ChangeCodec.request(in);
+      case FORWARDED_CHANGE_RESPONSE -> ChangeCodec.response(in);
       default -> new Consensus(consensus(kind, in));
     };
   }

@@ -218,7 +218,7 @@ public final class Admission {
             "member",
             MemberId.text(peer) + ", which has replaced the original data directory",
             MemberId.text(other),
-            "start it with --rejoin (rejoining() in the library) and an empty "
+            "start it with --rejoin (rejoin() in the library) and an empty "
                 + "directory, or add it as a new member");
       }
     }

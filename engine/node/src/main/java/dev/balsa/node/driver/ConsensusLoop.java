@@ -166,6 +166,8 @@ final class ConsensusLoop implements Agent {
       case PeerMessage.StateHashes hashes -> divergence.handle(from, hashes);
       case PeerMessage.StateDiffers differs -> divergence.handle(from, differs);
       case PeerMessage.Quiesce quiesce -> idlePolicy.received(from, quiesce);
+      case PeerMessage.ForwardedChange elsewhere -> {}
+      case PeerMessage.ForwardedChangeResponse elsewhere -> {}
       case PeerMessage.SnapshotRequest elsewhere -> {}
       case PeerMessage.SnapshotChunk elsewhere -> {}
       case PeerMessage.SnapshotChunkResponse elsewhere -> {}

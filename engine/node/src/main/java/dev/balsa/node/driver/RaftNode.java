@@ -85,6 +85,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   private final ConsensusLoop consensus;
   private final Applier applier;
   private final RequestIntake requests;
+  private final ChangeForwarder changes;
   private final List<AgentRunner> runners;
   private final AtomicInteger running;
   private final AtomicLong messagesDropped = new AtomicLong();
@@ -111,6 +112,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     Raft raft = raft(settings, recovered, nowNanos);
     ConsensusCore core = scheduler.core(settings, raft, transport);
     this.requests = new RequestIntake(settings, stateMachine, context);
+    this.changes = new ChangeForwarder(this, transport, requestIds(settings));
     StateHashes hashes = new StateHashes();
     this.consensus =
         new ConsensusLoop(
@@ -339,6 +341,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return requests.changeMembers(change);
   }
 
+  /** Returns the entry point for changes and leadership transfers that any member accepts. */
+  public ChangeForwarder changes() {
+    return changes;
+  }
+
   /**
    * Takes a snapshot of this member's state now, regardless of its {@link
    * dev.balsa.node.SnapshotLimits}.
@@ -358,13 +365,18 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         message instanceof PeerMessage.Consensus consensus
             && (consensus.message().from() != from
                 || consensus.message().to() != settings.member());
-    if (misdirected || context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL) {
+    if (message instanceof PeerMessage.ForwardedChange request) {
+      changes.received(from, request);
+    } else if (message instanceof PeerMessage.ForwardedChangeResponse response) {
+      changes.received(from, response);
+    } else if (misdirected || context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL) {
       messagesDropped.incrementAndGet();
     }
   }
 
   @Override
   public void disconnected(long member) {
+    changes.disconnected(member);
     context.mailboxes().consensus().add(new ConsensusMessage.Lost(member));
     context.mailboxes().snapshotter().add(new SnapshotterMessage.Lost(member));
   }

@@ -4,6 +4,7 @@ import static dev.balsa.server.metrics.PrometheusText.bool;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.FollowerStatus;
+import dev.balsa.internal.member.MemberGauge;
 import dev.balsa.kv.StoreView;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tls.Certificates;
@@ -15,7 +16,6 @@ import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.transport.HttpExchange;
-import dev.balsa.telemetry.MemberGauge;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -24,11 +24,14 @@ import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.telemetry.Metric;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -252,7 +255,26 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   @Override
   public List<Member> members() {
     Configuration now = member.node().status().members().configuration();
-    return now.isNone() ? cluster.members() : MemberNumbers.of(now);
+    if (now.isNone()) {
+      return cluster.members();
+    }
+    // A member that is being replaced appears twice; the later incarnation wins.
+    Map<Long, Member> members = new TreeMap<>();
+    for (Configuration.Address each : now.addresses()) {
+      long number = MemberId.number(each.member());
+      members.put(number, Member.of(number, each.address()));
+    }
+    return List.copyOf(members.values());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return MemberGauge.metrics(member, cluster.memberSettings().store());
+  }
+
+  /** Returns whether the data directory had no log entries and no known peers at startup. */
+  boolean startedBlank() {
+    return member instanceof MemberAssembly assembly && assembly.startedBlank();
   }
 
   @Override

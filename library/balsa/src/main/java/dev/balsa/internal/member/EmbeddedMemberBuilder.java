@@ -194,7 +194,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
         throw new IllegalStateException(
             "statefulSet() derives the members and the ID; do not also call members() or id()");
       }
-      return statefulSet.start(config(), StatefulSet.hostName());
+      return statefulSet.start(config(), statefulSet.pod(StatefulSet.hostName()));
     }
     if (!hasMembers) {
       throw new IllegalStateException("no members are set; call members() or statefulSet()");

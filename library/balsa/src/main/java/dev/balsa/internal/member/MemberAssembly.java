@@ -53,7 +53,8 @@ public record MemberAssembly(
     CombinedMachine machines,
     Sessions sessions,
     RaftNode node,
-    PeerStore peerStore)
+    PeerStore peerStore,
+    boolean startedBlank)
     implements RunningMember {
   /** The maximum time that closing waits for a blocked logger. */
   private static final long LOG_FLUSH_MILLIS_MAX = 200;
@@ -114,7 +115,8 @@ public record MemberAssembly(
               observers.toArray(NodeObserver[]::new));
       replacementHandler.of(node);
       rollback.forget();
-      return new MemberAssembly(directory, log, transport, store, machines, sessions, node, keeper);
+      return new MemberAssembly(
+          directory, log, transport, store, machines, sessions, node, keeper, opened.isBlank());
     } catch (UncheckedIOException e) {
       String what = String.valueOf(e.getMessage());
       if (e.getCause() instanceof CertificateFilesException) {

@@ -124,7 +124,11 @@ public record MemberConfig(
     MemberSettings.checkQuota(
         memberSettings.store().storeBytesMax(), Runtime.getRuntime().maxMemory());
     Set<String> addresses = new HashSet<>();
+    Set<Long> ids = new HashSet<>();
     for (Member member : members) {
+      if (!ids.add(member.id())) {
+        throw new IllegalArgumentException("duplicate member ID " + member.id());
+      }
       if (!addresses.add(member.address())) {
         throw new IllegalArgumentException("duplicate member address " + member.address());
       }

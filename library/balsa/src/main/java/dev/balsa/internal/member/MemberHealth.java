@@ -9,7 +9,6 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.telemetry.MemberGauge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

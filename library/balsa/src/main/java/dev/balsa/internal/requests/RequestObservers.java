@@ -3,6 +3,9 @@ package dev.balsa.internal.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
@@ -152,8 +155,16 @@ public final class RequestObservers implements NodeObserver {
   }
 
   private void ended(List<Observation> observations, @Nullable Throwable failure) {
+    RequestFailedException reported = failure == null ? null : toReport(failure);
+    notifyEach(observations, each -> each.ended(reported));
+  }
+
+  private static RequestFailedException toReport(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    notifyEach(observations, each -> each.ended(cause));
+    return cause instanceof RuntimeException
+            && Failures.convert(cause) instanceof RequestFailedException converted
+        ? converted
+        : new UnknownOutcomeException(failure.toString(), cause);
   }
 
   private <T> void notifyEach(List<T> receivers, Consumer<T> news) {

@@ -1,4 +1,4 @@
-package dev.balsa.telemetry;
+package dev.balsa.internal.member;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
@@ -6,10 +6,15 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.telemetry.Metric;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /**
- * The numbers of a member that rise and fall; {@link Counter} has those that only rise. The server
- * and Micrometer publish them under the same names.
+ * The gauges of a member; {@link Counter} lists its counters. The server and the library publish
+ * them under the same names.
  */
 public enum MemberGauge {
   UP("1 if the member is running."),
@@ -36,12 +41,12 @@ public enum MemberGauge {
     this.description = description;
   }
 
-  /** One sentence for the help text of the metric. */
+  /** Returns the help text of the metric. */
   public String description() {
     return description;
   }
 
-  /** The value for a member in a state. */
+  /** Returns the value for a member in the given state. */
   public long read(NodeStatus status, StoreView store, StoreLimits limits) {
     return switch (this) {
       case UP -> toLong(status.phase() == NodeStatus.Phase.RUNNING);
@@ -64,6 +69,24 @@ public enum MemberGauge {
       case STORE_BYTES_MAX -> store.quotaBytes(limits);
       case STORE_REVISION -> store.revision();
     };
+  }
+
+  /** Returns all counters and gauges of a member. */
+  static List<Metric> metrics(RunningMember member, StoreLimits limits) {
+    List<Metric> metrics = new ArrayList<>();
+    for (Counter counter : Counter.values()) {
+      LongSupplier value = () -> member.node().count(counter);
+      metrics.add(new Metric(metricName(counter), counter.description(), true, value));
+    }
+    for (MemberGauge gauge : values()) {
+      LongSupplier value = () -> gauge.read(member.node().status(), member.store().view(), limits);
+      metrics.add(new Metric(metricName(gauge), gauge.description, false, value));
+    }
+    return List.copyOf(metrics);
+  }
+
+  private static String metricName(Enum<?> metric) {
+    return "balsa." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
   private static long toLong(boolean value) {

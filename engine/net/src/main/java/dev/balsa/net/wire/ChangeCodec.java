@@ -1,0 +1,77 @@
+package dev.balsa.net.wire;
+
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.Bytes;
+import dev.balsa.node.PeerMessage.ForwardedChange;
+import dev.balsa.node.PeerMessage.ForwardedChange.Kind;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.List;
+
+/** Encodes and decodes forwarded membership changes and their responses. */
+final class ChangeCodec {
+  /** The position in these lists is the wire number, so only append to them. */
+  private static final List<Kind> KINDS =
+      List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP);
+
+  private static final List<Outcome> OUTCOMES =
+      List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN);
+
+  private ChangeCodec() {}
+
+  static long measure(ForwardedChange m) {
+    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address());
+  }
+
+  static long measure(ForwardedChangeResponse m) {
+    return 8L + 1 + 4 + ByteBufUtil.utf8Bytes(m.text());
+  }
+
+  static void encode(ForwardedChange m, ByteBuf out) {
+    out.writeLong(m.id());
+    out.writeByte(KINDS.indexOf(m.kind()));
+    out.writeLong(m.member());
+    encode(m.address(), out);
+  }
+
+  static void encode(ForwardedChangeResponse m, ByteBuf out) {
+    out.writeLong(m.id());
+    out.writeByte(OUTCOMES.indexOf(m.outcome()));
+    encode(m.text(), out);
+  }
+
+  private static void encode(String text, ByteBuf out) {
+    int length = ByteBufUtil.utf8Bytes(text);
+    out.writeInt(length);
+    ByteBufUtil.reserveAndWriteUtf8(out, text, length);
+  }
+
+  static ForwardedChange request(ByteReader in) {
+    return new ForwardedChange(
+        in.anyLong("id"), constant(in, "change", KINDS), in.member("member"), text(in, "address"));
+  }
+
+  static ForwardedChangeResponse response(ByteReader in) {
+    return new ForwardedChangeResponse(
+        in.anyLong("id"), constant(in, "outcome", OUTCOMES), text(in, "text"));
+  }
+
+  private static <T> T constant(ByteReader in, String name, List<T> constants) {
+    int number = in.octet(name);
+    if (number >= constants.size()) {
+      throw in.malformed(name + " " + number + " is unknown to this version");
+    }
+    return constants.get(number);
+  }
+
+  private static String text(ByteReader in, String name) {
+    Bytes bytes = in.bytes(name, in.size(name));
+    String text = bytes.utf8();
+    if (!Bytes.utf8(text).equals(bytes)) {
+      throw in.malformed(name + " is not valid UTF-8");
+    }
+    return text;
+  }
+}

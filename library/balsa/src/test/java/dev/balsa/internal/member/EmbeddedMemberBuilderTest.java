@@ -1,0 +1,104 @@
+package dev.balsa.internal.member;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.balsa.Member;
+import dev.balsa.net.Security;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class EmbeddedMemberBuilderTest {
+  private final EmbeddedMemberBuilder builder = new EmbeddedMemberBuilder();
+
+  @Test
+  void optionsReachTheConfiguration() {
+    builder
+        .members("a:1", "4=b:2", "[::1]:3")
+        .clusterName("orders")
+        .listen("0.0.0.0:1")
+        .heartbeatInterval(ofMillis(500))
+        .electionTimeout(ofSeconds(2))
+        .requestTimeout(ofSeconds(7))
+        .leaseTtl(ofSeconds(30))
+        .quotaBytes(1 << 20)
+        .maxRequestBytes(4 << 20)
+        .join()
+        .rejoin()
+        .witness();
+
+    MemberConfig config = builder.config();
+    MemberSettings settings = config.memberSettings();
+    assertThat(config.members())
+        .containsExactly(new Member(1, "a", 1), new Member(4, "b", 2), new Member(5, "::1", 3));
+    assertThat(config.name()).isEqualTo("orders");
+    assertThat(config.network().listen()).isEqualTo("0.0.0.0:1");
+    assertThat(config.part()).matches(part -> part.joins() && part.rejoins() && part.witness());
+    assertThat(settings.consensus().electionTimeoutMillis()).isEqualTo(2000);
+    assertThat(settings.consensus().heartbeatMillis()).isEqualTo(500);
+    assertThat(settings.node().timeouts().requestTimeoutMillis()).isEqualTo(7000);
+    assertThat(settings.leaseSeconds()).isEqualTo(30);
+    assertThat(settings.store().storeBytesMax()).isEqualTo(1 << 20);
+    assertThat(settings.store().commandBytesMax()).isEqualTo(4 << 20);
+  }
+
+  @Test
+  void shortElectionTimeoutShortensOnlyTheDefaultHeartbeat() {
+    builder.electionTimeout(ofMillis(90));
+    assertThat(builder.config().memberSettings().consensus().heartbeatMillis()).isEqualTo(30);
+
+    builder.heartbeatInterval(ofMillis(31));
+    assertThatIllegalStateException().isThrownBy(builder::config).withMessageContaining("a third");
+  }
+
+  @Test
+  void plaintextDoesNotTurnOffTls() {
+    builder.tls(Path.of("crt"), Path.of("key"), Path.of("ca")).insecurePlaintext();
+
+    assertThat(builder.config().network().security()).isInstanceOf(Security.Tls.class);
+  }
+
+  @Test
+  void invalidArgumentsAreRejectedByTheirMethod() {
+    assertInvalid(builder::members, "at least one member");
+    assertInvalid(() -> builder.members("host"), "expected host:port");
+    assertInvalid(() -> builder.members("a:1", "a:1"), "duplicate member address a:1");
+    assertInvalid(() -> builder.members("a:1", "1=b:1"), "duplicate member ID 1");
+    assertInvalid(() -> builder.members("one=a:1"), "ID=host:port");
+    assertInvalid(() -> builder.id(0), "IDs start at 1");
+    assertInvalid(() -> builder.clusterName(""), "cluster name");
+    assertInvalid(() -> builder.listen("0.0.0.0"), "expected host:port");
+    assertInvalid(() -> builder.electionTimeout(Duration.ZERO), "electionTimeout is 0 ms");
+    assertInvalid(() -> builder.requestTimeout(ofSeconds(Long.MAX_VALUE)), "requestTimeout");
+    assertInvalid(() -> builder.leaseTtl(ofMillis(2500)), "whole number of seconds");
+    assertInvalid(() -> builder.quotaBytes(Long.MAX_VALUE), "-Xmx");
+    assertInvalid(() -> builder.maxRequestBytes(10), "maxRequestBytes");
+    assertInvalid(() -> builder.statefulSet("orders:2380", 2380, 3), "not a service domain");
+    assertInvalid(() -> builder.statefulSet("orders", 2380, 0), "initialMembers");
+  }
+
+  @Test
+  void startNamesTheMissingOption() {
+    assertIncomplete("call directory(path)");
+    builder.directory(Path.of("unused"));
+    assertIncomplete("call members() or statefulSet()");
+    builder.members("a:1", "b:1");
+    assertIncomplete("no member ID is set; call id() with one of [1, 2]");
+    builder.id(3);
+    assertIncomplete("no member 3");
+    builder.statefulSet("orders", 2380, 3);
+    assertIncomplete("do not also call members() or id()");
+  }
+
+  private static void assertInvalid(Runnable call, String message) {
+    assertThatIllegalArgumentException().isThrownBy(call::run).withMessageContaining(message);
+  }
+
+  private void assertIncomplete(String message) {
+    assertThatIllegalStateException().isThrownBy(builder::start).withMessageContaining(message);
+  }
+}
