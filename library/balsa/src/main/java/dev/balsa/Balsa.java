@@ -3,7 +3,6 @@ package dev.balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -27,7 +26,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The entry point to the data structures and recipes of a cluster. Thread-safe. */
+/**
+ * The data structures and coordination recipes of a cluster. {@link #builder} starts a member of
+ * the cluster in this process, and {@link #connect} returns a client with the same API.
+ *
+ * {@snippet :
+ * try (Balsa local =
+ *     Balsa.builder().members("127.0.0.1:2380").directory(Path.of("data")).start()) {
+ *   DistributedMap<String, String> greetings = local.map("greetings", String.class);
+ *   greetings.put("hello", "world");
+ *   System.out.println(greetings.get("hello"));
+ * }
+ * }
+ *
+ * <p>Objects with the same kind and name refer to the same data on all members and clients. Reads
+ * are linearizable, and each write is applied at most once. A request that fails throws a {@link
+ * RequestFailedException}, whose subclass indicates whether it may have taken effect.
+ *
+ * <p>Thread-safe. An application normally creates one instance and closes it on shutdown.
+ */
 public interface Balsa extends AutoCloseable {
   /** {@return a new builder for a member that runs in this process} */
   static MemberBuilder builder() {
@@ -183,33 +200,39 @@ public interface Balsa extends AutoCloseable {
   <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call);
 
   /**
-   * Waits until the cluster answers, that is, until a majority agrees on a leader. A witness, which
-   * cannot be asked, waits until it knows a leader.
+   * Waits until the cluster serves requests, that is, until a majority has elected a leader. A
+   * witness waits until it knows a leader.
    *
-   * @param timeout how long at most
-   * @return whether it does
+   * @param timeout the maximum time to wait
+   * @return true if the cluster is ready; false if the timeout expired or this instance has stopped
+   * @throws InterruptedException if the thread is interrupted while waiting
    */
   boolean waitUntilReady(Duration timeout) throws InterruptedException;
 
-  /** Has an observer see the requests of all structures from now on, for metrics or traces. */
+  /**
+   * Adds an observer of all subsequent requests, for metrics or tracing.
+   *
+   * @param observer the observer
+   */
   void observe(RequestObserver observer);
 
   /**
-   * Completes when this member has stopped, for any reason: normally after {@link #close}, with the
-   * failure of the node, or with a {@link BalsaStartException} of kind FENCED if other members
-   * have refused it for good. Callbacks on it run on a virtual thread.
+   * Returns a future that completes when this instance has stopped. It completes normally after
+   * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
+   * BalsaStartException} if it is fenced. Dependent actions may block.
+   *
+   * @return a new future; completing or canceling it has no effect on this instance
    */
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Stops this member: tells the program that it leads no more, answers all requests that wait, and
-   * gives back the address and the directory. The others go on if they are a majority. Idempotent;
-   * returns in bounded time.
+   * Stops this member or client, fails its pending requests, and releases its resources. A leader
+   * transfers leadership first. Idempotent; returns in bounded time.
    *
-   * <p>Never releases a lock, permit, delivery or election that is still held. It grants no new
-   * ones, and waits up to {@link MemberSettings#leaseSeconds()} for other threads to release
-   * theirs; they can use the member meanwhile. Whatever is still held after that is lost, and other
-   * members can acquire it only when the lease has expired.
+   * <p>Closing never releases a lock, permit, delivery or election that is still held. It grants no
+   * new ones, and waits up to the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads
+   * to release theirs; they can use this instance in the meantime. Anything that is still held
+   * after that is lost, and others can acquire it once the lease has expired.
    */
   @Override
   void close();

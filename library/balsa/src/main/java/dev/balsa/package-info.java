@@ -1,7 +1,6 @@
 /**
- * Replicated data structures for Java applications. Start or join a cluster, then use a map, list,
- * lock or queue as if it were local. Each structure is a typed view of keys in the key-value store,
- * so any client of the server can read the data.
+ * The entry points of the library. Use {@link dev.balsa.Balsa} to start a member or connect as a
+ * client, and to obtain replicated maps, queues, locks and state machines.
  */
 @NullMarked
 package dev.balsa;

@@ -1,5 +1,6 @@
 package dev.balsa;
 
+import dev.balsa.internal.member.EmbeddedMemberBuilder;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.NetLimits;
@@ -49,6 +50,11 @@ public final class Clusters {
 
   public static MemberConfig at(List<String> addresses) {
     return MemberConfig.at(addresses.toArray(String[]::new)).settings(SETTINGS);
+  }
+
+  /** Returns a builder that starts from {@link #SETTINGS}. */
+  public static MemberBuilder builder() {
+    return new EmbeddedMemberBuilder(at(List.of("localhost:1")));
   }
 
   /** Reserves loopback addresses. */

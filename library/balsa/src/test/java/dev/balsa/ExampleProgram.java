@@ -62,9 +62,9 @@ record ExampleProgram(String name, String source) {
     String settings = Clusters.class.getName() + ".SETTINGS";
     String fitted =
         source
-            .replaceAll("Balsa\\.cluster\\(.*\\)", "$0.settings(" + settings + ")")
+            .replace("Balsa.builder()", Clusters.class.getName() + ".builder()")
             .replaceAll("NodeSettings\\.of\\(.*\\)", "$0.withLimits(" + settings + ".node())");
-    assertThat(fitted).contains(settings);
+    assertThat(fitted).contains(Clusters.class.getName());
     List<String> free = Clusters.addresses(3);
     for (int i = 0; i < 3; i++) {
       assertThat(fitted).contains("127.0.0.1:800" + i);

@@ -13,7 +13,7 @@ class OwnStateMachineTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({"Bank, docs/library/state-machine.md", "Sum, docs/library/README.md"})
+  @CsvSource({"Bank, docs/library/state-machine.md", "Sum, docs/library/low-level.md"})
   void pageMatchesSource(String name, String page) throws Exception {
     String mark = name.toLowerCase(java.util.Locale.ROOT);
     assertThat(ExampleProgram.page(page))

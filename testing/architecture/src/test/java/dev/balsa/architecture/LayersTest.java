@@ -54,20 +54,9 @@ final class LayersTest {
     }
   }
 
-  /**
-   * The library is exempt in two places (decision 0060): its top package, which holds both the
-   * entry point and the shared API types, and the recipes' internal subpackage.
-   */
   @Test
   void packagesHaveNoCycles() {
-    slices()
-        .matching("dev.(**)")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(resideInAnyPackage("dev.balsa"), in("library/balsa"))
-        .ignoreDependency(
-            resideInAnyPackage("dev.balsa.recipes"), resideInAnyPackage("dev.balsa.recipes.holds"))
-        .check(MAIN);
+    slices().matching("dev.(**)").should().beFreeOfCycles().check(MAIN);
   }
 
   @Test

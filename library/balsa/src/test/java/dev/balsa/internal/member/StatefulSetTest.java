@@ -100,8 +100,9 @@ class StatefulSetTest {
   @SystemTest
   void podsBootstrapRejoinAndScaleWithOneStartEach() throws Exception {
     List<String> addresses = Clusters.addresses(4);
-    List.of(start(addresses, 1, "a"), start(addresses, 2, "a"), start(addresses, 3, "a"))
-        .forEach(Await::result);
+    Await.result(
+        CompletableFuture.allOf(
+            start(addresses, 1, "a"), start(addresses, 2, "a"), start(addresses, 3, "a")));
     BalsaMember first = member(1);
     first.counter("hits").add(7);
     // Only a peer that has met a member can tell that it has lost its volume.
