@@ -124,10 +124,10 @@ class StatefulSetTest {
     assertThat(fourth.status().voters()).containsExactly(1L, 2L, 3L);
     assertThat(fourth.status().learners()).containsExactly(4L);
 
-    // Scale down, remove the learner, and scale up again with the retained volume.
+    // Scale down, remove the learner, and scale up again with a new volume.
     fourth.close();
     first.removeMember(4);
-    assertThat(Await.result(start(addresses, 4, "a")).counter("hits").add(1)).isEqualTo(9);
+    assertThat(Await.result(start(addresses, 4, "empty")).counter("hits").add(1)).isEqualTo(9);
   }
 
   private static boolean isHealthy(BalsaMember member, Role role) {
