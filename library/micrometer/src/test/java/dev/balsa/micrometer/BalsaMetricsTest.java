@@ -3,6 +3,7 @@ package dev.balsa.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
@@ -52,6 +53,18 @@ class BalsaMetricsTest {
                 requests("Add", "rejected"),
                 requests("Add", "unknown")))
         .containsOnly(1L);
+  }
+
+  @Test
+  void requestsOfAClientAreTimed(TestCluster cluster) {
+    Balsa client = cluster.client();
+    new BalsaMetrics(client).bindTo(registry);
+
+    client.counter("hits").add(Long.MAX_VALUE);
+    assertThatThrownBy(() -> client.counter("hits").add(1)).isInstanceOf(RejectedException.class);
+
+    assertThat(List.of(requests("Add", "success"), requests("Add", "rejected"))).containsOnly(1L);
+    assertThat(registry.find("balsa.leads").gauge()).isNull();
   }
 
   private double gauge(String name, String part) {

@@ -3,6 +3,7 @@ package dev.balsa.opentelemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.DistributedCounter;
@@ -71,6 +72,20 @@ class BalsaTracingTest {
     assertThat(hits.get()).isEqualTo(2);
 
     assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add", "Read");
+  }
+
+  @Test
+  void aClientsWriteIsAChildOfTheCallersSpan(TestCluster cluster) {
+    Balsa client = cluster.client();
+    client.observe(new BalsaTracing(TELEMETRY.getOpenTelemetry()));
+    Span parent = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
+
+    Runnable write = () -> client.counter("hits").add(1);
+    Context.current().with(parent).wrap(write).run();
+
+    assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add");
+    assertThat(TELEMETRY.getSpans().getFirst().getParentSpanContext())
+        .isEqualTo(parent.getSpanContext());
   }
 
   private static BalsaMember traced(BalsaMember member) {
