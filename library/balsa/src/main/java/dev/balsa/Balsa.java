@@ -146,35 +146,79 @@ public interface Balsa extends AutoCloseable {
   <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values);
 
   /**
-   * The lock of a name; {@code etcdctl lock /lock/NAME} takes the same one.
+   * Returns the lock with the given name. {@code etcdctl lock /lock/NAME} acquires the same lock.
    *
-   * @param name as for {@link #value}, or etcd's name of the lock if it begins with {@code /}. Such
-   *     names must not be nested: {@code /a} would also wait for {@code /a/b}
+   * @param name the name. One that starts with {@code /} is used unchanged as etcd's name of the
+   *     lock. Such names must not be nested: {@code /a} would also wait for {@code /a/b}
+   * @return the lock
    */
   DistributedLock lock(String name);
 
-  /** The read-write lock of a name; see {@link #value} for names. */
+  /**
+   * Returns the read-write lock with the given name.
+   *
+   * @param name the name
+   * @return the lock
+   */
   DistributedReadWriteLock readWriteLock(String name);
 
-  /** The semaphore of a name. The number of permits, from 0, applies if the semaphore is new. */
+  /**
+   * Opens the semaphore with the given name, and creates it if it does not exist. Unlike the other
+   * factory methods, this one contacts the cluster.
+   *
+   * @param name the name
+   * @param permits the total number of permits, at least 0
+   * @return the semaphore
+   * @throws IllegalArgumentException if the semaphore exists with another number of permits
+   * @throws RequestFailedException if the cluster does not respond
+   */
   DistributedSemaphore semaphore(String name, int permits);
 
-  /** Stands in an election, with this member's address as its text; see {@link #lock} for names. */
+  /**
+   * Returns a new participant in the election with the given name. It is not a candidate until
+   * {@link LeaderElection#campaign()} is called.
+   *
+   * @param name the name, with the same rules as for {@link #lock}
+   * @return the participant
+   */
   LeaderElection election(String name);
 
-  /** As {@link #election(String)}, with the text that {@link LeaderElection#leader} gives. */
-  LeaderElection election(String name, String text);
-
-  /** The latch of a name. The count, from 0, applies if the latch is new. */
+  /**
+   * Returns the latch with the given name.
+   *
+   * @param name the name
+   * @param count the initial count, at least 0; ignored if the latch exists
+   * @return the latch
+   */
   DistributedLatch latch(String name, long count);
 
-  /** The barrier of a name. All programs must name the same number of parties, 1 to 127. */
+  /**
+   * Returns the barrier with the given name.
+   *
+   * @param name the name
+   * @param parties the number of parties in a round, at least 1 and the same in all processes
+   * @return the barrier
+   */
   DistributedBarrier barrier(String name, int parties);
 
-  /** The queue of a name, with JSON as elements; see {@link #deque}. */
+  /**
+   * Returns the queue with the given name, whose elements are stored as JSON.
+   *
+   * @param name the name
+   * @param type the class of the elements
+   * @param <T> the type of the elements
+   * @return the queue
+   */
   <T> DistributedQueue<T> queue(String name, Class<T> type);
 
-  /** As {@link #queue(String, Class)}, with another codec. */
+  /**
+   * Returns the queue with the given name, whose elements are stored with the given codec.
+   *
+   * @param name the name
+   * @param codec the codec of the elements
+   * @param <T> the type of the elements
+   * @return the queue
+   */
   <T> DistributedQueue<T> queue(String name, Codec<T> codec);
 
   /**

@@ -49,7 +49,7 @@ class RecipeThreadsTest {
           return member.map("m", Long.class).within(tx).putIfAbsent("" + job.value(), 1L);
         });
       }
-      try (LeaderElection election = member.election("e")) {
+      try (LeaderElection election = member.election("e").campaign()) {
         assertThat(election.waitUntilLeader(Await.TIMEOUT)).isPresent();
       }
       assertThat(member.barrier("b", THREADS).await(Await.TIMEOUT)).isEqualTo(round);

@@ -16,12 +16,11 @@ import dev.balsa.internal.locks.BarrierRecipe;
 import dev.balsa.internal.locks.ElectionRecipe;
 import dev.balsa.internal.locks.LatchRecipe;
 import dev.balsa.internal.locks.LockRecipe;
-import dev.balsa.internal.locks.MemberLease;
 import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.locks.ReadWriteLockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SemaphoreRecipe;
-import dev.balsa.internal.locks.WaitQueue;
+import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.queue.QueueRecipe;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
@@ -55,13 +54,15 @@ public abstract class BalsaInstance implements Balsa {
   /**
    * Creates an instance without sending a request.
    *
-   * @param leasePrefix the prefix of the keys that record the leases of this instance
+   * @param leasePrefix the prefix of the keys that record the leases of a member, or null for a
+   *     client
    * @param address identifies this instance in the keys of its locks
    */
-  protected BalsaInstance(Backend backend, Bytes leasePrefix, int leaseSeconds, String address) {
+  protected BalsaInstance(
+      Backend backend, @Nullable Bytes leasePrefix, int leaseSeconds, String address) {
     this.requests = new Requests(backend);
     this.recipes =
-        new RecipeContext(requests, new MemberLease(requests, leasePrefix, leaseSeconds), address);
+        new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
   }
 
   @Override
@@ -126,27 +127,22 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public DistributedLock lock(String name) {
-    return new LockRecipe(new WaitQueue(recipes, KeyLayout.lock(name)));
+    return new LockRecipe(recipes, KeyLayout.lock(name), LockRecipe.Mode.EXCLUSIVE);
   }
 
   @Override
   public DistributedReadWriteLock readWriteLock(String name) {
-    return new ReadWriteLockRecipe(new WaitQueue(recipes, KeyLayout.readWriteLock(name)));
+    return new ReadWriteLockRecipe(recipes, KeyLayout.readWriteLock(name));
   }
 
   @Override
   public DistributedSemaphore semaphore(String name, int permits) {
-    return new SemaphoreRecipe(new WaitQueue(recipes, KeyLayout.semaphore(name)), permits);
+    return SemaphoreRecipe.open(recipes, KeyLayout.semaphore(name), permits);
   }
 
   @Override
   public LeaderElection election(String name) {
-    return election(name, recipes.address());
-  }
-
-  @Override
-  public LeaderElection election(String name, String text) {
-    return ElectionRecipe.start(new WaitQueue(recipes, KeyLayout.election(name)), text);
+    return new ElectionRecipe(recipes, KeyLayout.election(name));
   }
 
   @Override
@@ -156,8 +152,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public DistributedBarrier barrier(String name, int parties) {
-    WaitQueue queue = new WaitQueue(recipes, KeyLayout.barrier(name));
-    return new BarrierRecipe(queue, parties, requests.backend().txnOpsMax());
+    return new BarrierRecipe(recipes, KeyLayout.barrier(name), parties);
   }
 
   @Override

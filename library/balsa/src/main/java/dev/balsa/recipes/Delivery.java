@@ -3,30 +3,50 @@ package dev.balsa.recipes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
+import java.time.Duration;
 
 /**
- * An element of a {@link DistributedQueue} that this program works on. If the delivery is closed or
- * lost before it is {@link #done}, the element returns to its old place.
+ * Holds an element of a {@link DistributedQueue} while it is processed. If the delivery is closed
+ * or lost before it is {@linkplain #done done}, the element becomes available again at its old
+ * position. Deliveries are thread-safe.
  *
  * @param <T> the type of the element
  */
 public interface Delivery<T> extends Hold {
   /**
-   * The element.
+   * Returns the element.
    *
-   * @throws CodecException if it cannot be read; {@link #done} removes it all the same
+   * @return the element
+   * @throws CodecException if the element cannot be decoded; {@link #done} can still remove it
    */
   T value();
 
-  /** How often the element was handed out, this time included; from 1. */
+  /**
+   * Returns how often the element has been delivered.
+   *
+   * @return the number of deliveries, including this one
+   */
   int attempt();
 
   /**
-   * Removes the element for good and ends the delivery. {@link Transaction#done} does the same
-   * together with other writes.
+   * Removes the element from the queue and ends this delivery. {@link Transaction#done} does the
+   * same atomically with other writes.
    *
-   * @throws LockLostException if the delivery has ended; nothing was removed
-   * @throws RequestFailedException as {@link DistributedValue}
+   * @throws LockLostException if the delivery has ended; the element is not removed
+   * @throws RequestFailedException if the request fails
    */
   void done();
+
+  /**
+   * Ends this delivery and hides the element from all consumers for a time. The element keeps its
+   * position, and later elements are delivered meanwhile. The delay outlasts this process.
+   *
+   * @param delay the minimum delay, which is rounded up to whole seconds; zero is the same as {@link
+   *     #close}
+   * @throws IllegalArgumentException if the delay is negative or longer than 285 years
+   * @throws LockLostException if the delivery has ended
+   * @throws RequestFailedException if a request fails; the delivery ends, and the element may be
+   *     delivered again without a delay
+   */
+  void redeliverAfter(Duration delay);
 }

@@ -1,20 +1,59 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Lets a number of parties wait for each other, round after round. A party that dies or gives up
- * leaves, and the others wait for another one: the barrier never breaks. Errors, time limits and
- * threads are as in {@link DistributedLock}.
+ * Lets a fixed number of parties across a cluster wait for each other, round after round. Unlike a
+ * {@link java.util.concurrent.CyclicBarrier}, it never breaks: a party that dies, times out or is
+ * interrupted leaves, and the others wait for a replacement.
+ *
+ * {@snippet :
+ * DistributedBarrier step = balsa.barrier("step", 2);
+ * long round = step.await(Duration.ofMinutes(1)); // returns when a second party waits, too
+ * }
+ *
+ * <p>A party that is interrupted, loses its lease or gets no response at the very end of a round may
+ * have been counted without learning of it.
+ *
+ * <p>Barriers are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
+ * waiting}. Methods throw {@link RequestFailedException} if a request fails.
  */
 public interface DistributedBarrier {
   /**
-   * Waits until all parties wait. A party that is interrupted, loses its lease or gets no answer at
-   * the very end of a round may have counted without learning of it.
+   * Waits until all parties are waiting.
    *
-   * @return the round, from 1; the same for all its parties
-   * @throws TimeoutException if the time is over first; it names the parties that were present
+   * @return the number of the round, starting at 1
+   * @throws IllegalArgumentException if the barrier exists with another number of parties
+   * @throws RejectedException if the barrier is deleted during the wait
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  long await(Duration atMost) throws InterruptedException, TimeoutException;
+  long await() throws InterruptedException;
+
+  /**
+   * Waits until all parties are waiting or a timeout elapses. If all have arrived by then, they get
+   * up to one more second to confirm that they are alive.
+   *
+   * @param timeout the maximum time to wait for other parties
+   * @return the number of the round, starting at 1
+   * @throws TimeoutException if the timeout elapses; no round has counted this party
+   * @throws IllegalArgumentException if the barrier exists with another number of parties
+   * @throws RejectedException if the barrier is deleted during the wait
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  long await(Duration timeout) throws InterruptedException, TimeoutException;
+
+  /** {@return the number of parties in a round} */
+  int parties();
+
+  /** {@return the number of waiting parties, including dead ones whose lease has not expired} */
+  int waiting();
+
+  /**
+   * Deletes the barrier if it exists. Waiters throw {@link RejectedException}. A later wait creates
+   * the barrier again, starting at round 1.
+   */
+  void delete();
 }

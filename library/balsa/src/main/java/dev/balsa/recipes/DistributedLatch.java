@@ -1,30 +1,64 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 
 /**
- * A count that programs lower, and for whose end others wait. It needs no lease: the count stays as
- * it is when a program dies. Errors, time limits and threads are as in {@link DistributedLock}.
+ * Lets threads across a cluster wait until a count reaches zero, like {@link
+ * java.util.concurrent.CountDownLatch}. The count is durable and does not change when a process
+ * dies.
+ *
+ * {@snippet :
+ * DistributedLatch loaded = balsa.latch("parts-loaded", 2);
+ * loaded.countDown(); // in each of two processes
+ * boolean isComplete = loaded.await(Duration.ofMinutes(5));
+ * }
+ *
+ * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for waiting}.
+ * Methods throw {@link RequestFailedException} if a request fails.
  */
 public interface DistributedLatch {
   /**
-   * Lowers the count by one. A call counts once, also if its request was sent again.
+   * Decrements the count unless it is zero, even if the thread is interrupted. A call counts once,
+   * even if its request is resent.
    *
-   * @return the count that is left, from 0
+   * @return the remaining count
    */
   long countDown();
 
-  /**
-   * Waits until the count is 0. A {@link #reset} right after that does not hide it.
-   *
-   * @return false if the time is over first
-   */
-  boolean await(Duration atMost) throws InterruptedException;
+  /** {@return the current count} */
+  long count();
 
   /**
-   * Sets the count. Without this, a name that is used again starts where it ended.
+   * Waits until the count reaches zero. A waiter also returns if a reset or deletion follows
+   * immediately, unless the cluster compacts that history before the waiter receives it.
    *
-   * @param newCount from 0
+   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  void await() throws InterruptedException;
+
+  /**
+   * Waits until the count reaches zero or a timeout elapses.
+   *
+   * @param timeout the maximum time to wait
+   * @return false if the timeout elapses
+   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  boolean await(Duration timeout) throws InterruptedException;
+
+  /**
+   * Sets the count. Waiters keep waiting unless the new count is zero.
+   *
+   * @param newCount the count, at least 0
    */
   void reset(long newCount);
+
+  /**
+   * Deletes the latch if it exists. Waiters throw {@link RejectedException}. A later wait or
+   * countdown creates the latch again with its initial count.
+   */
+  void delete();
 }

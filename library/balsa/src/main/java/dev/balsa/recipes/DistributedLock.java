@@ -3,50 +3,134 @@ package dev.balsa.recipes;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that all members share with each other and with clients of etcd: first come, first served.
- * Safe for use by many threads.
+ * Provides mutual exclusion across all members and clients of a cluster, including those that use
+ * etcd's lock recipe. The lock is fair: it is granted in the order in which the cluster received the
+ * requests.
  *
- * <p>{@link #acquire()} gives a {@link Hold}, which belongs to no thread and is not reentrant. The
- * methods of {@link Lock} are reentrant and bind the hold to the calling thread; entering a lost
- * lock again throws {@link LockLostException}.
+ * {@snippet :
+ * DistributedLock lock = balsa.lock("export");
+ * lock.lock();
+ * try {
+ *   System.out.println("exporting with fencing token " + lock.current().token());
+ * } finally {
+ *   lock.unlock();
+ * }
+ * }
  *
- * <p>A call without a time limit waits while the cluster has no majority. A time limit bounds the
- * wait for other holders; a request that is under way still gets its request timeout, and the call
- * ends with a {@link RequestFailedException} if the cluster does not answer. So does every call
- * when the member stops. A call that ends without the lock never gets it later.
+ * <p>The methods of {@link Lock} are reentrant and bind the lock to the calling thread. Reentering a
+ * lock that has been lost throws {@link LockLostException}. In contrast, {@link #acquire} returns a
+ * {@link Hold}, which belongs to no thread and is not reentrant.
+ *
+ * <h2 id="waiting">Waiting</h2>
+ *
+ * <p>These rules apply to all recipes. A call without a timeout keeps waiting while the cluster is
+ * unavailable. A timeout limits the wait for other holders, and a zero or negative one does not wait
+ * for them. A request in progress still gets its request timeout, and the call throws {@link
+ * RequestFailedException} if the cluster does not respond. So does every call when its member or
+ * client stops. A call that ends without a hold never acquires it later. Methods that wait throw
+ * {@link IllegalStateException} in the body of a transaction.
+ *
+ * <p>Locks are thread-safe, and two locks with the same name from the same instance are equal. A
+ * lock that is neither held nor awaited stores nothing, so it need not be deleted.
  */
 public interface DistributedLock extends Lock {
-  /** Waits until this program has the lock. */
+  /**
+   * Acquires the lock, waiting as long as necessary.
+   *
+   * @return the hold, which must be closed
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
   Hold acquire() throws InterruptedException;
 
-  /** As {@link #acquire}; null if the time is over first. Zero does not wait for other holders. */
-  @Nullable Hold tryAcquire(Duration atMost) throws InterruptedException;
+  /**
+   * Acquires the lock if it becomes available within a timeout.
+   *
+   * @param timeout the maximum time to wait for other holders
+   * @return the hold, which must be closed, or null if the timeout elapses
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  @Nullable Hold tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * The hold that this thread has through the methods of {@link Lock}.
+   * Returns the hold that the current thread acquired through the methods of {@link Lock}.
    *
-   * @throws IllegalMonitorStateException if it has none
+   * @return the hold, which may have been lost
+   * @throws IllegalMonitorStateException if the current thread has not locked this lock
    */
   Hold current();
 
-  /** An interrupt does not end the wait, but moves the thread to the end of the queue. */
+  /**
+   * Returns how many calls of {@link #unlock} the current thread still has to make.
+   *
+   * @return the hold count, which is not affected by a loss
+   */
+  int holdCount();
+
+  /**
+   * Returns whether the current thread has locked this lock and has not lost it.
+   *
+   * @return the result of {@link Hold#isHeld} for the thread's hold, or false if it has none
+   */
+  boolean isHeldByCurrentThread();
+
+  /**
+   * Reads the current holder, for monitoring. For a read lock, this is the oldest reader.
+   *
+   * @return the address of the holder's member or client, the key of an etcd client that stores no
+   *     value, or empty if the lock is free
+   * @throws RequestFailedException if the request fails
+   */
+  Optional<String> holder();
+
+  /**
+   * Acquires the lock, waiting as long as necessary. An interrupted thread keeps its place in the
+   * queue, and its interrupt status is set when this method returns.
+   */
   @Override
   void lock();
 
   /**
-   * Leaves the lock once; the last time releases it as {@link Hold#close} does.
+   * Acquires the lock with one conditional write, regardless of the interrupt status. Unlike {@link
+   * java.util.concurrent.locks.ReentrantLock#tryLock()}, it does not overtake waiters.
    *
-   * @throws IllegalMonitorStateException if this thread has not locked it
+   * @return false if the lock is held or awaited by another thread or process
+   */
+  @Override
+  boolean tryLock();
+
+  /**
+   * Acquires the lock if it becomes available within a timeout.
+   *
+   * @param time the maximum time to wait for other holders
+   * @param unit the unit of the time
+   * @return false if the timeout elapses
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  @Override
+  boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
+
+  /**
+   * Decrements the hold count, and releases the lock like {@link Hold#close} if it reaches zero.
+   *
+   * @throws IllegalMonitorStateException if the current thread has not locked this lock
+   * @throws LockLostException if the count reaches zero and the lock was lost
    */
   @Override
   void unlock();
 
-  /** Not supported. */
+  /**
+   * Throws an exception, because conditions are not supported.
+   *
+   * @return never
+   * @throws UnsupportedOperationException always
+   */
   @Override
   Condition newCondition();
 }

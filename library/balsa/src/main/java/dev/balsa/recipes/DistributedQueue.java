@@ -1,41 +1,99 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that all members share: first in, first out. It has the keys of the {@link
- * DistributedDeque} of its name, so its length is limited only by the quota of the store. Errors
- * and threads are as in {@link DistributedValue}; time limits are as in {@link DistributedLock}.
+ * Distributes elements to consumers across a cluster, first in, first out. Its length is limited
+ * only by the quota of the store. Null elements are not permitted.
+ *
+ * {@snippet :
+ * DistributedQueue<String> orders = balsa.queue("orders", String.class);
+ * orders.put("4711");
+ * try (Delivery<String> order = orders.receive()) {
+ *   System.out.println("shipping " + order.value());
+ *   order.done(); // without this call, the order is delivered again
+ * }
+ * }
+ *
+ * <p>Queues are thread-safe and follow the {@linkplain DistributedLock##waiting rules for waiting}.
+ * The waiting consumers of one member or client are served in order; different instances compete.
+ * Methods throw {@link RequestFailedException} if a request fails.
  *
  * @param <T> the type of the elements
  */
 public interface DistributedQueue<T> {
-  /** Adds an element at the end. */
+  /**
+   * Adds an element at the tail.
+   *
+   * @param element the element
+   */
   void put(T element);
 
   /**
-   * Waits for the first free element and removes it. At most once: the element is gone if this
-   * program dies with it, cannot decode it, or gets {@link UnknownOutcomeException}. An interrupt
-   * loses none.
+   * Removes the first available element, waiting as long as necessary. Delivery is at most once: the
+   * element is gone if this process dies, cannot decode it, or gets an {@link
+   * UnknownOutcomeException}. An interrupt never loses an element.
+   *
+   * @return the element
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   T take() throws InterruptedException;
 
-  /** As {@link #take()}; null if no element comes in time. Zero does not wait for one. */
-  @Nullable T poll(Duration atMost) throws InterruptedException;
+  /**
+   * Removes the first available element like {@link #take}, waiting up to a timeout.
+   *
+   * @param timeout the maximum time to wait for an element
+   * @return the element, or null if the timeout elapses
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  @Nullable T poll(Duration timeout) throws InterruptedException;
 
   /**
-   * Waits for the first free element and holds it. At least once: the element stays in the queue
-   * until a program says that it is {@linkplain Delivery#done done}.
+   * Holds the first available element, waiting as long as necessary. Delivery is at least once: the
+   * element stays in the queue until a consumer calls {@link Delivery#done}.
    *
-   * @return null if no element comes in time
+   * @return the delivery, which must be closed
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  @Nullable Delivery<T> receive(Duration atMost) throws InterruptedException;
+  Delivery<T> receive() throws InterruptedException;
 
-  /** The number of elements, with those that are handed out and not done. */
+  /**
+   * Holds the first available element like {@link #receive()}, waiting up to a timeout.
+   *
+   * @param timeout the maximum time to wait for an element
+   * @return the delivery, which must be closed, or null if the timeout elapses
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  @Nullable Delivery<T> receive(Duration timeout) throws InterruptedException;
+
+  /** {@return the number of elements, including those that are being delivered or are delayed} */
   long size();
 
-  /** This queue within a transaction. Its methods that wait throw {@link IllegalStateException}. */
+  /**
+   * Deletes all elements atomically, after which the queue stores nothing. Open deliveries are lost.
+   * Waiting consumers keep waiting for new elements.
+   */
+  void delete();
+
+  /**
+   * Returns an unbounded view of the available elements, which excludes those that are being
+   * delivered or are delayed. Its removals are at most once, like {@link #take}. Its iterators
+   * traverse a snapshot, and its bulk operations are not atomic.
+   *
+   * @return the view
+   */
+  BlockingQueue<T> asBlockingQueue();
+
+  /**
+   * Returns this queue as part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return a queue whose methods other than {@link #put} and {@link #size} throw {@link
+   *     IllegalStateException}
+   */
   DistributedQueue<T> within(Transaction transaction);
 }

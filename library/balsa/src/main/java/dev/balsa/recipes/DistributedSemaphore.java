@@ -1,32 +1,70 @@
 package dev.balsa.recipes;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Permits that all members share: first come, first served, so a large request is not overtaken.
- * The permits of a program that dies come back by themselves. Errors, time limits and threads are
- * as in {@link DistributedLock}.
+ * Limits the number of concurrent holders across a cluster. The semaphore is fair, so small requests
+ * do not overtake a large one. Permits are {@linkplain Hold holds}: those of a process that dies are
+ * released when its lease expires.
+ *
+ * {@snippet :
+ * DistributedSemaphore exports = balsa.semaphore("exports", 3);
+ * try (Hold permit = exports.acquire(1)) {
+ *   System.out.println("one of at most three exports, with token " + permit.token());
+ * }
+ * }
+ *
+ * <p>Semaphores are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
+ * waiting}. Methods throw {@link RequestFailedException} if a request fails.
  */
 public interface DistributedSemaphore {
   /**
-   * Waits until this program has some permits.
+   * Acquires permits, waiting as long as necessary.
    *
-   * @param permits from 1. A request for more than the semaphore has waits for a {@link #resize},
-   *     and later requests wait behind it
+   * @param permits the number of permits, at least 1
+   * @return the hold, which releases the permits when it is closed
+   * @throws IllegalArgumentException if the semaphore has fewer permits in total, or is resized to
+   *     fewer during the wait
+   * @throws RejectedException if the semaphore is deleted during the wait
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
   Hold acquire(int permits) throws InterruptedException;
 
-  /** As {@link #acquire(int)}; null if the time is over first. */
-  @Nullable Hold tryAcquire(int permits, Duration atMost) throws InterruptedException;
+  /**
+   * Acquires permits if they become available within a timeout.
+   *
+   * @param permits the number of permits, at least 1
+   * @param timeout the maximum time to wait for other holders
+   * @return the hold, or null if the timeout elapses
+   * @throws IllegalArgumentException if the semaphore has fewer permits in total, or is resized to
+   *     fewer during the wait
+   * @throws RejectedException if the semaphore is deleted during the wait
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  @Nullable Hold tryAcquire(int permits, Duration timeout) throws InterruptedException;
 
-  /** How many permits a new request would get at once; from 0. */
+  /** {@return the total number of permits} */
+  int permits();
+
+  /** {@return the number of permits that are neither held nor awaited} */
   int available();
 
   /**
-   * Sets the number of all permits. Holders keep theirs, also if they have more than that.
+   * Sets the total number of permits. Holders keep their permits even if they exceed the new total.
+   * Existing objects remain usable, but the semaphore must be opened with the new number from now
+   * on.
    *
-   * @param permits from 0
+   * @param permits the new total, at least 0
    */
   void resize(int permits);
+
+  /**
+   * Deletes the semaphore if it exists. Waiters throw {@link RejectedException}. Holders keep their
+   * permits, which count against a new semaphore with the same name. A later acquisition creates the
+   * semaphore again.
+   */
+  void delete();
 }

@@ -3,41 +3,59 @@ package dev.balsa.recipes;
 import dev.balsa.exception.LockLostException;
 
 /**
- * A lock, permits or an element of a queue that this program has. A hold ends when the program
- * closes it, or when it is lost: the member's lease has run out, the member has stopped, or a
- * client has deleted its key. A lost hold never comes back. Safe for use by many threads.
+ * Represents ownership of a lock, of permits or of a queue element. A hold ends when it is closed
+ * or lost. It is lost if the lease of its member or client expires, that instance stops, or another
+ * client deletes its key. A lost hold is never regained.
  *
- * <p>No hold can stop a thread that was paused between {@link #isHeld} and its next instruction. So
- * guard data in Balsa with {@link Transaction#require}, and other resources with the {@link
- * #token}.
+ * <p>A thread can be paused between {@link #isHeld} and its next instruction, and lose the hold
+ * meanwhile. Guard data in Balsa with {@link Transaction#require}, and other resources with the
+ * {@linkplain #token fencing token}.
+ *
+ * {@snippet :
+ * try (Hold hold = balsa.lock("report").acquire()) {
+ *   balsa.transaction(tx -> {
+ *     tx.require(hold);
+ *     return balsa.counter("reports").within(tx).add(1);
+ *   });
+ * }
+ * }
+ *
+ * <p>Holds are thread-safe and do not belong to a thread.
  */
 public interface Hold extends AutoCloseable {
   /**
-   * The fencing token: it is greater than that of every earlier hold that this one excludes. A
-   * resource should remember the greatest token that it has seen, and refuse smaller ones.
+   * Returns the fencing token, which is greater than that of every earlier hold that this one
+   * excludes. A resource should remember the greatest token that it has seen and reject smaller
+   * ones.
+   *
+   * @return the token, which is positive
    */
   long token();
 
   /**
-   * Whether this program still has it. Sends no request. True means that no other program had it
-   * when the call began, provided that the clocks of the members run at rates within 1 % of each
-   * other and that no client has deleted its key or revoked its lease by hand.
+   * Returns whether this hold is still valid, without sending a request. True means that no
+   * conflicting hold existed when the call began, provided that clock rates differ by at most 1%
+   * and that nobody has deleted the key or revoked the lease. Against etcd, which can revoke a lease
+   * early, the result is only advisory.
+   *
+   * @return false if this hold has been closed or lost
    */
   boolean isHeld();
 
   /**
-   * Runs an action once if the hold is lost, on a thread of its own; at once if it is lost already.
-   * Exceptions of the action are logged.
+   * Registers an action that runs once, on its own thread, if this hold is lost or has already been
+   * lost. It does not run if the hold is closed first. Exceptions from the action are logged.
    *
+   * @param action the action
    * @return this hold
    */
   Hold onLost(Runnable action);
 
   /**
-   * Releases it. If the cluster does not answer within the request timeout, the release goes on in
-   * the background. Further calls do nothing.
+   * Releases this hold, even if the thread is interrupted. If the cluster does not respond within
+   * the request timeout, the release continues in the background. Further calls have no effect.
    *
-   * @throws LockLostException if it was lost before, so that another program may have had it
+   * @throws LockLostException if the hold was lost, so another process may have acquired it
    */
   @Override
   void close();

@@ -4,57 +4,116 @@ import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A candidate in the election of one leader for a name. It stands from its creation until it is
- * closed, and again by itself after a loss. The oldest candidate leads. Safe for use by many
- * threads.
+ * Takes part in the election of one leader for a name. Each object is a separate participant, which
+ * only observes until {@link #campaign()} makes it a candidate. The oldest candidate is the leader.
+ * A candidate that loses its lease campaigns again automatically.
+ *
+ * {@snippet :
+ * LeaderElection election = balsa.election("scheduler");
+ * election.onFollower(token -> System.out.println("stopping the scheduler"));
+ * election.onLeader(token -> System.out.println("starting the scheduler with token " + token));
+ * election.campaign();
+ * }
+ *
+ * <p>Elections are thread-safe. An election without candidates stores nothing, so it need not be
+ * deleted.
  */
 public interface LeaderElection extends AutoCloseable {
   /**
-   * Calls back each time this candidate has begun to lead; also soon, if it leads already. One
-   * thread makes all calls, in order: for each token first onLeader, then onFollower. Exceptions
-   * are logged.
+   * Starts campaigning in the background, with the address of this member or client as the value.
    *
-   * @param token gets the fencing token, as of {@link Hold#token}
+   * @return this election
+   * @throws IllegalStateException if this participant is already campaigning or is closed
    */
-  void onLeader(LongConsumer token);
+  LeaderElection campaign();
 
   /**
-   * Calls back each time this candidate stops leading, with the token that onLeader got. After a
-   * loss another candidate may lead already. Register it before onLeader, so that it misses no
+   * Starts campaigning in the background.
+   *
+   * @param value what {@link #leader} returns while this candidate leads
+   * @return this election
+   * @throws IllegalStateException if this participant is already campaigning or is closed
+   */
+  LeaderElection campaign(String value);
+
+  /**
+   * Registers a listener that is called whenever this candidate becomes the leader, and also if it
+   * already is. One thread makes all calls in order: for each token, first {@code onLeader} and then
+   * {@code onFollower}. Exceptions are logged.
+   *
+   * @param listener receives the {@linkplain Hold#token fencing token}
+   */
+  void onLeader(LongConsumer listener);
+
+  /**
+   * Registers a listener that is called whenever this candidate stops being the leader. After a lost
+   * lease, another candidate may already lead. Register it before campaigning, so that it misses no
    * call.
+   *
+   * @param listener receives the token of the term that has ended
    */
-  void onFollower(LongConsumer token);
+  void onFollower(LongConsumer listener);
 
   /**
-   * Waits until this candidate leads.
+   * Registers a listener that is called with the current leader and after each change, until this
+   * participant is closed. It has its own thread, and may skip leaders that were replaced quickly.
+   * Exceptions are logged.
    *
-   * @return the token, or nothing if the time is over or the election is closed
+   * @param listener receives the leader's value, or empty if there is no candidate
+   * @throws IllegalStateException if this participant is closed
    */
-  OptionalLong waitUntilLeader(Duration atMost) throws InterruptedException;
+  void onLeaderChange(Consumer<Optional<String>> listener);
 
-  /** Whether this candidate leads. Sends no request, and is as certain as {@link Hold#isHeld}. */
+  /**
+   * Waits until this candidate is the leader.
+   *
+   * @return the fencing token
+   * @throws IllegalStateException if this participant is not campaigning, or is closed before it
+   *     leads
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  long waitUntilLeader() throws InterruptedException;
+
+  /**
+   * Waits until this candidate is the leader or a timeout elapses. The campaign continues in either
+   * case.
+   *
+   * @param timeout the maximum time to wait
+   * @return the fencing token, or empty if the timeout elapses or this participant is closed
+   * @throws IllegalStateException if this participant has not started campaigning
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+
+  /**
+   * Returns whether this candidate is the leader, without sending a request.
+   *
+   * @return true if it leads, with the same certainty as {@link Hold#isHeld}
+   */
   boolean isLeader();
 
   /**
-   * The text of the leader; nothing if there is no candidate.
+   * Reads the value of the current leader.
    *
-   * @throws RequestFailedException as {@link DistributedValue}
+   * @return the value, or empty if there is no candidate
+   * @throws RequestFailedException if the request fails
    */
   Optional<String> leader();
 
   /**
-   * Stops leading, if this candidate leads, and stands again as the last one. Returns at once. The
-   * next leader begins when onFollower has returned here.
+   * Gives up leadership, if this candidate has it, and campaigns again behind all other candidates.
+   * Returns immediately. The next leader starts when {@code onFollower} has returned.
    */
   void resign();
 
   /**
-   * Leaves the election. Waits up to a second for the callbacks, and then interrupts an onLeader
-   * callback that is still running. The next leader begins when onFollower has returned, even if
-   * that is later. Idempotent.
+   * Leaves the election and stops observing it. Waits up to a second for the listeners, and then
+   * interrupts an {@code onLeader} listener that is still running. The next leader starts when
+   * {@code onFollower} has returned, even if that is later. Further calls have no effect.
    */
   @Override
   void close();

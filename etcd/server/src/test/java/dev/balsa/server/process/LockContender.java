@@ -28,7 +28,7 @@ final class LockContender {
     try (var server = Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.DEFAULT))) {
       EmbeddedMember balsa = server.member();
       if (args.length == 1) {
-        balsa.election("scheduler", "java-" + id);
+        balsa.election("scheduler").campaign("java-" + id);
         server.await();
       }
       for (int round = 0; round < Integer.parseInt(args[1]); round++) {

@@ -2,161 +2,176 @@ package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.requests.KeyWatches;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedBarrier;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedBarrier}. */
-public final class BarrierRecipe implements DistributedBarrier {
-  /*
-   * The key of a crashed party remains until its lease expires, so counting keys is not enough.
-   * Once the group is complete, each party confirms by rewriting its key, which proves that all
-   * were waiting when the last one arrived. The last party to confirm writes the round to all keys
-   * of the group in one transaction, and each party then deletes its own key.
-   */
+/** A barrier; {@link BarrierParties} describes the protocol. */
+public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
+    implements DistributedBarrier {
+  /** How long a party whose time is up still waits for a complete group to confirm. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final String PASSED = "round ";
-
-  private final RecipeContext context;
-  private final WaitQueue queue;
-  private final StoredNumber round;
-  private final int parties;
-
-  public BarrierRecipe(WaitQueue queue, int parties, int txnOpsMax) {
-    if (parties < 1 || parties >= txnOpsMax) {
-      throw new IllegalArgumentException(
-          "a barrier must have 1 to %d parties, not %d; raise the store's txnOpsMax to allow more"
-              .formatted(txnOpsMax - 1, parties));
+  public BarrierRecipe {
+    if (parties < 1) {
+      throw new IllegalArgumentException("a barrier must have at least 1 party, not " + parties);
     }
-    this.context = queue.context();
-    this.queue = queue;
-    this.round = new StoredNumber(context, queue.name(), 0);
-    this.parties = parties;
   }
 
   @Override
-  public long await(Duration atMost) throws InterruptedException, TimeoutException {
-    Deadline deadline = context.deadline(atMost);
+  public long await() throws InterruptedException {
+    try {
+      return await(context.noDeadline());
+    } catch (TimeoutException impossible) {
+      throw new AssertionError(impossible);
+    }
+  }
+
+  @Override
+  public long await(Duration timeout) throws InterruptedException, TimeoutException {
+    return await(context.deadline(timeout));
+  }
+
+  private long await(Deadline deadline) throws InterruptedException, TimeoutException {
     Signal changed = new Signal();
-    KeyWatches.Watch watch =
-        context
-            .requests()
-            .watches()
-            .watch(RangeRequest.prefix(queue.prefix()).keys(), changed::raise);
-    try (watch) {
+    var guard = KeyCreation.Guard.creating(BarrierState.key(prefix), Integer.toString(parties));
+    try (BarrierParties all = BarrierParties.open(context, prefix);
+        KeyCreation creation = new KeyCreation(all, context.address(), guard)) {
       while (true) {
-        LeasedKey own =
-            LeasedKey.create(context, queue.prefix(), context.address(), deadline, changed);
+        LeasedKey own = Objects.requireNonNull(creation.await(deadline, changed));
         try {
-          long passed = await(own, deadline, changed);
-          if (passed != 0) {
-            return passed;
+          long round = awaitRound(all, own, deadline, changed);
+          if (round == 0 && own.isHeld()) {
+            String present = all.describe(parties);
+            round = Retries.until(deadline, () -> leave(all, own));
+            if (round == 0) {
+              throw new TimeoutException(present);
+            }
+          }
+          if (round != 0) {
+            return round;
           }
         } finally {
           own.abandon();
         }
+        all.throwIfFailed();
+        if (deadline.hasExpired()) {
+          throw new TimeoutException(all.describe(parties));
+        }
       }
     }
   }
 
-  /** Returns the round, or 0 if the key was lost. */
-  private long await(LeasedKey own, Deadline deadline, Signal changed)
-      throws InterruptedException, TimeoutException {
+  /** Returns the round, or 0 if the key is lost or the time is up. */
+  private long awaitRound(BarrierParties all, LeasedKey own, Deadline deadline, Signal changed)
+      throws InterruptedException {
+    TxnRequest answered = null;
+    Deadline overtime = null;
     while (true) {
-      StoreView view = context.view();
-      KeyValue pair = view.get(own.key());
-      if (pair != null && hasPassed(pair)) {
-        return Long.parseLong(pair.value().utf8().substring(PASSED.length()));
+      long round = all.roundOf(own);
+      if (round != 0 || !own.isHeld()) {
+        return round;
       }
-      List<KeyValue> group =
-          queue.keys(view).stream().filter(each -> !hasPassed(each)).limit(parties).toList();
-      if (pair == null || !own.isHeld()) {
-        if (deadline.hasExpired()) {
-          throw timeout(group);
+      requireSameParties(all, own);
+      TxnRequest step = all.nextStep(own);
+      if (step != null && !step.equals(answered)) {
+        try {
+          context.write(step, TxnResponse.class).await();
+          answered = step;
+        } catch (RequestFailedException failure) {
+          Retries.pauseOrThrow(failure, deadline);
         }
+      } else if (!deadline.hasExpired()) {
+        changed.await(deadline);
+      } else {
+        if (overtime == null) {
+          overtime = Deadline.after(context.threads(), CONFIRMATION_TIMEOUT);
+        }
+        if (overtime.hasExpired() || !all.mayPass(own)) {
+          return 0;
+        }
+        changed.await(overtime);
+      }
+    }
+  }
+
+  private void requireSameParties(BarrierParties all, LeasedKey own) {
+    KeyValue state = all.revision() < own.token() ? null : all.get(BarrierState.key(prefix));
+    int stored = state == null ? parties : BarrierState.of(state).parties();
+    if (stored != parties) {
+      throw new IllegalArgumentException(
+          "%s has %d parties, not %d; delete it to change the number"
+              .formatted(RecipeContext.name(prefix), stored, parties));
+    }
+  }
+
+  /** Deletes a party's key and returns 0, unless a round has counted it; then returns the round. */
+  private long leave(BarrierParties all, LeasedKey own) {
+    Bytes key = BarrierState.key(prefix);
+    KeyValue state = all.get(key);
+    while (true) {
+      long round = state == null ? 0 : BarrierState.of(state).roundOf(own.token());
+      if (round != 0) {
+        return round;
+      }
+      Bytes expected = state == null ? Bytes.EMPTY : state.value();
+      TxnRequest leave =
+          new TxnRequest(
+              List.of(Compare.ofValue(key, Compare.Relation.EQUAL, expected)),
+              List.of(DeleteRangeRequest.of(own.key()), RecipeContext.touch(key)),
+              List.of(RangeRequest.of(key)));
+      TxnResponse response = context.write(leave, TxnResponse.class).await();
+      if (response.succeeded()) {
+        own.onDeleted();
         return 0;
       }
-      TxnRequest step = nextStep(pair, group, view);
-      try {
-        if (step != null) {
-          succeeds(step);
-        } else if (!deadline.hasExpired()) {
-          changed.await(deadline);
-        } else if (own.closeBy(
-            () ->
-                succeeds(ifUnchanged(List.of(pair), List.of(DeleteRangeRequest.of(own.key())))))) {
-          throw timeout(group);
-        }
-      } catch (RequestFailedException failure) {
-        Retries.pauseOrThrow(failure, deadline);
+      List<KeyValue> found = RecipeContext.range(response, 0).kvs();
+      if (found.isEmpty()) {
+        return all.roundOf(own);
       }
+      state = found.getFirst();
     }
   }
 
-  /**
-   * Returns the request that confirms this party or completes the round, or null if it must wait.
-   */
-  private @Nullable TxnRequest nextStep(KeyValue own, List<KeyValue> group, StoreView view) {
-    if (group.size() < parties || !group.contains(own)) {
-      return null;
+  @Override
+  public int waiting() {
+    Bytes key = BarrierState.key(prefix);
+    List<KeyValue> keys = context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(prefix)).kvs();
+    KeyValue pair = keys.stream().filter(each -> each.key().equals(key)).findAny().orElse(null);
+    if (pair == null) {
+      return 0;
     }
-    long completeRevision = group.getLast().createRevision();
-    if (own.modRevision() < completeRevision) {
-      return ifUnchanged(List.of(own), List.of(rewrite(own, own.value())));
-    }
-    boolean allConfirmed = group.stream().allMatch(each -> each.modRevision() >= completeRevision);
-    if (!allConfirmed || group.stream().anyMatch(each -> each.modRevision() > own.modRevision())) {
-      return null;
-    }
-    long next = round.in(view) + 1;
-    List<RequestOp> writes = new ArrayList<>();
-    writes.add(PutRequest.of(round.key(), Bytes.utf8(Long.toString(next))));
-    group.forEach(each -> writes.add(rewrite(each, Bytes.utf8(PASSED + next))));
-    return ifUnchanged(group, writes);
+    BarrierState state = BarrierState.of(pair);
+    return (int)
+        keys.stream()
+            .filter(each -> !each.key().equals(key))
+            .mapToLong(KeyValue::createRevision)
+            .filter(revision -> !state.isNewerThan(revision) && state.roundOf(revision) == 0)
+            .count();
   }
 
-  private static boolean hasPassed(KeyValue party) {
-    return party.value().utf8().startsWith(PASSED);
+  @Override
+  public void delete() {
+    context
+        .requests()
+        .write(DeleteRangeRequest.of(BarrierState.key(prefix)), DeleteRangeResponse.class)
+        .await();
   }
 
-  private static PutRequest rewrite(KeyValue party, Bytes value) {
-    return PutRequest.of(party.key(), value).withLease(party.lease());
-  }
-
-  private static TxnRequest ifUnchanged(List<KeyValue> pairs, List<RequestOp> writes) {
-    return new TxnRequest(
-        pairs.stream().map(pair -> Compare.unchanged(pair.key(), pair.modRevision())).toList(),
-        writes,
-        List.of());
-  }
-
-  private boolean succeeds(TxnRequest request) {
-    return context.requests().write(request, TxnResponse.class).await().succeeded();
-  }
-
-  private TimeoutException timeout(List<KeyValue> group) {
-    return new TimeoutException(
-        "%s had %d of %d parties%s: %s"
-            .formatted(
-                round.key().utf8(),
-                group.size(),
-                parties,
-                group.size() == parties ? ", but not all of them responded" : "",
-                group.stream().map(each -> each.value().utf8()).toList()));
+  @Override
+  public String toString() {
+    return "barrier " + RecipeContext.name(prefix);
   }
 }

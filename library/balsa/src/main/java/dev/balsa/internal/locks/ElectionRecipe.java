@@ -1,19 +1,27 @@
 package dev.balsa.internal.locks;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.LeaderElection;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link LeaderElection}. */
+/** A participant in an election, which may campaign, observe, or both. */
 public final class ElectionRecipe implements LeaderElection {
   private static final System.Logger LOGGER = AsyncLogger.of(LeaderElection.class);
 
@@ -23,44 +31,80 @@ public final class ElectionRecipe implements LeaderElection {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final RecipeContext context;
-  private final WaitQueue queue;
-  private final String text;
+  private final Bytes prefix;
   private final LeaderCallbacks callbacks;
   private final Signal changed = new Signal();
+  private final List<Signal> observers = new CopyOnWriteArrayList<>();
   private volatile @Nullable LeasedKey candidacy;
+  private volatile boolean isCampaigning;
   private volatile boolean isClosed;
   private volatile boolean isLeftToExpire;
 
-  private ElectionRecipe(WaitQueue queue, String text) {
-    this.context = queue.context();
-    this.queue = queue;
-    this.text = text;
-    this.callbacks = new LeaderCallbacks("balsa-election", context.requests().threads());
-  }
+  /** Whether the callback thread runs. Only a candidate that has led needs one. */
+  private boolean hasCallbackThread;
 
-  public static LeaderElection start(WaitQueue queue, String text) {
-    ElectionRecipe election = new ElectionRecipe(queue, text);
-    queue.context().elections().put(election, election::closeWithMember);
-    election.callbacks.start();
-    queue.context().requests().threads().callbacks().execute(election::run);
-    return election;
+  public ElectionRecipe(RecipeContext context, Bytes prefix) {
+    this.context = context;
+    this.prefix = prefix;
+    this.callbacks = new LeaderCallbacks("balsa-election", context.threads());
   }
 
   @Override
-  public void onLeader(LongConsumer token) {
-    callbacks.onLeader(token);
+  public LeaderElection campaign() {
+    return campaign(context.address());
   }
 
   @Override
-  public void onFollower(LongConsumer token) {
-    callbacks.onFollower(token);
+  public synchronized LeaderElection campaign(String value) {
+    Objects.requireNonNull(value, "value");
+    if (isCampaigning) {
+      throw new IllegalStateException("already campaigning in " + this);
+    }
+    start(() -> run(value));
+    isCampaigning = true;
+    return this;
+  }
+
+  private synchronized void start(Runnable task) {
+    if (isClosed) {
+      throw new IllegalStateException(this + " is closed");
+    }
+    context.lease().requireOpen();
+    context.elections().add(this);
+    context.threads().callbacks().execute(task);
   }
 
   @Override
-  public OptionalLong waitUntilLeader(Duration atMost) throws InterruptedException {
+  public void onLeader(LongConsumer listener) {
+    callbacks.onLeader(listener);
+  }
+
+  @Override
+  public void onFollower(LongConsumer listener) {
+    callbacks.onFollower(listener);
+  }
+
+  @Override
+  public void onLeaderChange(Consumer<Optional<String>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    start(() -> observe(listener));
+  }
+
+  @Override
+  public long waitUntilLeader() throws InterruptedException {
+    return waitUntilLeader(ChronoUnit.FOREVER.getDuration())
+        .orElseThrow(() -> new IllegalStateException(this + " is closed"));
+  }
+
+  @Override
+  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
     context.rejectInTransaction();
+    Retries.throwIfInterrupted();
+    if (!isCampaigning) {
+      throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
+    }
     long token = token();
-    return token != 0 ? OptionalLong.of(token) : callbacks.await(atMost);
+    return token != 0 ? OptionalLong.of(token) : callbacks.await(timeout);
   }
 
   @Override
@@ -75,9 +119,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public Optional<String> leader() {
-    return queue.keys(context.requests().state().await()).stream()
-        .findFirst()
-        .map(pair -> pair.value().utf8());
+    return WaitQueue.readOldest(context, prefix).map(pair -> pair.value().utf8());
   }
 
   @Override
@@ -88,21 +130,24 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public void close() {
-    isClosed = true;
+    synchronized (this) {
+      isClosed = true;
+    }
     callbacks.close(CALLBACKS_MILLIS_MAX);
     LeasedKey own = candidacy;
     if (own != null && callbacks.isFollowerNotified() && !isLeftToExpire) {
       own.abandon();
     }
     changed.raise();
+    observers.forEach(Signal::raise);
     context.elections().remove(this);
   }
 
   /**
-   * Closes the election with its member. Only the return of onFollower proves that a leader has
-   * stopped working, so without that callback the key is left to expire.
+   * Closes the election with its member or client. Only the return of onFollower proves that a
+   * leader has stopped working, so without that callback the key is left to expire.
    */
-  private void closeWithMember() {
+  void closeWithInstance() {
     synchronized (this) {
       isClosed = true;
       isLeftToExpire = callbacks.term() != 0 && !callbacks.hasFollowerListener();
@@ -114,11 +159,11 @@ public final class ElectionRecipe implements LeaderElection {
     }
   }
 
-  private void run() {
+  private void run(String value) {
     try {
       while (!isClosed) {
         try {
-          campaign();
+          runForOneTerm(value);
         } catch (RequestFailedException failure) {
           if (Failures.storeError(failure) == KvError.NO_SPACE) {
             changed.await(context.deadline(RETRY));
@@ -128,32 +173,93 @@ public final class ElectionRecipe implements LeaderElection {
         }
       }
     } catch (InterruptedException | RuntimeException failure) {
-      if (!isClosed) {
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            "leaving election " + queue.name().utf8() + ": " + failure.getMessage());
-        close();
-      }
+      closeAfter(failure);
     }
   }
 
-  private void campaign() throws InterruptedException {
-    LeasedKey own =
-        LeasedKey.create(context, queue.prefix(), text, context.deadline(Duration.ZERO), changed);
-    candidacy = own;
-    if (!isClosed && queue.awaitTurn(own, WaitQueue.EXCLUSIVE, context.noDeadline(), changed)) {
-      synchronized (this) {
-        callbacks.leads(isClosed ? 0 : own.token());
-      }
-      own.whenLost(() -> callbacks.leads(0));
-      while (isLeader()) {
+  private void closeAfter(Exception failure) {
+    if (!isClosed) {
+      LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
+      close();
+    }
+  }
+
+  private void runForOneTerm(String value) throws InterruptedException {
+    try (WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+        KeyCreation creation = new KeyCreation(queue, value, KeyCreation.Guard.NONE)) {
+      LeasedKey own =
+          Objects.requireNonNull(creation.await(context.deadline(Duration.ZERO), changed));
+      candidacy = own;
+      while (!isClosed && own.isHeld() && !queue.admits(own)) {
         changed.await(context.noDeadline());
       }
-      callbacks.awaitFollowerNotified();
-      if (isLeftToExpire) {
-        return;
+      if (!isClosed && own.grant()) {
+        lead(own);
+        if (isLeftToExpire) {
+          return;
+        }
       }
+      own.abandon();
+      queue.throwIfFailed();
     }
-    own.abandon();
+  }
+
+  private void lead(LeasedKey own) throws InterruptedException {
+    synchronized (this) {
+      if (!hasCallbackThread) {
+        hasCallbackThread = true;
+        callbacks.start();
+      }
+      callbacks.leads(isClosed ? 0 : own.token());
+    }
+    own.whenLost(() -> callbacks.leads(0));
+    while (isLeader()) {
+      changed.await(context.noDeadline());
+    }
+    callbacks.awaitFollowerNotified();
+  }
+
+  private void observe(Consumer<Optional<String>> listener) {
+    Signal moved = new Signal();
+    observers.add(moved);
+    WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+    try (queue) {
+      queue.addObserver(moved);
+      // The shared copy may be stale, so the first report waits until it has caught up.
+      Deadline never = context.noDeadline();
+      KeyValue reported = Retries.until(never, () -> WaitQueue.readOldest(context, prefix)).orElse(null);
+      report(listener, reported);
+      long newest = reported == null ? 0 : reported.modRevision();
+      queue.load();
+      while (!isClosed) {
+        queue.throwIfFailed();
+        boolean isCurrent = queue.revision() >= Math.max(1, newest);
+        KeyValue leader = queue.oldest();
+        if (isCurrent && !Objects.equals(leader, reported)) {
+          reported = leader;
+          report(listener, leader);
+        } else {
+          moved.await(never);
+        }
+      }
+    } catch (InterruptedException | RuntimeException failure) {
+      closeAfter(failure);
+    } finally {
+      queue.removeObserver(moved);
+    }
+  }
+
+  private void report(Consumer<Optional<String>> listener, @Nullable KeyValue leader) {
+    try {
+      listener.accept(Optional.ofNullable(leader).map(pair -> pair.value().utf8()));
+    } catch (RuntimeException thrown) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "a listener of " + this + " threw an exception", thrown);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "election " + RecipeContext.name(prefix);
   }
 }

@@ -8,9 +8,6 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KvError;
-import dev.balsa.kv.requests.LeaseRenewRequest;
-import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.Response;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -20,11 +17,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A member's lease, from its grant until it is lost. Thread-safe. */
+/** An instance's lease, from its grant until it is lost. Thread-safe. */
 final class GrantedLease {
-  private static final String NOT_FOUND = "the member's lease was revoked or has expired";
+  private static final String NOT_FOUND = "the lease was revoked or has expired";
   private static final int RENEWALS_PER_TTL = 3;
 
   /** How often an unacknowledged renewal is retried per TTL. */
@@ -59,7 +57,7 @@ final class GrantedLease {
     return id;
   }
 
-  /** Returns a name that is unique across all members and attempts, such as {@code LEASE.17}. */
+  /** Returns a name that is unique across all instances and attempts, such as {@code LEASE.17}. */
   String nextName() {
     return Long.toHexString(id) + "." + names.incrementAndGet();
   }
@@ -67,7 +65,7 @@ final class GrantedLease {
   /** Returns whether the lease is guaranteed to exist. Once false, it stays false. */
   boolean isValid() {
     if (lossReason == null && !acknowledged.covers(threads.wallMillis(), threads.nanos())) {
-      lose("the member could not renew its lease in time");
+      lose("this process could not renew its lease in time");
     }
     return lossReason == null;
   }
@@ -92,13 +90,13 @@ final class GrantedLease {
   }
 
   /**
-   * Sends a request that refers to this lease, and waits for the response.
+   * Waits for the response to a request that refers to this lease.
    *
    * @throws RequestFailedException if the request fails, or the lease no longer exists
    */
-  <R extends Response> R write(Request request, Class<R> kind) {
+  Response use(Supplier<Response> response) {
     try {
-      return requests.write(request, kind).await();
+      return response.get();
     } catch (RejectedException rejected) {
       Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
       lose(NOT_FOUND);
@@ -115,7 +113,7 @@ final class GrantedLease {
     keys.remove(key);
   }
 
-  /** Records that the calling thread holds a key. Returns false if the member is closing. */
+  /** Records that the calling thread holds a key. Returns false if the instance is closing. */
   synchronized boolean addHolder(LeasedKey key) {
     if (!isClosing) {
       holders.put(key, Thread.currentThread());
@@ -150,7 +148,7 @@ final class GrantedLease {
     return isClosing;
   }
 
-  /** Stops granting holds, and removes this member's waiters from their queues. */
+  /** Stops granting holds, and removes this instance's waiters from their queues. */
   void beginClose() {
     List<LeasedKey> waiters;
     synchronized (this) {
@@ -203,10 +201,10 @@ final class GrantedLease {
     Renewal sent = Renewal.sentNow(threads, acknowledged.ttlSeconds());
     var unused =
         requests
-            .writeIdempotent(new LeaseRenewRequest(List.of(id)), LeaseRenewResponse.class)
-            .send()
-            .thenAccept(response -> {
-              if (response.ttlSeconds().getFirst() <= 0) {
+            .backend()
+            .renew(id)
+            .thenAccept(ttlSeconds -> {
+              if (ttlSeconds <= 0) {
                 lose(NOT_FOUND);
               } else if (isValid()) {
                 extend(sent);

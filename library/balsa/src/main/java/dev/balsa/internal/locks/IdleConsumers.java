@@ -1,36 +1,125 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.Signal;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of a member that are waiting on empty queues. Only the first thread of each queue
- * requests a new element, so a put costs one request per member rather than per thread.
+ * The threads of an instance that are consuming from one empty queue. They share two watches, and
+ * only the first thread requests a new element, so a put costs the same for any number of threads.
  * Thread-safe.
  */
-public final class IdleConsumers {
-  private final Map<Bytes, ArrayDeque<Signal>> waiting = new HashMap<>();
+final class IdleConsumers {
+  private final SequencedSet<Signal> consumers = new LinkedHashSet<>();
+  private volatile List<Watch> watches = List.of();
+  private volatile long revision;
+  private volatile @Nullable RuntimeException failure;
 
-  synchronized void add(Bytes queue, Signal consumer) {
-    waiting.computeIfAbsent(queue, first -> new ArrayDeque<>()).add(consumer);
+  synchronized IdleConsumers add(Signal consumer) {
+    consumers.add(consumer);
+    return this;
   }
 
-  synchronized boolean isFirst(Bytes queue, Signal consumer) {
-    return Objects.requireNonNull(waiting.get(queue)).getFirst().equals(consumer);
+  synchronized boolean isFirst(Signal consumer) {
+    return consumers.getFirst().equals(consumer);
   }
 
-  /** Removes a consumer and wakes the one that is now first. */
-  synchronized void remove(Bytes queue, Signal consumer) {
-    ArrayDeque<Signal> consumers = Objects.requireNonNull(waiting.get(queue));
+  /** Removes a consumer and wakes its successor. Returns whether any consumer remains. */
+  synchronized boolean remove(Signal consumer) {
+    boolean wasFirst = isFirst(consumer);
     consumers.remove(consumer);
-    if (consumers.isEmpty()) {
-      waiting.remove(queue);
-    } else {
+    if (wasFirst) {
+      wakeFirst();
+    }
+    return !consumers.isEmpty();
+  }
+
+  private synchronized void wakeFirst() {
+    if (!consumers.isEmpty()) {
       consumers.getFirst().raise();
+    }
+  }
+
+  /**
+   * Returns the last revision at which an element may have become available, or 0.
+   *
+   * @throws RuntimeException the failure that ended a watch
+   */
+  long revision() {
+    RuntimeException failed = failure;
+    if (failed != null) {
+      throw Failures.convert(failed);
+    }
+    return revision;
+  }
+
+  /** Starts the watches unless they are running. Only the first consumer may call this. */
+  void watch(Backend backend, Bytes elements, Bytes markers, long afterRevision) {
+    if (watches.isEmpty()) {
+      revision = afterRevision;
+      watches =
+          List.of(
+              backend.watch(
+                  RangeRequest.prefix(elements).keys(),
+                  afterRevision,
+                  new Listener(IdleConsumers::isCreation)),
+              backend.watch(
+                  RangeRequest.prefix(markers).keys(),
+                  afterRevision,
+                  new Listener(change -> change.after() == null)));
+    }
+  }
+
+  private static boolean isCreation(Change change) {
+    KeyValue after = change.after();
+    return after != null && after.version() == 1;
+  }
+
+  /** Ends the watches after the last consumer has left. */
+  void close() {
+    watches.forEach(Watch::close);
+  }
+
+  private synchronized void advance(long changeRevision) {
+    revision = Math.max(revision, changeRevision);
+    wakeFirst();
+  }
+
+  private final class Listener implements WatchListener {
+    private final Predicate<Change> freesElement;
+
+    Listener(Predicate<Change> freesElement) {
+      this.freesElement = freesElement;
+    }
+
+    @Override
+    public boolean onChanges(List<Change> changes) {
+      if (changes.stream().anyMatch(freesElement)) {
+        advance(changes.getLast().revision());
+      }
+      return true;
+    }
+
+    @Override
+    public void onGap(long skippedRevision) {
+      advance(skippedRevision);
+    }
+
+    @Override
+    public void onFailure(RuntimeException cause) {
+      failure = cause;
+      wakeFirst();
     }
   }
 }

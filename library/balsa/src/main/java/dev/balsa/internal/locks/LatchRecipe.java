@@ -1,60 +1,180 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.internal.requests.ChangeCursor;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.kv.Change;
-import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.AddRequest;
-import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.responses.AddResponse;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedLatch;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedLatch}. */
-public final class LatchRecipe implements DistributedLatch {
-  private final RecipeContext context;
+/**
+ * A latch. Its count is the value of its key minus the number of times that the key was rewritten.
+ * Counting down is therefore one write that never conflicts, even on etcd.
+ *
+ * @param initialCount the count if the latch does not exist
+ */
+public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
+    implements DistributedLatch {
+  private record Id(Bytes key) {}
 
-  /** May become negative, so that counting down needs only one request. */
-  private final StoredNumber count;
+  /** Remembers the last opening, so that a reset or deletion right after it does not hide it. */
+  private static final class Openings extends KeyMirror {
+    private long openedRevision;
 
-  public LatchRecipe(RecipeContext context, Bytes key, long count) {
-    this.context = context;
-    this.count = new StoredNumber(context, key, count);
+    Openings(RecipeContext context, Bytes key) {
+      super(context, RangeRequest.of(key));
+    }
+
+    @Override
+    void onChange(Bytes key, @Nullable KeyValue pair) {
+      if (pair != null && countOf(pair) == 0) {
+        openedRevision = pair.modRevision();
+      }
+      if (pair == null || countOf(pair) == 0) {
+        wakeObservers();
+      }
+    }
+
+    synchronized boolean hasOpenedAfter(KeyValue closed) {
+      if (openedRevision > closed.modRevision()) {
+        return true;
+      }
+      throwIfFailed();
+      KeyValue now = get(closed.key());
+      if (revision() >= closed.createRevision()
+          && (now == null || now.createRevision() != closed.createRevision())) {
+        throw RecipeContext.deleted(closed.key());
+      }
+      return false;
+    }
+  }
+
+  public LatchRecipe {
+    requireNotNegative(initialCount);
+  }
+
+  private static void requireNotNegative(long count) {
+    if (count < 0) {
+      throw new IllegalArgumentException("count must not be negative: " + count);
+    }
+  }
+
+  private static long countOf(KeyValue pair) {
+    long value = Math.max(0, KeyMirror.number(pair.value().utf8(), Long.MAX_VALUE));
+    return Math.max(0, value - (pair.version() - 1));
+  }
+
+  private PutRequest put(long value) {
+    return PutRequest.of(key, Bytes.utf8(Long.toString(value)));
+  }
+
+  private TxnResponse write(TxnRequest request) {
+    return context.requests().write(request, TxnResponse.class).await();
+  }
+
+  private RangeResponse read() {
+    return context.read(ReadMode.LINEARIZABLE, RangeRequest.of(key));
   }
 
   @Override
   public long countDown() {
-    count.create();
-    AddRequest lower = new AddRequest(count.key(), -1);
-    return Math.max(0, context.requests().write(lower, AddResponse.class).await().sum());
+    RangeRequest read = RangeRequest.of(key);
+    TxnRequest countDown =
+        new TxnRequest(
+            List.of(Compare.absent(key)),
+            List.of(put(Math.max(0, initialCount - 1)), read),
+            List.of(RecipeContext.touch(key), read));
+    TxnResponse response = context.requests().write(countDown, TxnResponse.class).awaitUninterruptibly();
+    return countOf(RecipeContext.range(response, 1).kvs().getFirst());
   }
 
   @Override
-  public boolean await(Duration atMost) throws InterruptedException {
-    Deadline deadline = context.deadline(atMost);
-    count.create(deadline);
-    StoreView start = Retries.until(deadline, context.requests().state()::await);
-    boolean isOpen = count.in(start) <= 0;
-    KeyRange key = KeyRange.of(count.key(), Bytes.EMPTY);
-    try (var cursor = new ChangeCursor(context.requests().watches(), key, start.revision())) {
-      while (!isOpen && !deadline.hasExpired()) {
-        isOpen =
-            cursor.next(deadline).changes().stream().anyMatch(LatchRecipe::opens)
-                || count.in(context.view()) <= 0;
-      }
-    }
-    return isOpen;
+  public long count() {
+    List<KeyValue> found = read().kvs();
+    return found.isEmpty() ? initialCount : countOf(found.getFirst());
   }
 
-  private static boolean opens(Change change) {
-    KeyValue after = change.after();
-    return after != null && StoredNumber.of(after) <= 0;
+  @Override
+  public void await() throws InterruptedException {
+    await(context.noDeadline());
+  }
+
+  @Override
+  public boolean await(Duration timeout) throws InterruptedException {
+    return await(context.deadline(timeout));
+  }
+
+  private boolean await(Deadline deadline) throws InterruptedException {
+    RangeResponse start = Retries.until(deadline, this::readOrCreate);
+    KeyValue pair = start.kvs().getFirst();
+    if (countOf(pair) == 0 || deadline.hasExpired()) {
+      return countOf(pair) == 0;
+    }
+    Signal changed = new Signal();
+    Openings openings = context.share(new Id(key), Openings.class, () -> new Openings(context, key));
+    try (openings) {
+      openings.addObserver(changed);
+      openings.offer(start.revision(), start);
+      while (!openings.hasOpenedAfter(pair)) {
+        if (deadline.hasExpired()) {
+          return false;
+        }
+        changed.await(deadline);
+      }
+      return true;
+    } finally {
+      openings.removeObserver(changed);
+    }
+  }
+
+  private RangeResponse readOrCreate() {
+    RangeResponse found = read();
+    return found.kvs().isEmpty() ? context.putIfAbsent(key, initialCount) : found;
   }
 
   @Override
   public void reset(long newCount) {
-    count.set(newCount);
+    requireNotNegative(newCount);
+    Deadline deadline = context.requestDeadline();
+    long version = 0;
+    do {
+      long value = newCount + Math.min(version, Long.MAX_VALUE - newCount);
+      Compare isUnchanged =
+          Compare.of(key, Compare.Target.VERSION, Compare.Relation.EQUAL, version);
+      TxnResponse response =
+          write(
+              new TxnRequest(
+                  List.of(isUnchanged), List.of(put(value)), List.of(RangeRequest.of(key))));
+      if (response.succeeded()) {
+        return;
+      }
+      List<KeyValue> found = RecipeContext.range(response, 0).kvs();
+      version = found.isEmpty() ? 0 : found.getFirst().version();
+    } while (!deadline.hasExpired());
+    throw new RejectedException(
+        RejectedException.Reason.CONFLICT,
+        "too many concurrent changes to " + key.utf8() + "; it is safe to retry");
+  }
+
+  @Override
+  public void delete() {
+    context.requests().write(DeleteRangeRequest.of(key), DeleteRangeResponse.class).await();
+  }
+
+  @Override
+  public String toString() {
+    return "latch " + key.utf8();
   }
 }

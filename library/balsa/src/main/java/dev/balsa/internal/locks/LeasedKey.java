@@ -3,22 +3,14 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
-import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.requests.PendingResult;
-import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.TransactionRequests;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.kv.responses.DeleteRangeResponse;
-import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.recipes.Hold;
@@ -27,17 +19,17 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A key attached to the member's lease. It starts as a waiter and becomes a hold when it is
+ * A key attached to the instance's lease. It starts as a waiter and becomes a hold when it is
  * granted. Its create revision is the fencing token. Thread-safe.
  */
 public sealed class LeasedKey implements Hold permits ReceivedElement {
   private static final System.Logger LOGGER = AsyncLogger.of(LeasedKey.class);
   private static final String DELETED = "its key was deleted";
 
-  final Requests requests;
+  final RecipeContext context;
+  private final KeyMirror mirror;
   private final GrantedLease lease;
   private final Bytes key;
   private final long token;
@@ -47,62 +39,26 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   /** Completes with the reason for the loss. Never completes if the key is closed first. */
   private final CompletableFuture<String> loss = new CompletableFuture<>();
 
-  private volatile KeyWatches.@Nullable Watch watch;
+  private volatile boolean isDeleted;
 
   /**
    * Set while the key is being deleted along with other writes, so that this is not seen as a loss.
    */
   private volatile boolean isDeleting;
 
-  LeasedKey(Requests requests, GrantedLease lease, Bytes key, long token, Signal changed) {
-    this.requests = requests;
+  LeasedKey(KeyMirror mirror, GrantedLease lease, Bytes key, long token, Signal changed) {
+    this.context = mirror.context;
+    this.mirror = mirror;
     this.lease = lease;
     this.key = key;
     this.token = token;
     this.changed = changed;
   }
 
-  /**
-   * Creates a key under a prefix. Makes at least one attempt and retries until the deadline; a
-   * failed attempt leaves no key behind.
-   *
-   * @param changed raised when the key changes or is lost
-   * @throws RequestFailedException if the cluster does not respond in time
-   */
-  public static LeasedKey create(
-      RecipeContext context, Bytes prefix, String value, Deadline deadline, Signal changed)
-      throws InterruptedException {
-    return Retries.until(
-        deadline,
-        () -> {
-          GrantedLease lease = context.lease().get();
-          Bytes key = Bytes.utf8(prefix.utf8() + lease.nextName());
-          long revision = put(context.requests(), lease, key, value);
-          LeasedKey created = new LeasedKey(context.requests(), lease, key, revision, changed);
-          created.watch();
-          return created;
-        });
-  }
-
-  private static long put(Requests requests, GrantedLease lease, Bytes key, String value) {
-    PutRequest put = PutRequest.of(key, Bytes.utf8(value)).withLease(lease.id());
-    try {
-      return lease.write(put, PutResponse.class).revision();
-    } catch (UnknownOutcomeException unknown) {
-      // The session guarantees that the put is applied before this deletion or not at all.
-      Retries.inBackground(
-          requests.threads(),
-          lease::isValid,
-          requests.write(DeleteRangeRequest.of(key), DeleteRangeResponse.class)::await);
-      throw unknown;
-    }
-  }
-
   /** Starts treating lease expiry or deletion of the key as a loss. */
   final void watch() {
-    watch = requests.watches().watch(KeyRange.of(key, Bytes.EMPTY), this::check);
     lease.attach(this);
-    check();
+    mirror.attach(this);
     if (!isHeld()) {
       unwatch();
     } else if (lease.isClosing()) {
@@ -111,9 +67,9 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   }
 
   /**
-   * Turns a waiter into a hold of the calling thread. Closing the member does not release it.
+   * Turns a waiter into a hold of the calling thread. Closing the instance does not release it.
    *
-   * @return false if the key is no longer held or the member is closing
+   * @return false if the key is no longer held or the instance is closing
    */
   final boolean grant() {
     if (lease.addHolder(this) && isHeld()) {
@@ -131,22 +87,24 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   private void unwatch() {
     lease.detach(this);
-    KeyWatches.Watch open = watch;
-    if (open != null) {
-      open.close();
-    }
+    mirror.detach(this);
   }
 
-  private void check() {
-    if (!existsIn(requests.watches().view()) && !isDeleting) {
-      lose(DELETED);
-    }
+  /** Makes the waiting thread check its condition again. */
+  final void wake() {
     changed.raise();
   }
 
-  final boolean existsIn(StoreView view) {
-    KeyValue pair = view.get(key);
-    return pair != null && pair.createRevision() == token;
+  /** Reports that the key no longer exists. */
+  final void onDeleted() {
+    isDeleted = true;
+    loseIfDeleted();
+  }
+
+  private void loseIfDeleted() {
+    if (isDeleted && !isDeleting) {
+      lose(DELETED);
+    }
   }
 
   final void lose(String reason) {
@@ -196,7 +154,6 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
    * @throws LockLostException if the key is no longer held
    */
   public final void requireIn(TransactionRequests transaction) {
-    check();
     requireHeld();
     transaction.require(exists());
   }
@@ -208,7 +165,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   @Override
   public final Hold onLost(Runnable action) {
     whenLost(() ->
-        requests
+        context
             .threads()
             .callbacks()
             .execute(() -> {
@@ -240,16 +197,16 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
   public final boolean closeBy(BooleanSupplier request) {
     isDeleting = true;
     try {
-      boolean isDeleted = request.getAsBoolean();
-      if (isDeleted) {
+      boolean succeeded = request.getAsBoolean();
+      if (succeeded) {
         isClosed.set(true);
         unwatch();
         lease.removeHolder(this);
       }
-      return isDeleted;
+      return succeeded;
     } finally {
       isDeleting = false;
-      check();
+      loseIfDeleted();
     }
   }
 
@@ -268,12 +225,12 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     }
     unwatch();
     try {
-      return wasHeld && deletion().await().succeeded();
+      return wasHeld && deletion().awaitUninterruptibly().succeeded();
     } catch (RequestFailedException unanswered) {
-      Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
+      Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
       return true;
     } finally {
-      // Must come last, or a closing member could revoke the lease before the deletion is applied.
+      // Must come last, or a closing instance could revoke the lease before the deletion is applied.
       lease.removeHolder(this);
     }
   }
@@ -288,7 +245,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
               .send()
               .whenComplete((response, failure) -> {
                 if (failure != null) {
-                  Retries.inBackground(requests.threads(), lease::isValid, deletion()::await);
+                  Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
                 }
               });
       lease.removeHolder(this);
@@ -296,10 +253,31 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
     }
   }
 
-  final PendingResult<?, TxnResponse> deletion() {
-    return requests.write(
-        new TxnRequest(List.of(exists()), List.of(DeleteRangeRequest.of(key)), List.of()),
-        TxnResponse.class);
+  /**
+   * Replaces the value, and retries in the background if the cluster does not respond.
+   *
+   * @throws LockLostException if the key is no longer held
+   */
+  final void rewrite(String value) {
+    requireHeld();
+    var put = ifExists(PutRequest.of(key, Bytes.utf8(value)).withLease(lease.id()));
+    try {
+      if (!put.awaitUninterruptibly().succeeded()) {
+        onDeleted();
+      }
+    } catch (RequestFailedException unanswered) {
+      Retries.inBackground(context.threads(), this::isHeld, put::await);
+    }
+    requireHeld();
+  }
+
+  private PendingResult<?, TxnResponse> deletion() {
+    return ifExists(DeleteRangeRequest.of(key));
+  }
+
+  final PendingResult<?, TxnResponse> ifExists(RequestOp write) {
+    return context.write(
+        new TxnRequest(List.of(exists()), List.of(write), List.of()), TxnResponse.class);
   }
 
   @Override

@@ -1,71 +1,142 @@
 package dev.balsa.internal.locks;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.Hold;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedLock}. */
-public final class LockRecipe implements DistributedLock {
-  private final RecipeContext context;
-  private final WaitQueue queue;
-  private final String value;
-  private final WaitQueue.Rule rule;
+/** A lock, or one side of a read-write lock. */
+public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
+    implements DistributedLock {
+  /** The kind of access. */
+  public enum Mode {
+    EXCLUSIVE(""),
+    READ(WaitQueue.READ),
+    WRITE(WaitQueue.WRITE);
 
-  public LockRecipe(WaitQueue queue) {
-    this(queue, queue.context().address(), WaitQueue.EXCLUSIVE);
-  }
+    private final String valuePrefix;
 
-  public LockRecipe(WaitQueue queue, String value, WaitQueue.Rule rule) {
-    this.context = queue.context();
-    this.queue = queue;
-    this.value = value;
-    this.rule = rule;
+    Mode(String valuePrefix) {
+      this.valuePrefix = valuePrefix;
+    }
   }
 
   @Override
   public Hold acquire() throws InterruptedException {
-    return Objects.requireNonNull(queue.acquire(value, rule, context.noDeadline()));
+    return Objects.requireNonNull(acquisition(context.noDeadline()).await());
   }
 
   @Override
-  public @Nullable Hold tryAcquire(Duration atMost) throws InterruptedException {
-    return queue.acquire(value, rule, context.deadline(atMost));
+  public @Nullable Hold tryAcquire(Duration timeout) throws InterruptedException {
+    return acquisition(context.deadline(timeout)).await();
+  }
+
+  private Acquisition acquisition(Deadline deadline) {
+    boolean isImmediate = deadline.lengthNanos() == 0;
+    var kind = mode == Mode.EXCLUSIVE ? WaitQueue.Kind.EXCLUSIVE : WaitQueue.Kind.READ_WRITE;
+    return new Acquisition(
+        WaitQueue.open(context, kind, prefix),
+        mode.valuePrefix + context.address(),
+        isImmediate ? this::ifFree : KeyCreation.Guard.NONE,
+        isImmediate,
+        deadline);
+  }
+
+  /** Returns a transaction that creates the key only if no key would make it wait. */
+  private TxnRequest ifFree(List<RequestOp> create) {
+    Bytes end = KeyRange.prefixEnd(prefix);
+    Compare isEmpty =
+        new Compare(prefix, end, Compare.Relation.EQUAL, Compare.Target.VERSION, 0, Bytes.EMPTY);
+    // A comparison of values fails for an empty range, so it cannot replace the first condition.
+    Compare hasOnlyReaders =
+        new Compare(
+            prefix, end, Compare.Relation.LESS, Compare.Target.VALUE, 0, Bytes.utf8(WaitQueue.WRITE));
+    return new TxnRequest(
+        List.of(isEmpty),
+        create,
+        mode == Mode.READ
+            ? List.of(new TxnRequest(List.of(hasOnlyReaders), create, List.of()))
+            : List.of());
+  }
+
+  @Override
+  public Optional<String> holder() {
+    return WaitQueue.readOldest(context, prefix)
+        .map(pair -> (pair.value().isEmpty() ? pair.key() : pair.value()).utf8())
+        .filter(value -> value.startsWith(mode.valuePrefix))
+        .map(value -> value.substring(mode.valuePrefix.length()));
   }
 
   @Override
   public Hold current() {
-    return context.threadHolds().current(queue.prefix(), value);
+    return context.threadHolds().current(prefix, mode);
+  }
+
+  @Override
+  public int holdCount() {
+    return context.threadHolds().count(prefix, mode);
+  }
+
+  @Override
+  public boolean isHeldByCurrentThread() {
+    return holdCount() > 0 && current().isHeld();
   }
 
   @Override
   public void lock() {
-    enterUninterruptibly(context.noDeadline());
+    Deadline never = context.noDeadline();
+    rejectUpgrade();
+    if (!reenter()) {
+      enter(acquisition(never).awaitUninterruptibly());
+    }
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    enter(context.noDeadline());
+    Deadline never = context.noDeadline();
+    Retries.throwIfInterrupted();
+    rejectUpgrade();
+    if (!reenter()) {
+      enter(acquisition(never).await());
+    }
   }
 
   @Override
   public boolean tryLock() {
-    return enterUninterruptibly(context.deadline(Duration.ZERO));
+    Deadline now = context.deadline(Duration.ZERO);
+    return !isUpgrade() && (reenter() || enter(acquisition(now).awaitUninterruptibly()));
   }
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    return enter(context.deadline(Duration.ofNanos(unit.toNanos(time))));
+    Deadline deadline = context.deadline(Duration.ofNanos(unit.toNanos(time)));
+    Retries.throwIfInterrupted();
+    return !isUpgrade() && (reenter() || enter(acquisition(deadline).await()));
   }
 
   @Override
   public void unlock() {
-    context.threadHolds().leave(queue.prefix(), value);
+    LeasedKey hold = context.threadHolds().leave(prefix, mode);
+    if (holdCount() > 0) {
+      return;
+    }
+    if (!context.threadHolds().isEntered(prefix)) {
+      hold.close();
+    } else if (mode == Mode.WRITE) {
+      // The key keeps its place, so no waiting writer can come between the two modes.
+      hold.rewrite(WaitQueue.READ + context.address());
+    }
   }
 
   @Override
@@ -74,19 +145,31 @@ public final class LockRecipe implements DistributedLock {
         "distributed locks do not support conditions; use a latch or a queue");
   }
 
-  private boolean enter(Deadline deadline) throws InterruptedException {
-    Retries.throwIfInterrupted();
-    if (context.threadHolds().reenter(queue.prefix(), value)) {
-      return true;
+  private boolean isUpgrade() {
+    return mode != Mode.READ && holdCount() == 0 && context.threadHolds().isEntered(prefix);
+  }
+
+  private void rejectUpgrade() {
+    if (isUpgrade()) {
+      throw new IllegalStateException(
+          "this thread holds the read lock of %s and would deadlock; unlock it first"
+              .formatted(RecipeContext.name(prefix)));
     }
-    LeasedKey hold = queue.acquire(value, rule, deadline);
+  }
+
+  private boolean reenter() {
+    return context.threadHolds().reenter(prefix, mode);
+  }
+
+  private boolean enter(@Nullable LeasedKey hold) {
     if (hold != null) {
-      context.threadHolds().enter(queue.prefix(), value, hold);
+      context.threadHolds().enter(prefix, mode, hold);
     }
     return hold != null;
   }
 
-  private boolean enterUninterruptibly(Deadline deadline) {
-    return Uninterruptibly.await(() -> enter(deadline));
+  @Override
+  public String toString() {
+    return mode.valuePrefix + "lock " + RecipeContext.name(prefix);
   }
 }

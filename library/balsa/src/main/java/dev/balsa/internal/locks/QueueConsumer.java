@@ -4,22 +4,21 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.internal.requests.KeyWatches;
-import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +28,17 @@ import org.jspecify.annotations.Nullable;
  * @param takenPrefix the key prefix of the markers for delivered elements
  */
 public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPrefix) {
+  /** Requests one element, and returns null if none is available. */
+  @FunctionalInterface
+  private interface Attempt<R> {
+    @Nullable R run() throws InterruptedException;
+  }
+
   /** Removes and returns the first available element, or null if the deadline passes. */
   public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
+    // An interrupt must not lose an element that has been removed.
     return await(
-        () ->
-            element(
-                context.requests().write(removal(), RangeResponse.class).awaitUninterruptibly()),
+        () -> element(context.write(removal(), RangeResponse.class).awaitUninterruptibly()),
         deadline);
   }
 
@@ -50,6 +54,11 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     }
   }
 
+  /** Returns the key that marks an element as delivered. */
+  public Bytes marker(Bytes element) {
+    return removal().marker(element);
+  }
+
   private TakeRequest removal() {
     return new TakeRequest(prefix, takenPrefix, 0, Bytes.EMPTY);
   }
@@ -58,94 +67,107 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     return response.kvs().isEmpty() ? null : response.kvs().getFirst();
   }
 
-  private <T> @Nullable Delivery<T> mark(Codec<T> codec) {
-    Requests requests = context.requests();
+  private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
     GrantedLease lease = context.lease().get();
     TakeRequest take =
         new TakeRequest(prefix, takenPrefix, lease.id(), Bytes.utf8(lease.nextName()));
+    CompletableFuture<Response> response = context.requests().backend().write(take);
     KeyValue element;
     try {
-      element = element(lease.write(take, RangeResponse.class));
+      element = element((RangeResponse) lease.use(context.requests().result(() -> response)::await));
     } catch (UnknownOutcomeException unknown) {
-      Retries.inBackground(requests.threads(), lease::isValid, () -> unmark(lease, take.holder()));
+      var unused =
+          response.whenComplete(
+              (result, failure) ->
+                  Retries.inBackground(
+                      context.threads(), lease::isValid, () -> unmark(take.holder())));
       throw unknown;
     }
     if (element == null) {
       return null;
     }
-    var delivery =
-        new ReceivedElement<>(requests, lease, take.marker(element.key()), element, codec);
-    delivery.watch();
+    ReceivedElement<T> delivery = ReceivedElement.watch(context, lease, take, element, codec);
+    if (Thread.interrupted()) {
+      delivery.abandon();
+      throw new InterruptedException();
+    }
     return delivery.grant() ? delivery : null;
   }
 
   /** Releases any element that was marked by a request with an unknown outcome. */
-  private void unmark(GrantedLease lease, Bytes holder) {
-    Requests requests = context.requests();
-    // The session guarantees that the earlier request is applied before this empty one or not at
-    // all.
-    requests.write(new TxnRequest(List.of(), List.of(), List.of()), TxnResponse.class).await();
-    for (KeyValue marker : context.view().range(RangeRequest.prefix(takenPrefix)).kvs()) {
+  private void unmark(Bytes holder) {
+    // The earlier request is applied before this write or not at all. A transaction without a write
+    // operation would not do, because etcd serves it as a read.
+    Bytes unusedKey = takenPrefix;
+    context.write(DeleteRangeRequest.of(unusedKey), Response.class).await();
+    for (KeyValue marker :
+        context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(takenPrefix)).kvs()) {
       if (marker.value().equals(holder)) {
-        new LeasedKey(requests, lease, marker.key(), marker.createRevision(), new Signal())
-            .deletion()
-            .await();
+        Compare isUnchanged = Compare.unchanged(marker.key(), marker.modRevision());
+        TxnRequest deletion =
+            new TxnRequest(
+                List.of(isUnchanged), List.of(DeleteRangeRequest.of(marker.key())), List.of());
+        context.write(deletion, TxnResponse.class).await();
       }
     }
   }
 
-  private <R> @Nullable R await(Supplier<@Nullable R> attempt, Deadline deadline)
-      throws InterruptedException {
+  private <R> @Nullable R await(Attempt<R> attempt, Deadline deadline) throws InterruptedException {
     while (true) {
       Retries.throwIfInterrupted();
       try {
+        // Without idle consumers to overtake, concurrent callers need not wait for each other.
+        boolean mayTry = deadline.hasExpired() || !context.idleConsumers().containsKey(prefix);
+        R result = mayTry && count(new ReadMode.AtLeast(0), deadline).count() > 0 ? attempt.run() : null;
+        if (result == null && !deadline.hasExpired()) {
+          result = awaitIdle(attempt, deadline);
+        }
         // Only a linearizable read can confirm that the queue is empty.
-        boolean mayHave =
-            hasFree(context.view()) || hasFree(context.requests().state().awaitUninterruptibly());
-        R result = mayHave ? attempt.get() : null;
-        return result != null || deadline.hasExpired() ? result : awaitIdle(attempt, deadline);
+        return result == null && count(ReadMode.LINEARIZABLE, deadline).count() > 0
+            ? attempt.run()
+            : result;
       } catch (RejectedException failure) {
         Retries.pauseOrThrow(failure, deadline);
       }
     }
   }
 
-  private <R> @Nullable R awaitIdle(Supplier<@Nullable R> attempt, Deadline deadline)
+  private <R> @Nullable R awaitIdle(Attempt<R> attempt, Deadline deadline)
       throws InterruptedException {
     Signal changed = new Signal();
-    IdleConsumers idle = context.idleConsumers();
-    KeyWatches watches = context.requests().watches();
-    List<KeyWatches.Watch> open = new ArrayList<>();
-    idle.add(prefix, changed);
+    IdleConsumers idle =
+        context
+            .idleConsumers()
+            .compute(
+                prefix, (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
     try {
-      while (!idle.isFirst(prefix, changed) && !deadline.hasExpired()) {
-        changed.await(deadline);
-      }
-      open.add(watches.watch(RangeRequest.prefix(prefix).keys(), changed::raise));
-      open.add(watches.watch(RangeRequest.prefix(takenPrefix).keys(), changed::raise));
-      R result = null;
-      while (result == null && !deadline.hasExpired()) {
+      long emptyRevision = -1;
+      while (!deadline.hasExpired()) {
         Retries.throwIfInterrupted();
-        watches.requireOpen();
-        if (hasFree(watches.view())) {
-          result = attempt.get();
-        } else {
+        long revision = idle.revision();
+        if (!idle.isFirst(changed) || revision <= emptyRevision) {
           changed.await(deadline);
+          continue;
         }
+        RangeResponse elements = count(new ReadMode.AtLeast(revision), deadline);
+        R result = elements.count() > 0 ? attempt.run() : null;
+        if (result != null) {
+          return result;
+        }
+        emptyRevision = elements.revision();
+        idle.watch(context.requests().backend(), prefix, takenPrefix, emptyRevision);
       }
-      return result;
+      return null;
     } finally {
-      open.forEach(KeyWatches.Watch::close);
-      idle.remove(prefix, changed);
+      if (context.idleConsumers().compute(prefix, (same, known) -> idle.remove(changed) ? idle : null)
+          == null) {
+        idle.close();
+      }
     }
   }
 
-  private boolean hasFree(StoreView view) {
-    // Comparing counts is fast but not sufficient, because a marker outlives a manually deleted
-    // element.
-    return view.count(prefix, KeyRange.prefixEnd(prefix))
-            > view.count(takenPrefix, KeyRange.prefixEnd(takenPrefix))
-        || view.range(RangeRequest.prefix(prefix)).kvs().stream()
-            .anyMatch(pair -> view.get(removal().marker(pair.key())) == null);
+  /** Counts the elements, which saves a write and a lease if there are none. */
+  private RangeResponse count(ReadMode mode, Deadline deadline) throws InterruptedException {
+    return Retries.until(deadline, () -> context.read(mode, RangeRequest.prefix(prefix).counting()));
   }
 }

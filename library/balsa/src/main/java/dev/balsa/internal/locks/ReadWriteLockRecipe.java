@@ -1,35 +1,15 @@
 package dev.balsa.internal.locks;
 
-import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.core.Bytes;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedReadWriteLock;
 
-/** Implements {@link DistributedReadWriteLock}. */
-public final class ReadWriteLockRecipe implements DistributedReadWriteLock {
-  private static final String READ = "read ";
-  private static final String WRITE = "write ";
-
-  private final WaitQueue queue;
-
-  public ReadWriteLockRecipe(WaitQueue queue) {
-    this.queue = queue;
-  }
-
-  @Override
-  public DistributedLock readLock() {
-    return new LockRecipe(
-        queue,
-        READ + queue.context().address(),
-        (older, view) ->
-            older.stream()
-                .filter(pair -> !pair.value().utf8().startsWith(READ))
-                .limit(1)
-                .map(KeyValue::key)
-                .toList());
-  }
-
-  @Override
-  public DistributedLock writeLock() {
-    return new LockRecipe(queue, WRITE + queue.context().address(), WaitQueue.EXCLUSIVE);
+/** Two locks that share one queue. */
+public record ReadWriteLockRecipe(DistributedLock readLock, DistributedLock writeLock)
+    implements DistributedReadWriteLock {
+  public ReadWriteLockRecipe(RecipeContext context, Bytes prefix) {
+    this(
+        new LockRecipe(context, prefix, LockRecipe.Mode.READ),
+        new LockRecipe(context, prefix, LockRecipe.Mode.WRITE));
   }
 }

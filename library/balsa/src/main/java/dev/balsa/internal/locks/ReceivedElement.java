@@ -3,32 +3,52 @@ package dev.balsa.internal.locks;
 import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.KeyHandle;
-import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.LeaseGrantResponse;
+import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
+import java.time.Duration;
 import java.util.List;
 
-/** A queue element, and the key that marks it as delivered to this member. */
+/** A queue element, and the key that marks it as delivered to this instance. */
 public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   private static final String CHANGED = "a client has changed or deleted its keys";
 
   private final KeyValue element;
   private final Codec<T> codec;
 
-  ReceivedElement(
-      Requests requests, GrantedLease lease, Bytes marker, KeyValue element, Codec<T> codec) {
-    super(requests, lease, marker, element.modRevision(), new Signal());
+  private ReceivedElement(KeyMirror marker, GrantedLease lease, KeyValue element, Codec<T> codec) {
+    super(marker, lease, marker.range().key(), element.modRevision(), new Signal());
     this.element = element;
     this.codec = codec;
+  }
+
+  /** Creates the delivery of an element that a request has just marked, and watches its marker. */
+  static <T> ReceivedElement<T> watch(
+      RecipeContext context, GrantedLease lease, TakeRequest take, KeyValue element, Codec<T> codec) {
+    long revision = element.modRevision();
+    Bytes key = take.marker(element.key());
+    KeyValue marker = new KeyValue(key, take.holder(), revision, revision, 1, lease.id());
+    try (KeyMirror mirror = new KeyMirror(context, RangeRequest.of(key))) {
+      ReceivedElement<T> delivery = new ReceivedElement<>(mirror, lease, element, codec);
+      mirror.offer(revision, new RangeResponse(revision, List.of(marker), false, 1));
+      delivery.watch();
+      return delivery;
+    }
   }
 
   @Override
@@ -44,8 +64,38 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   @Override
   public void done() {
     requireHeld();
-    if (!closeBy(() -> remove(requests))) {
+    if (!closeBy(() -> remove(context.requests()))) {
       throw rejected();
+    }
+  }
+
+  @Override
+  public void redeliverAfter(Duration delay) {
+    if (delay.isNegative() || delay.getSeconds() >= LeaseGrantRequest.TTL_SECONDS_MAX) {
+      throw new IllegalArgumentException(
+          "delay must be between 0 and %d s: %s".formatted(LeaseGrantRequest.TTL_SECONDS_MAX, delay));
+    }
+    requireHeld();
+    if (delay.isZero()) {
+      close();
+      return;
+    }
+    // The marker moves to a lease that nobody renews, and disappears when that lease expires.
+    long timer = context.threads().randomId();
+    long seconds = delay.getSeconds() + (delay.getNano() > 0 ? 1 : 0);
+    var move = ifExists(PutRequest.of(key(), Bytes.utf8("delayed")).withLease(timer));
+    try {
+      context
+          .requests()
+          .write(new LeaseGrantRequest(timer, seconds), LeaseGrantResponse.class)
+          .awaitUninterruptibly();
+      if (!closeBy(() -> move.awaitUninterruptibly().succeeded())) {
+        throw rejected();
+      }
+    } catch (RequestFailedException failure) {
+      // The marker may have moved, so this instance's lease no longer proves that it is held.
+      abandon();
+      throw failure;
     }
   }
 

@@ -1,44 +1,144 @@
 package dev.balsa.internal.locks;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.kv.StoreView;
-import dev.balsa.recipes.LeaderElection;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
- * The state shared by all recipes of a member, which makes two objects with the same name behave as
- * one.
- *
- * @param address the member's address, stored in keys so that operators can identify holders and
- *     waiters
- * @param elections the member's elections, oldest first, each with the action that closes it when
- *     the member closes
+ * The state shared by all recipes of a member or client, which makes two objects with the same name
+ * behave as one. Thread-safe.
  */
-public record RecipeContext(
-    Requests requests,
-    MemberLease lease,
-    String address,
-    ThreadHolds threadHolds,
-    IdleConsumers idleConsumers,
-    Map<LeaderElection, Runnable> elections) {
-  public RecipeContext(Requests requests, MemberLease lease, String address) {
-    this(
-        requests,
-        lease,
-        address,
-        new ThreadHolds(),
-        new IdleConsumers(),
-        Collections.synchronizedMap(new LinkedHashMap<>()));
+public final class RecipeContext {
+  private final Requests requests;
+  private final SharedLease lease;
+  private final String address;
+  private final ThreadHolds threadHolds = new ThreadHolds();
+  private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
+  private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
+  private final Map<Record, KeyMirror> mirrors = new HashMap<>();
+  private final Map<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
+
+  /**
+   * Creates a context that stops when the backend does.
+   *
+   * @param address stored in keys, so that operators can identify holders and waiters
+   */
+  public RecipeContext(Requests requests, SharedLease lease, String address) {
+    this.requests = requests;
+    this.lease = lease;
+    this.address = address;
+    var unused = requests.backend().stopped().thenRun(lease::stop);
   }
 
-  /** Returns the local state, which includes every write acknowledged by this member. */
-  public StoreView view() {
-    return requests.watches().view();
+  /** Returns a key or prefix without its trailing slash, for messages. */
+  static String name(Bytes prefix) {
+    String text = prefix.utf8();
+    return text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
+  }
+
+  /** Returns the exception for the waiters of a deleted recipe. */
+  static RejectedException deleted(Bytes prefix) {
+    return new RejectedException(
+        RejectedException.Reason.FAILED_PRECONDITION, name(prefix) + " was deleted during the wait");
+  }
+
+  /** Returns the response to one of a transaction's reads, with the transaction's revision. */
+  public static RangeResponse range(TxnResponse response, int index) {
+    RangeResponse range = (RangeResponse) response.responses().get(index);
+    return new RangeResponse(response.revision(), range.kvs(), range.more(), range.count());
+  }
+
+  /** Returns a put that changes only the version and revision of an existing key. */
+  static PutRequest touch(Bytes key) {
+    return new PutRequest(key, Bytes.EMPTY, 0, false, true, false);
+  }
+
+  public Requests requests() {
+    return requests;
+  }
+
+  public SharedLease lease() {
+    return lease;
+  }
+
+  ApplicationThreads threads() {
+    return requests.threads();
+  }
+
+  String address() {
+    return address;
+  }
+
+  ThreadHolds threadHolds() {
+    return threadHolds;
+  }
+
+  Map<Bytes, IdleConsumers> idleConsumers() {
+    return idleConsumers;
+  }
+
+  /** Returns the elections that are campaigning or observing, oldest first. */
+  Set<ElectionRecipe> elections() {
+    return elections;
+  }
+
+  /** Creates a write of a recipe's protocol, which is allowed even in a transaction body. */
+  <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind) {
+    return requests.result(() -> requests.backend().write(request)).as(kind::cast);
+  }
+
+  RangeResponse read(ReadMode mode, RangeRequest range) {
+    return range(requests.read(mode, range).await(), 0);
+  }
+
+  /** Stores a number unless the key exists, and returns the key. */
+  RangeResponse putIfAbsent(Bytes key, long number) {
+    PutRequest put = PutRequest.of(key, Bytes.utf8(Long.toString(number)));
+    RangeRequest read = RangeRequest.of(key);
+    TxnRequest create =
+        new TxnRequest(List.of(Compare.absent(key)), List.of(put, read), List.of(read));
+    TxnResponse response = write(create, TxnResponse.class).await();
+    return range(response, response.succeeded() ? 1 : 0);
+  }
+
+  /** Returns the open mirror with an ID, or a new one. The caller must close it. */
+  synchronized <M extends KeyMirror> M share(Record id, Class<M> type, Supplier<M> create) {
+    KeyMirror mirror = mirrors.get(id);
+    if (mirror == null || !mirror.retain()) {
+      mirror = create.get();
+      mirrors.put(id, mirror);
+      mirrorIds.put(mirror, id);
+    }
+    return type.cast(mirror);
+  }
+
+  synchronized void forget(KeyMirror closed) {
+    Record id = mirrorIds.remove(closed);
+    if (id != null) {
+      mirrors.remove(id, closed);
+    }
   }
 
   /**
@@ -57,23 +157,26 @@ public record RecipeContext(
   /** Returns the deadline for a blocking call; see {@link #rejectInTransaction}. */
   public Deadline deadline(Duration time) {
     rejectInTransaction();
-    return Deadline.after(requests.threads(), time);
+    return Deadline.after(threads(), time);
   }
 
   public Deadline noDeadline() {
     rejectInTransaction();
-    return Deadline.never(requests.threads());
+    return Deadline.never(threads());
   }
 
-  /** Terminates all holds, waits and listeners after the node has stopped. Never blocks. */
+  Deadline requestDeadline() {
+    return Deadline.after(threads(), Duration.ofMillis(requests.backend().requestTimeoutMillis()));
+  }
+
+  /** Marks all holds as lost after the node has stopped. Never blocks. */
   public void stop() {
     lease.stop();
-    requests.watches().close();
   }
 
-  /** Closes all elections, then waits for the remaining holds; see {@link MemberLease#close}. */
+  /** Closes all elections, then waits for the remaining holds; see {@link SharedLease#close}. */
   public void close() {
-    List.copyOf(elections.values()).forEach(Runnable::run);
+    List.copyOf(elections).forEach(ElectionRecipe::closeWithInstance);
     lease.close();
     stop();
   }

@@ -4,7 +4,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time at which a lease grant or renewal was sent, on both of the member's clocks.
+ * The time at which a lease grant or renewal was sent, on both of the instance's clocks.
  *
  * @param sentNanos the monotonic time
  * @param sentWallMillis the wall-clock time

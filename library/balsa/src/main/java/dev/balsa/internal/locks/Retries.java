@@ -65,7 +65,7 @@ public final class Retries {
   }
 
   /**
-   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the member
+   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the instance
    * stops.
    */
   static void inBackground(
@@ -83,7 +83,7 @@ public final class Retries {
                   return true;
                 });
           } catch (InterruptedException | RequestFailedException stopped) {
-            // The lease of a stopped member expires, which deletes its keys.
+            // The lease of a stopped instance expires, which deletes its keys.
           }
         });
   }

@@ -1,27 +1,54 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.threads.Deadline;
-import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedSemaphore;
 import dev.balsa.recipes.Hold;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedSemaphore}. */
-public final class SemaphoreRecipe implements DistributedSemaphore {
-  private final RecipeContext context;
-  private final WaitQueue queue;
-  private final StoredNumber total;
+/**
+ * A semaphore.
+ *
+ * @param initialPermits the number of permits if the semaphore does not exist
+ */
+public record SemaphoreRecipe(RecipeContext context, Bytes prefix, int initialPermits)
+    implements DistributedSemaphore {
+  private record Usage(int total, int available) {}
 
-  public SemaphoreRecipe(WaitQueue queue, int permits) {
-    this.context = queue.context();
-    this.queue = queue;
-    this.total = new StoredNumber(context, queue.name(), permits);
+  /** Creates the semaphore in the cluster, or checks that it has the given number of permits. */
+  public static SemaphoreRecipe open(RecipeContext context, Bytes prefix, int permits) {
+    requireNotNegative(permits);
+    context.rejectInTransaction();
+    Bytes key = WaitQueue.permitsKey(prefix);
+    // A stale match is harmless, because acquisitions always use the stored number.
+    List<KeyValue> known = context.read(new ReadMode.AtLeast(0), RangeRequest.of(key)).kvs();
+    if (known.isEmpty() || WaitQueue.permits(known.getFirst()) != permits) {
+      int stored = WaitQueue.permits(context.putIfAbsent(key, permits).kvs().getFirst());
+      if (stored != permits) {
+        throw new IllegalArgumentException(
+            "%s has %d permits, not %d; open it with %d and call resize to change the number"
+                .formatted(RecipeContext.name(prefix), stored, permits, stored));
+      }
+    }
+    return new SemaphoreRecipe(context, prefix, permits);
+  }
+
+  private static void requireNotNegative(int permits) {
+    if (permits < 0) {
+      throw new IllegalArgumentException("permits must not be negative: " + permits);
+    }
   }
 
   @Override
@@ -33,39 +60,78 @@ public final class SemaphoreRecipe implements DistributedSemaphore {
     if (permits < 1) {
       throw new IllegalArgumentException("permits must be at least 1: " + permits);
     }
-    total.create(deadline);
-    return queue.acquire(
-        Integer.toString(permits), (older, view) -> blockers(permits, older, view), deadline);
+    if (deadline.lengthNanos() == 0) {
+      // A key that cannot be admitted would only make concurrent attempts fail, too.
+      Usage usage = Retries.until(deadline, this::usage);
+      WaitQueue.requireEnough(prefix, permits, usage.total);
+      if (usage.available < permits) {
+        return null;
+      }
+    }
+    var guard =
+        KeyCreation.Guard.creating(WaitQueue.permitsKey(prefix), Integer.toString(initialPermits));
+    WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.SEMAPHORE, prefix);
+    return new Acquisition(queue, Integer.toString(permits), guard, false, deadline).await();
   }
 
   @Override
-  public @Nullable Hold tryAcquire(int permits, Duration atMost) throws InterruptedException {
-    return acquire(permits, context.deadline(atMost));
+  public @Nullable Hold tryAcquire(int permits, Duration timeout) throws InterruptedException {
+    return acquire(permits, context.deadline(timeout));
   }
 
-  /**
-   * Returns the key of the total and the newest earlier requests that together leave too few
-   * permits, or an empty list if enough are available.
-   */
-  private List<Bytes> blockers(int permits, List<KeyValue> older, StoreView view) {
-    List<Bytes> blockers = new ArrayList<>(List.of(total.key()));
-    long left = total.in(view) - permits;
-    for (int i = 0; i < older.size() && left >= 0; i++) {
-      left -= StoredNumber.of(older.get(i));
-      blockers.add(older.get(i).key());
+  /** Reads no more keys than there are permits, because each key takes at least one. */
+  private Usage usage() {
+    Bytes key = WaitQueue.permitsKey(prefix);
+    int expected = initialPermits;
+    while (true) {
+      RangeRequest requests = RangeRequest.prefix(prefix).withLimit(expected + 1L);
+      TxnResponse read =
+          context.requests().read(ReadMode.LINEARIZABLE, RangeRequest.of(key), requests).await();
+      List<KeyValue> stored = RecipeContext.range(read, 0).kvs();
+      int total = stored.isEmpty() ? initialPermits : WaitQueue.permits(stored.getFirst());
+      RangeResponse keys = RecipeContext.range(read, 1);
+      if (!keys.more() || total <= expected) {
+        long wanted =
+            keys.kvs().stream()
+                .filter(pair -> !pair.key().equals(key))
+                .mapToLong(WaitQueue::permits)
+                .sum();
+        return new Usage(total, Math.clamp(total - wanted, 0, total));
+      }
+      expected = total;
     }
-    return left >= 0 ? List.of() : blockers;
+  }
+
+  @Override
+  public int permits() {
+    return usage().total;
   }
 
   @Override
   public int available() {
-    StoreView view = context.requests().state().await();
-    long wanted = queue.keys(view).stream().mapToLong(StoredNumber::of).sum();
-    return Math.clamp(total.in(view) - wanted, 0, Integer.MAX_VALUE);
+    return usage().available;
   }
 
   @Override
   public void resize(int permits) {
-    total.set(permits);
+    requireNotNegative(permits);
+    Bytes value = Bytes.utf8(Integer.toString(permits));
+    context
+        .requests()
+        .write(PutRequest.of(WaitQueue.permitsKey(prefix), value), PutResponse.class)
+        .await();
+  }
+
+  @Override
+  public void delete() {
+    context
+        .requests()
+        .write(DeleteRangeRequest.of(WaitQueue.permitsKey(prefix)), DeleteRangeResponse.class)
+        .await();
+  }
+
+  @Override
+  public String toString() {
+    return "semaphore " + RecipeContext.name(prefix);
   }
 }

@@ -1,28 +1,21 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.recipes.Hold;
+import dev.balsa.internal.locks.LockRecipe.Mode;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 
 /**
  * Tracks the locks acquired through the {@link Lock} interface. All methods apply to the calling
- * thread.
+ * thread, which has one key per lock even if it holds both sides of a read-write lock.
  */
-public final class ThreadHolds {
+final class ThreadHolds {
   private record Owner(Bytes prefix, Thread thread) {}
 
-  private static final class Entered {
-    private final LeasedKey hold;
-    private final String mode;
-    private long count = 1;
-
-    Entered(LeasedKey hold, String mode) {
-      this.hold = hold;
-      this.mode = mode;
-    }
-  }
+  /** A key and its positive hold counts. */
+  private record Entered(LeasedKey hold, Map<Mode, Integer> counts) {}
 
   private final Map<Owner, Entered> entered = new ConcurrentHashMap<>();
 
@@ -30,45 +23,49 @@ public final class ThreadHolds {
     return new Owner(prefix, Thread.currentThread());
   }
 
-  /** Records the first acquisition. The mode distinguishes read locks from write locks. */
-  public void enter(Bytes prefix, String mode, LeasedKey hold) {
-    entered.put(owner(prefix), new Entered(hold, mode));
+  /** Records the first acquisition. */
+  void enter(Bytes prefix, Mode mode, LeasedKey hold) {
+    entered.put(owner(prefix), new Entered(hold, new EnumMap<>(Map.of(mode, 1))));
   }
 
-  /** Increments the hold count, or returns false if the thread does not hold the lock. */
-  public boolean reenter(Bytes prefix, String mode) {
+  /** Increments a hold count, or returns false if the thread holds the lock in no mode. */
+  boolean reenter(Bytes prefix, Mode mode) {
     Entered found = entered.get(owner(prefix));
-    if (found == null) {
-      return false;
+    if (found != null) {
+      found.hold.requireHeld();
+      found.counts.merge(mode, 1, Math::addExact);
     }
-    if (!found.mode.equals(mode)) {
-      throw new IllegalStateException(
-          "this thread already holds "
-              + prefix.utf8()
-              + " in the other mode and would deadlock; unlock it first");
-    }
-    found.hold.requireHeld();
-    found.count++;
-    return true;
+    return found != null;
   }
 
-  /** Decrements the hold count, and releases the lock when it reaches zero. */
-  public void leave(Bytes prefix, String mode) {
+  /** Decrements a hold count, and returns the key. */
+  LeasedKey leave(Bytes prefix, Mode mode) {
     Entered found = find(prefix, mode);
-    if (--found.count == 0) {
+    found.counts.computeIfPresent(mode, (same, count) -> count == 1 ? null : count - 1);
+    if (found.counts.isEmpty()) {
       entered.remove(owner(prefix));
-      found.hold.close();
     }
+    return found.hold;
   }
 
-  public Hold current(Bytes prefix, String mode) {
+  boolean isEntered(Bytes prefix) {
+    return entered.containsKey(owner(prefix));
+  }
+
+  int count(Bytes prefix, Mode mode) {
+    Entered found = entered.get(owner(prefix));
+    return found == null ? 0 : found.counts.getOrDefault(mode, 0);
+  }
+
+  LeasedKey current(Bytes prefix, Mode mode) {
     return find(prefix, mode).hold;
   }
 
-  private Entered find(Bytes prefix, String mode) {
+  private Entered find(Bytes prefix, Mode mode) {
     Entered found = entered.get(owner(prefix));
-    if (found == null || !found.mode.equals(mode)) {
-      throw new IllegalMonitorStateException("this thread has not locked " + prefix.utf8());
+    if (found == null || !found.counts.containsKey(mode)) {
+      throw new IllegalMonitorStateException(
+          "this thread has not locked " + RecipeContext.name(prefix));
     }
     return found;
   }

@@ -1,121 +1,168 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.requests.KeyWatches;
-import dev.balsa.internal.threads.Deadline;
-import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
+import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of the keys under a prefix, ordered by create revision. This is etcd's lock recipe,
- * generalized with a rule that selects the older keys for which a waiter must wait.
+ * The keys under a prefix, ordered by create revision. This is etcd's lock recipe, generalized with
+ * weights: a key is admitted when it fits into the capacity together with all older keys.
  */
-public record WaitQueue(RecipeContext context, Bytes prefix) {
+final class WaitQueue extends KeyMirror {
   /*
-   * A waiter reads only the local state. That state contains the waiter's key, and therefore every
-   * older key that still exists. Older keys can only disappear, so a stale state can delay a waiter
-   * but cannot admit it early.
+   * A copy that contains a waiter's key also contains every older key that still exists. Older keys
+   * can only disappear or lose weight, so a stale copy can delay a waiter but cannot admit it early.
    */
 
-  /** Determines whether a waiter may proceed. */
-  @FunctionalInterface
-  public interface Rule {
-    /**
-     * Returns the keys of which one must change before the waiter may proceed, or an empty list if
-     * it may proceed now.
-     *
-     * @param older the keys ahead of the waiter, newest first
-     */
-    List<Bytes> blockers(List<KeyValue> older, StoreView view);
+  /** The value prefix of a read lock's keys. */
+  static final String READ = "read ";
+
+  /** The value prefix of a write lock's keys, which sorts after every reader's value. */
+  static final String WRITE = "write ";
+
+  /** Determines the capacity and the weights. */
+  enum Kind {
+    /** Admits one key. */
+    EXCLUSIVE,
+    /** Admits one writer or any number of readers. */
+    READ_WRITE,
+    /** Stores the capacity in {@link #permitsKey}, and each weight in its key's value. */
+    SEMAPHORE
   }
 
-  /** Mutual exclusion. Each waiter watches its predecessor, so a release wakes only one waiter. */
-  public static final Rule EXCLUSIVE =
-      (older, view) -> older.stream().limit(1).map(KeyValue::key).toList();
+  private record Id(Kind kind, Bytes prefix) {}
 
-  /** Returns the prefix without its trailing slash, which is a key outside the queue. */
-  public Bytes name() {
-    return prefix.slice(0, prefix.length() - 1);
+  private final Kind kind;
+  private final Bytes permitsKey;
+  private final SequencedMap<Bytes, KeyValue> admitted = new LinkedHashMap<>();
+  private final SequencedMap<Bytes, KeyValue> waiting = new LinkedHashMap<>();
+  private long admittedWeight;
+
+  private WaitQueue(RecipeContext context, Kind kind, Bytes prefix) {
+    super(context, RangeRequest.prefix(prefix));
+    this.kind = kind;
+    this.permitsKey = permitsKey(prefix);
   }
 
-  /** Returns all keys, oldest first. */
-  public List<KeyValue> keys(StoreView view) {
-    List<KeyValue> keys = new ArrayList<>(view.range(RangeRequest.prefix(prefix)).kvs());
-    keys.sort(Comparator.comparingLong(KeyValue::createRevision));
-    return keys;
+  /** Returns the instance's queue for a prefix. The caller must close it. */
+  static WaitQueue open(RecipeContext context, Kind kind, Bytes prefix) {
+    return context.share(
+        new Id(kind, prefix), WaitQueue.class, () -> new WaitQueue(context, kind, prefix));
   }
 
-  /**
-   * Joins the queue and waits. A waiter whose key is lost joins again.
-   *
-   * @return the hold, or null if the deadline passes
-   * @throws RequestFailedException if the cluster does not respond in time, or the member stops
-   */
-  public @Nullable LeasedKey acquire(String value, Rule rule, Deadline deadline)
-      throws InterruptedException {
-    Signal changed = new Signal();
-    do {
-      LeasedKey own = LeasedKey.create(context, prefix, value, deadline, changed);
-      if (awaitTurn(own, rule, deadline, changed)) {
-        return own;
+  static Bytes permitsKey(Bytes prefix) {
+    return Bytes.utf8(prefix.utf8() + "permits");
+  }
+
+  /** Returns the number of permits that a semaphore's key stores. */
+  static int permits(KeyValue pair) {
+    return Math.clamp(number(pair.value().utf8(), 0), 0, Integer.MAX_VALUE);
+  }
+
+  /** Reads the oldest key under a prefix from the cluster. */
+  static Optional<KeyValue> readOldest(RecipeContext context, Bytes prefix) {
+    RangeRequest oldest =
+        RangeRequest.prefix(prefix).sorted(SortTarget.CREATE, SortOrder.ASCEND).withLimit(1);
+    return context.read(ReadMode.LINEARIZABLE, oldest).kvs().stream().findFirst();
+  }
+
+  private long weight(KeyValue pair) {
+    return switch (kind) {
+      case EXCLUSIVE -> 1;
+      case READ_WRITE -> pair.value().utf8().startsWith(READ) ? 1 : Integer.MAX_VALUE;
+      case SEMAPHORE -> permits(pair);
+    };
+  }
+
+  private long capacity() {
+    return switch (kind) {
+      case EXCLUSIVE -> 1;
+      case READ_WRITE -> Integer.MAX_VALUE;
+      case SEMAPHORE -> {
+        KeyValue total = get(permitsKey);
+        yield total == null ? 0 : permits(total);
       }
-    } while (!deadline.hasExpired());
-    return null;
+    };
   }
 
-  /**
-   * Waits until a key is granted, and deletes the key on any other outcome.
-   *
-   * @param changed the signal that the key was created with
-   * @return false if the deadline passes or the key is lost
-   */
-  public boolean awaitTurn(LeasedKey own, Rule rule, Deadline deadline, Signal changed)
-      throws InterruptedException {
-    try {
-      while (own.isHeld()) {
-        StoreView view = context.view();
-        List<KeyValue> older =
-            keys(view).stream().takeWhile(pair -> !pair.key().equals(own.key())).toList();
-        List<Bytes> blockers = rule.blockers(older.reversed(), view);
-        if (blockers.isEmpty() && own.existsIn(view)) {
-          return own.grant();
-        }
-        if (deadline.hasExpired()) {
-          own.abandon();
-        } else {
-          awaitChange(blockers, view, deadline, changed);
-        }
-      }
-      return false;
-    } catch (InterruptedException | RuntimeException failure) {
-      own.abandon();
-      throw failure;
+  @Override
+  void onReset() {
+    admitted.clear();
+    waiting.clear();
+    admittedWeight = 0;
+  }
+
+  @Override
+  void onChange(Bytes key, @Nullable KeyValue pair) {
+    if (kind == Kind.SEMAPHORE && key.equals(permitsKey)) {
+      wakeAll();
+      return;
+    }
+    KeyValue holder = admitted.get(key);
+    if (holder != null) {
+      admittedWeight += (pair == null ? 0 : weight(pair)) - weight(holder);
+    }
+    Map<Bytes, KeyValue> part = holder != null ? admitted : waiting;
+    if (pair == null) {
+      part.remove(key);
+    } else {
+      part.put(key, pair);
     }
   }
 
-  private void awaitChange(List<Bytes> keys, StoreView seen, Deadline deadline, Signal changed)
-      throws InterruptedException {
-    KeyWatches watches = context.requests().watches();
-    List<KeyWatches.Watch> open =
-        keys.stream()
-            .map(key -> watches.watch(KeyRange.of(key, Bytes.EMPTY), changed::raise))
-            .toList();
-    try {
-      StoreView view = watches.view();
-      if (keys.stream().allMatch(key -> Objects.equals(seen.get(key), view.get(key)))) {
-        changed.await(deadline);
+  @Override
+  void onRevision() {
+    long capacity = capacity();
+    while (!waiting.isEmpty()) {
+      KeyValue next = waiting.firstEntry().getValue();
+      if (admittedWeight + weight(next) > capacity) {
+        break;
       }
-    } finally {
-      open.forEach(KeyWatches.Watch::close);
+      waiting.remove(next.key());
+      admitted.put(next.key(), next);
+      admittedWeight += weight(next);
+      wake(next.key());
     }
+    wakeObservers();
+  }
+
+  /**
+   * Returns whether a waiter may proceed.
+   *
+   * @throws dev.balsa.exception.RejectedException if its semaphore was deleted
+   * @throws IllegalArgumentException if it waits for more permits than its semaphore has
+   */
+  synchronized boolean admits(LeasedKey own) {
+    KeyValue request = waiting.get(own.key());
+    if (kind == Kind.SEMAPHORE && request != null) {
+      KeyValue total = get(permitsKey);
+      if (total == null || total.createRevision() > own.token()) {
+        throw RecipeContext.deleted(range().key());
+      }
+      requireEnough(range().key(), permits(request), permits(total));
+    }
+    return admitted.containsKey(own.key());
+  }
+
+  static void requireEnough(Bytes prefix, int requested, int total) {
+    if (requested > total) {
+      throw new IllegalArgumentException(
+          "cannot acquire %d permits, because %s has only %d"
+              .formatted(requested, RecipeContext.name(prefix), total));
+    }
+  }
+
+  /** Returns the oldest key in the copy, or null if there is none. */
+  synchronized @Nullable KeyValue oldest() {
+    Map.Entry<Bytes, KeyValue> first = (admitted.isEmpty() ? waiting : admitted).firstEntry();
+    return first == null ? null : first.getValue();
   }
 }

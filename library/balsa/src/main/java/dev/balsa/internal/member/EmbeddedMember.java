@@ -138,7 +138,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     watch();
     leadership.start();
     DutyProposer.start(member, cluster.memberSettings());
-    recipes.lease().revokeEarlier(member.node());
+    EarlierLeases.revoke(member, KeyLayout.leases(member.identity().memberId()), recipes.lease());
     known.announce(cluster.part().machines());
     return this;
   }

@@ -4,19 +4,27 @@ import dev.balsa.codec.Codec;
 import dev.balsa.internal.locks.QueueConsumer;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Transaction;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link DistributedQueue}. */
+/** A queue whose elements are those of a deque. */
 public final class QueueRecipe<T> implements DistributedQueue<T> {
   private final DistributedDeque<T> elements;
   private final Codec<T> codec;
+
+  /** Null within a transaction. */
   private final @Nullable QueueConsumer consumer;
 
   public QueueRecipe(
@@ -28,7 +36,7 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
 
   @Override
   public void put(T element) {
-    elements.add(element);
+    elements.add(Objects.requireNonNull(element, "element"));
   }
 
   @Override
@@ -42,18 +50,41 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
   }
 
   @Override
-  public @Nullable T poll(Duration atMost) throws InterruptedException {
-    return take(consumer().context().deadline(atMost));
+  public @Nullable T poll(Duration timeout) throws InterruptedException {
+    return take(consumer().context().deadline(timeout));
   }
 
   @Override
-  public @Nullable Delivery<T> receive(Duration atMost) throws InterruptedException {
-    return consumer().receive(codec, consumer().context().deadline(atMost));
+  public Delivery<T> receive() throws InterruptedException {
+    return Objects.requireNonNull(consumer().receive(codec, consumer().context().noDeadline()));
+  }
+
+  @Override
+  public @Nullable Delivery<T> receive(Duration timeout) throws InterruptedException {
+    return consumer().receive(codec, consumer().context().deadline(timeout));
   }
 
   @Override
   public long size() {
     return elements.size();
+  }
+
+  @Override
+  public void delete() {
+    List<RequestOp> deletions =
+        List.of(
+            DeleteRangeRequest.prefix(consumer().prefix()),
+            DeleteRangeRequest.prefix(consumer().takenPrefix()));
+    consumer()
+        .context()
+        .requests()
+        .write(new TxnRequest(List.of(), deletions, List.of()), TxnResponse.class)
+        .await();
+  }
+
+  @Override
+  public BlockingQueue<T> asBlockingQueue() {
+    return new BlockingQueueView<>(this, consumer(), codec);
   }
 
   @Override
@@ -64,8 +95,8 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
   private QueueConsumer consumer() {
     if (consumer == null) {
       throw new IllegalStateException(
-          "cannot wait within a transaction: receive the element first, then call "
-              + "done(delivery) in the transaction");
+          "cannot wait within a transaction, where a queue supports only put and size: receive "
+              + "the element first, then call done(delivery) in the transaction");
     }
     return consumer;
   }

@@ -25,14 +25,14 @@ class CoordinationTest {
   @Test
   void resigningLeaderIsNotifiedFirstAndCampaignsAgain(TestCluster cluster) throws Exception {
     List<String> calls = new ArrayList<>();
-    LeaderElection ann = cluster.member(1).election("e", "ann");
+    LeaderElection ann = cluster.member(1).election("e").campaign("ann");
     ann.onFollower(token -> {
       cluster.advance(ofMillis(500));
       calls.add("ann follows");
     });
     ann.onLeader(token -> calls.add("ann leads"));
     long first = ann.waitUntilLeader(ofSeconds(9)).orElseThrow();
-    LeaderElection bob = cluster.member(2).election("e");
+    LeaderElection bob = cluster.member(2).election("e").campaign();
     bob.onFollower(token -> calls.add("bob follows"));
     bob.onLeader(token -> calls.add("bob leads"));
     assertThat(bob.waitUntilLeader(ofSeconds(1))).isEmpty();

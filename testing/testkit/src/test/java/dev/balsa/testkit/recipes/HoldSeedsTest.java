@@ -148,7 +148,7 @@ class HoldSeedsTest {
       run.play(program -> {
         AtomicLong told = new AtomicLong();
         AtomicBoolean isInCallback = new AtomicBoolean();
-        try (LeaderElection election = program.balsa.election("e")) {
+        try (LeaderElection election = program.balsa.election("e").campaign()) {
           standing.put(program, election);
           election.onFollower(
               token -> run.check(told.getAndSet(0) == token, "callbacks alternate"));

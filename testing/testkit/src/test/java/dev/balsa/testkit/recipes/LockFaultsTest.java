@@ -255,7 +255,7 @@ class LockFaultsTest {
           .isInstanceOf(KvException.class);
       assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
       assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
-      LeaderElection election = cluster.member(2).election("e");
+      LeaderElection election = cluster.member(2).election("e").campaign();
       cluster.advance(ofSeconds(30));
       hold.close();
       for (int i = 0; i < 20; i++) {

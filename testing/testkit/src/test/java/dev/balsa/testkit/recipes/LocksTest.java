@@ -95,7 +95,7 @@ class LocksTest {
             () -> member.semaphore("s", 1).acquire(1),
             () -> member.latch("l", 0).await(Duration.ZERO),
             () -> member.barrier("b", 1).await(Duration.ZERO),
-            () -> member.election("e").waitUntilLeader(Duration.ZERO),
+            () -> member.election("e").campaign().waitUntilLeader(Duration.ZERO),
             () -> member.queue("q", Long.class).poll(Duration.ZERO));
     for (ThrowingCallable wait : waits) {
       member.transaction(tx -> assertThatThrownBy(wait).hasMessageContaining("cannot wait"));

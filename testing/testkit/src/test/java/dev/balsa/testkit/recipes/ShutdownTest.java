@@ -121,7 +121,7 @@ class ShutdownTest {
 
   @Test
   void leaderWithoutOnFollowerKeepsKeyUntilLeaseExpires() throws Exception {
-    assertThat(closing.election("e").waitUntilLeader(ofSeconds(1))).isPresent();
+    assertThat(closing.election("e").campaign().waitUntilLeader(ofSeconds(1))).isPresent();
     CompletableFuture<Long> next = successor();
     assertThat(closeInBackground()).succeedsWithin(ofSeconds(1));
     assertExpires(next);
@@ -136,7 +136,7 @@ class ShutdownTest {
   @ParameterizedTest
   @EnumSource
   void nextLeaderWaitsForOnFollower(Exit exit) throws Exception {
-    LeaderElection election = closing.election("e");
+    LeaderElection election = closing.election("e").campaign();
     var stopped = other.async(() -> other.latch("stopped", 1).await(ofSeconds(60)));
     election.onFollower(token -> stopped.join());
     assertThat(election.waitUntilLeader(ofSeconds(1))).isPresent();
@@ -156,7 +156,7 @@ class ShutdownTest {
   }
 
   private CompletableFuture<Long> successor() {
-    LeaderElection candidate = other.election("e");
+    LeaderElection candidate = other.election("e").campaign();
     cluster.advance(ofMillis(100));
     return other.async(() -> candidate.waitUntilLeader(ofSeconds(60)).orElseThrow());
   }

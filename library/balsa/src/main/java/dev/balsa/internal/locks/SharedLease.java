@@ -9,19 +9,15 @@ import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.node.NodeStatus;
-import dev.balsa.node.driver.RaftNode;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -29,25 +25,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease shared by all holds of a member. It is granted when a recipe first needs it, and again
- * after a loss. Thread-safe.
+ * The lease shared by all holds of a member or client. It is granted when a recipe first needs it,
+ * and again after a loss. Thread-safe.
  */
-public final class MemberLease {
-  /*
-   * Each lease has the key /lease/MEMBER/LEASE, so that the member can find it after a restart. The
-   * new process holds the lock on the data directory, which proves that the previous one has
-   * exited. It can therefore revoke the old lease, and waiters do not have to wait for it to
-   * expire.
-   */
-
-  private static final System.Logger LOGGER = AsyncLogger.of(MemberLease.class);
+public final class SharedLease {
+  private static final System.Logger LOGGER = AsyncLogger.of(SharedLease.class);
   private static final long REVOKE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long REPLAY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final String STOPPED = "the member has stopped";
+  private static final String STOPPED = "Balsa has stopped";
 
   private final Requests requests;
   private final ApplicationThreads threads;
-  private final Bytes prefix;
+  private final @Nullable Bytes prefix;
   private final int ttlSeconds;
   private @Nullable CompletableFuture<GrantedLease> granting;
   private volatile @Nullable GrantedLease granted;
@@ -55,8 +43,13 @@ public final class MemberLease {
   private volatile boolean isClosing;
   private volatile boolean isStopped;
 
-  /** Creates the lease without sending a request. Its key is stored under the given prefix. */
-  public MemberLease(Requests requests, Bytes prefix, int ttlSeconds) {
+  /**
+   * Creates the lease without sending a request.
+   *
+   * @param prefix the prefix of a key that records each lease, so that a restarted member can revoke
+   *     it; null for a client, which writes no such key
+   */
+  public SharedLease(Requests requests, @Nullable Bytes prefix, int ttlSeconds) {
     this.requests = requests;
     this.threads = requests.threads();
     this.prefix = prefix;
@@ -70,12 +63,18 @@ public final class MemberLease {
    */
   GrantedLease get() {
     GrantedLease present = granted;
-    if (isClosing && !isStopped) {
-      throw new RejectedException(RejectedException.Reason.CLOSED, "the member is closing");
-    }
+    requireOpen();
     return present != null && present.isValid()
         ? present
         : requests.result(() -> successor(present)).await();
+  }
+
+  /** Throws if the instance is closing or has stopped. */
+  void requireOpen() {
+    if (isClosing || isStopped) {
+      throw new RejectedException(
+          RejectedException.Reason.CLOSED, isStopped ? STOPPED : "Balsa is closing");
+    }
   }
 
   private synchronized CompletableFuture<GrantedLease> successor(@Nullable GrantedLease lost) {
@@ -123,9 +122,11 @@ public final class MemberLease {
       newestId = id;
       Renewal sent = Renewal.sentNow(threads, ttlSeconds);
       requests.write(new LeaseGrantRequest(id, ttlSeconds), LeaseGrantResponse.class).await();
-      Bytes key = key(id);
       try {
-        requests.write(PutRequest.of(key, Bytes.EMPTY).withLease(id), PutResponse.class).await();
+        if (prefix != null) {
+          PutRequest record = PutRequest.of(key(prefix, id), Bytes.EMPTY).withLease(id);
+          requests.write(record, PutResponse.class).await();
+        }
         return new GrantedLease(requests, id, sent);
       } catch (RejectedException rejected) {
         Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
@@ -133,7 +134,7 @@ public final class MemberLease {
     }
   }
 
-  private Bytes key(long id) {
+  private static Bytes key(Bytes prefix, long id) {
     return Bytes.utf8(prefix.utf8() + Long.toHexString(id));
   }
 
@@ -154,36 +155,15 @@ public final class MemberLease {
         });
   }
 
-  /**
-   * Revokes the leases of this member's previous processes in the background. Sends no request if
-   * there are none: a process uses a lease only after applying its key, so the key is in the local
-   * log.
-   */
-  public void revokeEarlier(RaftNode node) {
-    long lastIndex = node.status().core().lastIndex();
-    if (lastIndex == 0) {
-      return;
+  /** Revokes a lease of an earlier process in the background. Ignores this process's own lease. */
+  public void revokeEarlier(long id) {
+    if (id != newestId) {
+      revokeInBackground(id);
     }
-    threads
-        .callbacks()
-        .execute(() -> {
-          try {
-            while (!isStopped && isReplaying(node.status(), lastIndex)) {
-              threads.await(new CompletableFuture<>(), REPLAY_POLL_NANOS);
-            }
-          } catch (InterruptedException leftToExpire) {
-            return;
-          }
-          for (KeyValue pair : requests.watches().view().range(RangeRequest.prefix(prefix)).kvs()) {
-            if (pair.lease() != newestId) {
-              revokeInBackground(pair.lease());
-            }
-          }
-        });
   }
 
-  private static boolean isReplaying(NodeStatus status, long lastIndex) {
-    return status.appliedIndex() < Math.min(lastIndex, status.core().lastIndex());
+  public boolean isStopped() {
+    return isStopped;
   }
 
   /** Marks all holds as lost and stops granting leases. Never blocks. */
@@ -230,8 +210,8 @@ public final class MemberLease {
     }
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "the member is closing while a lock, permit, delivery or leadership is still held; other"
-            + " members can acquire it when lease %x expires, within %d s. Release it before close()"
+        "Balsa is closing while a lock, permit, delivery or leadership is still held; other"
+            + " processes can acquire it when lease %x expires, within %d s. Release it before close()"
                 .formatted(lease.id(), ttlSeconds));
     threads.await(hidden, REVOKE_NANOS_MAX);
     return false;
@@ -242,9 +222,12 @@ public final class MemberLease {
    * outlive the member's lock on the directory.
    */
   private CompletableFuture<Boolean> hideFromNextStart(GrantedLease lease) {
+    if (prefix == null) {
+      return CompletableFuture.completedFuture(true);
+    }
     CompletableFuture<Boolean> hidden = new CompletableFuture<>();
     var deletion =
-        requests.writeIdempotent(DeleteRangeRequest.of(key(lease.id())), DeleteRangeResponse.class);
+        requests.writeIdempotent(DeleteRangeRequest.of(key(prefix, lease.id())), DeleteRangeResponse.class);
     Retries.inBackground(
         threads,
         lease::isValid,

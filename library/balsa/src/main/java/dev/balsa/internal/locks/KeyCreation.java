@@ -1,0 +1,135 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the keys of one waiter under the prefix of a mirror. If the mirror is new, the same
+ * transaction reads the keys that it starts from. Confined to the waiting thread.
+ */
+final class KeyCreation implements AutoCloseable {
+  /** The number of keys that the transaction reads. A longer queue needs a separate read. */
+  private static final int READ_KEYS_MAX = 16;
+
+  /** Builds a transaction around the operations that create a key. */
+  @FunctionalInterface
+  interface Guard extends Function<List<RequestOp>, TxnRequest> {
+    Guard NONE = create -> new TxnRequest(List.of(), create, List.of());
+
+    /** Returns a guard that first creates another key if that key does not exist. */
+    static Guard creating(Bytes key, String value) {
+      return create -> {
+        List<RequestOp> both = new ArrayList<>(create);
+        both.addFirst(PutRequest.of(key, Bytes.utf8(value)));
+        return new TxnRequest(List.of(Compare.absent(key)), both, create);
+      };
+    }
+  }
+
+  private record Attempt(GrantedLease lease, Bytes key, CompletableFuture<Response> response) {}
+
+  private final RecipeContext context;
+  private final KeyMirror mirror;
+  private final Bytes value;
+  private final Guard guard;
+  private @Nullable Attempt pending;
+
+  KeyCreation(KeyMirror mirror, String value, Guard guard) {
+    this.context = mirror.context;
+    this.mirror = mirror;
+    this.value = Bytes.utf8(value);
+    this.guard = guard;
+  }
+
+  /**
+   * Creates a key. Makes at least one attempt and retries until the deadline; a failed attempt
+   * leaves no key behind. After an interrupt, another call continues the same attempt.
+   *
+   * @param changed raised when the key changes, may proceed or is lost
+   * @return the key, or null if the guard prevented it
+   * @throws RequestFailedException if the cluster does not respond in time
+   */
+  @Nullable LeasedKey await(Deadline deadline, Signal changed) throws InterruptedException {
+    Retries.throwIfInterrupted();
+    while (true) {
+      try {
+        if (pending == null) {
+          pending = send();
+        }
+        return finish(pending, changed);
+      } catch (RequestFailedException failure) {
+        Retries.throwIfInterrupted();
+        if (failure instanceof RejectedException) {
+          pending = null;
+        }
+        close();
+        Retries.pauseOrThrow(failure, deadline);
+      }
+    }
+  }
+
+  private Attempt send() {
+    GrantedLease lease = context.lease().get();
+    Bytes key = Bytes.utf8(mirror.range().key().utf8() + lease.nextName());
+    PutRequest put = PutRequest.of(key, value).withLease(lease.id());
+    List<RequestOp> create =
+        mirror.isEmpty() ? List.of(put, mirror.range().withLimit(READ_KEYS_MAX)) : List.of(put);
+    return new Attempt(lease, key, context.requests().backend().write(guard.apply(create)));
+  }
+
+  private @Nullable LeasedKey finish(Attempt attempt, Signal changed) {
+    TxnResponse response =
+        (TxnResponse) attempt.lease.use(context.requests().result(attempt::response)::await);
+    pending = null;
+    ResponseOp last = last(response);
+    if (last instanceof RangeResponse read) {
+      mirror.offer(response.revision(), read);
+    } else if (!(last instanceof PutResponse)) {
+      return null;
+    }
+    LeasedKey created =
+        new LeasedKey(mirror, attempt.lease, attempt.key, response.revision(), changed);
+    created.watch();
+    return created;
+  }
+
+  /** Returns the response to the last operation that ran, or null if there was none. */
+  private static @Nullable ResponseOp last(TxnResponse response) {
+    ResponseOp last = response.responses().isEmpty() ? null : response.responses().getLast();
+    return last instanceof TxnResponse nested ? last(nested) : last;
+  }
+
+  /** Deletes the key of an unfinished attempt in the background. */
+  @Override
+  public void close() {
+    Attempt attempt = pending;
+    pending = null;
+    if (attempt != null) {
+      // Once the future is done, the put is applied before any later write or not at all.
+      var deletion = context.write(DeleteRangeRequest.of(attempt.key), DeleteRangeResponse.class);
+      var unused =
+          attempt.response.whenComplete(
+              (response, failure) ->
+                  Retries.inBackground(context.threads(), attempt.lease::isValid, deletion::await));
+    }
+  }
+}

@@ -1,0 +1,339 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local copy of a recipe's keys, which one read and one watch keep up to date for all waiters and
+ * holders of an instance. Subclasses maintain their state change by change and wake only the
+ * waiters that can proceed, so the work per change does not depend on the number of waiters.
+ *
+ * <p>Thread-safe. The backend may hold its own lock while it calls the listener, so this class never
+ * opens or closes a watch, or reports a loss, while holding its monitor.
+ */
+class KeyMirror implements AutoCloseable {
+  private enum State {
+    EMPTY,
+    LOADING,
+    FOLLOWING,
+    CLOSED
+  }
+
+  final RecipeContext context;
+  private final RangeRequest range;
+  private final Map<Bytes, KeyValue> pairs = new HashMap<>();
+  private final Map<Bytes, LeasedKey> ownKeys = new LinkedHashMap<>();
+  private final Set<Signal> observers = new LinkedHashSet<>();
+  private State state = State.EMPTY;
+  private @Nullable Follower follower;
+  private long revision;
+  private int users = 1;
+  private volatile @Nullable RuntimeException failure;
+
+  /** Creates a mirror with one user, without sending a request. */
+  KeyMirror(RecipeContext context, RangeRequest range) {
+    this.context = context;
+    this.range = range;
+  }
+
+  /** Parses a stored number. A value written by hand must not make a watch listener throw. */
+  static long number(String text, long fallback) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException invalid) {
+      return fallback;
+    }
+  }
+
+  /** Discards the subclass's state before a reload. Called with the monitor held. */
+  void onReset() {}
+
+  /** Applies a put, or a deletion if the pair is null. Called with the monitor held. */
+  void onChange(Bytes key, @Nullable KeyValue pair) {}
+
+  /** Called with the monitor held after the changes of one or more whole revisions. */
+  void onRevision() {}
+
+  final RangeRequest range() {
+    return range;
+  }
+
+  /** Returns the revision of the copy, or 0 if it has not been loaded. */
+  final synchronized long revision() {
+    return revision;
+  }
+
+  final synchronized @Nullable KeyValue get(Bytes key) {
+    return pairs.get(key);
+  }
+
+  /** Returns whether the mirror still needs a call of {@link #offer} or {@link #load}. */
+  final synchronized boolean isEmpty() {
+    return state == State.EMPTY;
+  }
+
+  /** Starts from a read of the range, unless already started. A truncated read is repeated. */
+  final void offer(long readRevision, RangeResponse read) {
+    if (read.more()) {
+      load();
+    } else {
+      follow(State.EMPTY, readRevision, read.kvs());
+    }
+  }
+
+  /** Reads the range in the background, unless already started. */
+  final void load() {
+    synchronized (this) {
+      if (state != State.EMPTY) {
+        return;
+      }
+      state = State.LOADING;
+    }
+    context.threads().callbacks().execute(this::read);
+  }
+
+  private void read() {
+    try {
+      Retries.until(
+          Deadline.never(context.threads()),
+          () -> {
+            if (isLoading()) {
+              TxnResponse read = context.requests().read(ReadMode.LINEARIZABLE, range).await();
+              follow(State.LOADING, read.revision(), RecipeContext.range(read, 0).kvs());
+            }
+            return true;
+          });
+    } catch (InterruptedException interrupted) {
+      fail(new IllegalStateException("interrupted while reading " + range.key().utf8()));
+    } catch (RuntimeException permanent) {
+      fail(permanent);
+    }
+  }
+
+  private synchronized boolean isLoading() {
+    return state == State.LOADING;
+  }
+
+  private void follow(State expected, long readRevision, List<KeyValue> read) {
+    Follower next = new Follower();
+    List<LeasedKey> deleted;
+    synchronized (this) {
+      if (state != expected) {
+        return;
+      }
+      state = State.FOLLOWING;
+      follower = next;
+      revision = readRevision;
+      pairs.clear();
+      onReset();
+      read.stream()
+          .sorted(Comparator.comparingLong(KeyValue::createRevision))
+          .forEachOrdered(pair -> apply(pair.key(), pair));
+      onRevision();
+      wakeAll();
+      deleted = ownKeys.values().stream().filter(this::isDeleted).toList();
+    }
+    next.start(readRevision);
+    deleted.forEach(LeasedKey::onDeleted);
+  }
+
+  private void apply(Bytes key, @Nullable KeyValue pair) {
+    if (pair == null) {
+      pairs.remove(key);
+    } else {
+      pairs.put(key, pair);
+    }
+    onChange(key, pair);
+  }
+
+  private boolean isDeleted(LeasedKey own) {
+    KeyValue pair = pairs.get(own.key());
+    return revision >= own.token() && (pair == null || pair.createRevision() != own.token());
+  }
+
+  /** Starts reporting changes of a key to it. The key is a user until it is detached. */
+  final void attach(LeasedKey own) {
+    boolean isDeleted;
+    synchronized (this) {
+      users++;
+      ownKeys.put(own.key(), own);
+      isDeleted = isDeleted(own);
+    }
+    RuntimeException failed = failure;
+    if (failed != null) {
+      own.lose(String.valueOf(failed.getMessage()));
+    } else if (isDeleted) {
+      own.onDeleted();
+    }
+  }
+
+  /** Reverses {@link #attach}. Idempotent. */
+  final void detach(LeasedKey own) {
+    boolean wasAttached;
+    synchronized (this) {
+      wasAttached = ownKeys.remove(own.key(), own);
+    }
+    if (wasAttached) {
+      close();
+    }
+  }
+
+  final synchronized void addObserver(Signal observer) {
+    observers.add(observer);
+  }
+
+  final synchronized void removeObserver(Signal observer) {
+    observers.remove(observer);
+  }
+
+  /** Wakes the thread that waits for a key, if the key belongs to this instance. */
+  final synchronized void wake(Bytes key) {
+    LeasedKey own = ownKeys.get(key);
+    if (own != null) {
+      own.wake();
+    }
+  }
+
+  final synchronized void wakeObservers() {
+    observers.forEach(Signal::raise);
+  }
+
+  final synchronized void wakeAll() {
+    ownKeys.values().forEach(LeasedKey::wake);
+    wakeObservers();
+  }
+
+  /** Throws the failure that ended the watch, if there is one. */
+  final void throwIfFailed() {
+    RuntimeException failed = failure;
+    if (failed != null) {
+      throw Failures.convert(failed);
+    }
+  }
+
+  private void fail(RuntimeException cause) {
+    List<LeasedKey> ended;
+    synchronized (this) {
+      failure = cause;
+      ended = List.copyOf(ownKeys.values());
+      wakeObservers();
+    }
+    ended.forEach(own -> own.lose(String.valueOf(cause.getMessage())));
+  }
+
+  /** Adds a user, unless the mirror has been closed or has failed. */
+  final synchronized boolean retain() {
+    if (state == State.CLOSED || failure != null) {
+      return false;
+    }
+    users++;
+    return true;
+  }
+
+  /** Removes a user. The last one ends the watch. */
+  @Override
+  public final void close() {
+    Follower last;
+    synchronized (this) {
+      if (--users > 0) {
+        return;
+      }
+      state = State.CLOSED;
+      last = follower;
+      follower = null;
+    }
+    context.forget(this);
+    if (last != null) {
+      last.stop();
+    }
+  }
+
+  /** One watch, from a read until a gap. */
+  private final class Follower implements WatchListener {
+    private volatile @Nullable Watch watch;
+
+    void start(long afterRevision) {
+      watch = context.requests().backend().watch(range.keys(), afterRevision, this);
+      if (!isCurrent()) {
+        stop();
+      }
+    }
+
+    void stop() {
+      Watch open = watch;
+      if (open != null) {
+        open.close();
+      }
+    }
+
+    private boolean isCurrent() {
+      synchronized (KeyMirror.this) {
+        return Objects.equals(follower, this);
+      }
+    }
+
+    @Override
+    public boolean onChanges(List<Change> changes) {
+      List<LeasedKey> deleted = new ArrayList<>();
+      synchronized (KeyMirror.this) {
+        if (!isCurrent()) {
+          return true;
+        }
+        for (Change change : changes) {
+          revision = change.revision();
+          apply(change.key(), change.after());
+          LeasedKey own = ownKeys.get(change.key());
+          if (own != null) {
+            own.wake();
+            if (isDeleted(own)) {
+              deleted.add(own);
+            }
+          }
+        }
+        onRevision();
+      }
+      deleted.forEach(LeasedKey::onDeleted);
+      return true;
+    }
+
+    @Override
+    public void onGap(long skippedRevision) {
+      synchronized (KeyMirror.this) {
+        if (!isCurrent()) {
+          return;
+        }
+        follower = null;
+        state = State.LOADING;
+      }
+      stop();
+      context.threads().callbacks().execute(KeyMirror.this::read);
+    }
+
+    @Override
+    public void onFailure(RuntimeException cause) {
+      if (isCurrent()) {
+        fail(cause);
+      }
+    }
+  }
+}

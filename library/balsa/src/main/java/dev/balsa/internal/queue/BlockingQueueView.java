@@ -1,0 +1,210 @@
+package dev.balsa.internal.queue;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.Retries;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.threads.Uninterruptibly;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.recipes.DistributedQueue;
+import java.time.Duration;
+import java.util.AbstractQueue;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The elements of a queue that are not currently delivered. Thread-safe. */
+final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQueue<T> {
+  private final DistributedQueue<T> queue;
+  private final QueueConsumer consumer;
+  private final Requests requests;
+  private final Codec<T> codec;
+
+  BlockingQueueView(DistributedQueue<T> queue, QueueConsumer consumer, Codec<T> codec) {
+    this.queue = queue;
+    this.consumer = consumer;
+    this.requests = consumer.context().requests();
+    this.codec = codec;
+  }
+
+  @Override
+  public boolean offer(T element) {
+    queue.put(element);
+    return true;
+  }
+
+  @Override
+  public boolean offer(T element, long timeout, TimeUnit unit) throws InterruptedException {
+    put(element);
+    return true;
+  }
+
+  @Override
+  public void put(T element) throws InterruptedException {
+    Objects.requireNonNull(element, "element");
+    Retries.throwIfInterrupted();
+    queue.put(element);
+  }
+
+  @Override
+  public T take() throws InterruptedException {
+    return queue.take();
+  }
+
+  @Override
+  public @Nullable T poll(long timeout, TimeUnit unit) throws InterruptedException {
+    return queue.poll(Duration.ofNanos(unit.toNanos(timeout)));
+  }
+
+  @Override
+  public @Nullable T poll() {
+    AtomicReference<@Nullable T> head = new AtomicReference<>();
+    Uninterruptibly.await(() -> {
+      head.set(queue.poll(Duration.ZERO));
+      return true;
+    });
+    return head.get();
+  }
+
+  @Override
+  public @Nullable T peek() {
+    List<KeyValue> first = available(1);
+    return first.isEmpty() ? null : KeyHandle.decode(codec, first.getFirst());
+  }
+
+  @Override
+  public int size() {
+    TxnResponse counts =
+        read(
+            RangeRequest.prefix(consumer.prefix()).counting(),
+            RangeRequest.prefix(consumer.takenPrefix()).counting());
+    long size = RecipeContext.range(counts, 0).count() - RecipeContext.range(counts, 1).count();
+    return Math.clamp(size, 0, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public int remainingCapacity() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public int drainTo(Collection<? super T> target) {
+    return drainTo(target, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public int drainTo(Collection<? super T> target, int maxElements) {
+    Objects.requireNonNull(target, "target");
+    if (target instanceof BlockingQueueView<?> view && view.consumer.equals(consumer)) {
+      throw new IllegalArgumentException("cannot drain a queue to itself");
+    }
+    // Without this limit, fast producers could keep the call from returning.
+    int limit = Math.min(maxElements, size());
+    int drained = 0;
+    for (T element; drained < limit && (element = poll()) != null; drained++) {
+      target.add(element);
+    }
+    return drained;
+  }
+
+  @Override
+  public boolean remove(@Nullable Object element) {
+    return element != null
+        && available(0).stream()
+            .anyMatch(pair -> element.equals(KeyHandle.decode(codec, pair)) && delete(pair));
+  }
+
+  @Override
+  public void clear() {
+    // Unlike the inherited method, this also removes elements that cannot be decoded.
+    available(0).forEach(this::delete);
+  }
+
+  @Override
+  public Iterator<T> iterator() {
+    Iterator<KeyValue> snapshot = available(0).iterator();
+    return new Iterator<>() {
+      private @Nullable KeyValue last;
+
+      @Override
+      public boolean hasNext() {
+        return snapshot.hasNext();
+      }
+
+      @Override
+      public T next() {
+        last = snapshot.next();
+        return KeyHandle.decode(codec, last);
+      }
+
+      @Override
+      public void remove() {
+        if (last == null) {
+          throw new IllegalStateException("next() has not been called since the last removal");
+        }
+        delete(last);
+        last = null;
+      }
+    };
+  }
+
+  @Override
+  public Spliterator<T> spliterator() {
+    return Spliterators.spliterator(
+        this, Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.CONCURRENT);
+  }
+
+  private TxnResponse read(RangeRequest elements, RangeRequest markers) {
+    return requests.read(ReadMode.LINEARIZABLE, elements, markers).awaitUninterruptibly();
+  }
+
+  /** Reads undelivered elements from the head: all if the limit is 0, or else at least one. */
+  private List<KeyValue> available(long limit) {
+    TxnResponse read =
+        read(
+            RangeRequest.prefix(consumer.prefix()).withLimit(limit),
+            RangeRequest.prefix(consumer.takenPrefix()));
+    RangeResponse elements = RecipeContext.range(read, 0);
+    Set<Bytes> markers =
+        RecipeContext.range(read, 1).kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
+    List<KeyValue> found =
+        elements.kvs().stream()
+            .filter(pair -> !markers.contains(consumer.marker(pair.key())))
+            .toList();
+    return found.isEmpty() && elements.more() ? available(limit + markers.size()) : found;
+  }
+
+  /** Deletes an element unless it has been removed or is being delivered. */
+  private boolean delete(KeyValue element) {
+    Bytes key = element.key();
+    List<Compare> isAvailable =
+        List.of(
+            Compare.of(key, Compare.Target.CREATE, Compare.Relation.EQUAL, element.createRevision()),
+            Compare.absent(consumer.marker(key)));
+    return requests
+        .write(
+            new TxnRequest(isAvailable, List.of(DeleteRangeRequest.of(key)), List.of()),
+            TxnResponse.class)
+        .awaitUninterruptibly()
+        .succeeded();
+  }
+}
