@@ -280,7 +280,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs>
-                  <arg>-Xlint:all,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic,-exports,-serial</arg>
+                  <arg>-Xlint:all,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic,-serial</arg>
                   <arg>-Werror</arg>
                 </compilerArgs>
               </configuration>

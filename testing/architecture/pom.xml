@@ -25,6 +25,31 @@
       <version>${version.archunit}</version>
       <scope>test</scope>
     </dependency>
+    <!-- SnippetsTest compiles the Javadoc examples of the integrations. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${version.micrometer}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${version.opentelemetry}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${version.shedlock}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${version.spring-integration}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests read the output directories of all modules. These dependencies make Maven build them first. -->
     <dependency>
       <groupId>dev.balsa</groupId>

@@ -1,12 +1,35 @@
 /** The replicated key-value state machine. */
+@SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.kv {
   requires static org.jspecify;
   requires transitive dev.balsa.node;
 
-  exports dev.balsa.kv.duties;
-  exports dev.balsa.kv.requests;
-  exports dev.balsa.kv.responses;
-  exports dev.balsa.kv.watch;
-  exports dev.balsa.kv.auth;
-  exports dev.balsa.kv;
+  exports dev.balsa.kv to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.kv.auth to
+      dev.balsa,
+      dev.balsa.simulator;
+  exports dev.balsa.kv.codec to
+      dev.balsa.simulator;
+  exports dev.balsa.kv.duties to
+      dev.balsa,
+      dev.balsa.simulator;
+  exports dev.balsa.kv.requests to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.kv.responses to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.kv.watch to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
 }

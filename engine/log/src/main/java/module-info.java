@@ -1,13 +1,40 @@
 /** The durable log. */
+@SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.log {
   requires static org.jspecify;
   requires transitive dev.balsa.core;
 
-  exports dev.balsa.log.backup;
-  exports dev.balsa.log.directory;
-  exports dev.balsa.log.disk;
-  exports dev.balsa.log.listing;
-  exports dev.balsa.log.segments;
-  exports dev.balsa.log.snapshots;
-  exports dev.balsa.log;
+  exports dev.balsa.log to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.kv,
+      dev.balsa.net,
+      dev.balsa.node,
+      dev.balsa.simulator;
+  exports dev.balsa.log.backup to
+      dev.balsa;
+  exports dev.balsa.log.directory to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.net,
+      dev.balsa.node,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.log.disk to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.net,
+      dev.balsa.node;
+  exports dev.balsa.log.listing to
+      dev.balsa;
+  exports dev.balsa.log.segments to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.node,
+      dev.balsa.simulator;
+  exports dev.balsa.log.snapshots to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.node,
+      dev.balsa.simulator;
 }

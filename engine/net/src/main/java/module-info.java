@@ -1,4 +1,5 @@
 /** The peer transport. */
+@SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.net {
   requires static org.jspecify;
   requires transitive dev.balsa.node;
@@ -11,7 +12,14 @@ module dev.balsa.net {
   requires io.netty.transport.classes.epoll;
   requires io.netty.transport.unix.common;
 
-  exports dev.balsa.net.tcp;
-  exports dev.balsa.net.tls;
-  exports dev.balsa.net;
+  exports dev.balsa.net to
+      dev.balsa,
+      dev.balsa.groups;
+  exports dev.balsa.net.tcp to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.testkit;
+  exports dev.balsa.net.tls to
+      dev.balsa,
+      dev.balsa.client;
 }

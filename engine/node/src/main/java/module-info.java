@@ -1,14 +1,42 @@
 /** A Raft node for applications that supply their own state machine. */
+@SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.node {
   requires static org.jspecify;
   requires transitive dev.balsa.log;
 
-  exports dev.balsa.node.admission;
-  exports dev.balsa.node.divergence;
-  exports dev.balsa.node.driver;
-  exports dev.balsa.node.sessions;
-  exports dev.balsa.node.timing;
-  exports dev.balsa.node.transport;
-  exports dev.balsa.node.turns;
-  exports dev.balsa.node;
+  exports dev.balsa.node to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.kv,
+      dev.balsa.net,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.node.admission to
+      dev.balsa,
+      dev.balsa.net,
+      dev.balsa.simulator;
+  exports dev.balsa.node.divergence to
+      dev.balsa;
+  exports dev.balsa.node.driver to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.node.sessions to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
+  exports dev.balsa.node.timing to
+      dev.balsa,
+      dev.balsa.net;
+  exports dev.balsa.node.transport to
+      dev.balsa,
+      dev.balsa.net,
+      dev.balsa.simulator;
+  exports dev.balsa.node.turns to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.net,
+      dev.balsa.simulator;
 }

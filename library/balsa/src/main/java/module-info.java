@@ -1,9 +1,9 @@
 /** The embedded library: replicated data structures, coordination recipes and state machines. */
 @SuppressWarnings("module") // dev.balsa.client is built later.
 module dev.balsa {
-  requires static org.jspecify;
-  requires transitive dev.balsa.kv;
-  requires transitive dev.balsa.net;
+  requires static transitive org.jspecify;
+  requires dev.balsa.kv;
+  requires dev.balsa.net;
   requires transitive tools.jackson.databind;
 
   exports dev.balsa;
@@ -11,10 +11,16 @@ module dev.balsa {
   exports dev.balsa.exception;
   exports dev.balsa.recipes;
   exports dev.balsa.telemetry;
+  exports dev.balsa.internal.machine to
+      dev.balsa.testkit;
+  exports dev.balsa.internal.member to
+      dev.balsa.testkit;
   exports dev.balsa.internal.remote to
-      dev.balsa.client;
+      dev.balsa.client,
+      dev.balsa.testkit;
   exports dev.balsa.internal.threads to
-      dev.balsa.client;
+      dev.balsa.client,
+      dev.balsa.testkit;
 
   uses dev.balsa.ClientBuilder;
   uses dev.balsa.MemberBuilder;

@@ -1,0 +1,124 @@
+package dev.balsa.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static dev.balsa.architecture.Modules.MAIN;
+import static dev.balsa.architecture.Modules.in;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Keeps the exported API small and self-contained. */
+final class ExportsTest {
+  private static final int TYPES_MAX = 100;
+  private static final Pattern AUTOMATIC = Pattern.compile("<Automatic-Module-Name>(.*?)<");
+
+  @Test
+  void theLibraryExportsFewTypes() {
+    for (String module : Exports.MODULES) {
+      System.out.printf("%3d exported types in %s%n", Exports.of(module).size(), module);
+    }
+    System.out.printf("%3d exported types in total%n", Exports.TYPES.size());
+    assertThat(Exports.TYPES)
+        .extracting(JavaClass::getName)
+        .contains("dev.balsa.Balsa", "dev.balsa.MemberStatus$Role")
+        .hasSizeLessThanOrEqualTo(TYPES_MAX);
+  }
+
+  /** The compiler checks this only for modules with a descriptor. */
+  @Test
+  void noSignatureMentionsAnUnexportedType() {
+    assertThat(Exports.TYPES.stream().flatMap(type -> leaks(type).stream())).isEmpty();
+  }
+
+  @Test
+  void leaksAreFound() {
+    assertThat(leaks(MAIN.get("dev.balsa.internal.member.EmbeddedMember")))
+        .contains(
+            "EmbeddedMember mentions dev.balsa.internal.BalsaInstance",
+            "EmbeddedMember mentions dev.balsa.node.driver.RaftNode");
+  }
+
+  @Test
+  void theApiDoesNotDependOnItsImplementation() {
+    noClasses()
+        .that(in("library/balsa"))
+        .and()
+        .resideOutsideOfPackage("dev.balsa.internal..")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("dev.balsa.internal.."))
+        .check(MAIN);
+    assertThat(Exports.descriptor("library/balsa")).doesNotContain("transitive dev.balsa");
+  }
+
+  /** Automatic modules are compiled on the class path, where a missing export goes unnoticed. */
+  @Test
+  void automaticModulesUseOnlyPackagesThatAreExportedToThem() {
+    Set<String> missing = new TreeSet<>();
+    for (String module : Modules.ALL) {
+      Matcher name = AUTOMATIC.matcher(Modules.read(module + "/pom.xml"));
+      if (name.find()) {
+        missing.addAll(missingExports(module, name.group(1)));
+      } else if (module.startsWith("library/") && !module.equals("library/bom")) {
+        assertThat(Exports.descriptor(module)).as("%s needs a module name", module).isNotEmpty();
+      }
+    }
+    assertThat(missing).isEmpty();
+    assertThat(missingExports("testing/testkit", "another.name")).isNotEmpty();
+  }
+
+  private static Set<String> missingExports(String module, String name) {
+    Set<String> missing = new TreeSet<>();
+    List<JavaClass> used =
+        MAIN.stream()
+            .filter(in(module + "/target"))
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+            .distinct()
+            .toList();
+    for (String owner : Exports.MODULES) {
+      String descriptor = Exports.descriptor(owner);
+      used.stream()
+          .filter(in(owner + "/target"))
+          .map(JavaClass::getPackageName)
+          .filter(each -> !descriptor.isEmpty() && !Exports.exports(descriptor, each, name))
+          .forEach(each -> missing.add("exports " + each + " to " + name));
+    }
+    return missing;
+  }
+
+  private static List<String> leaks(JavaClass type) {
+    List<JavaType> mentioned = new ArrayList<>(type.getInterfaces());
+    type.getSuperclass().ifPresent(mentioned::add);
+    mentioned.addAll(type.getTypeParameters());
+    for (JavaField field : type.getFields()) {
+      if (Exports.isVisible(field.getModifiers())) {
+        mentioned.add(field.getType());
+      }
+    }
+    for (JavaCodeUnit method : type.getCodeUnits()) {
+      if (Exports.isVisible(method.getModifiers())) {
+        mentioned.add(method.getReturnType());
+        mentioned.addAll(method.getParameterTypes());
+        mentioned.addAll(method.getExceptionTypes());
+        mentioned.addAll(method.getTypeParameters());
+      }
+    }
+    return mentioned.stream()
+        .flatMap(each -> each.getAllInvolvedRawTypes().stream())
+        .filter(each -> each.getName().startsWith("dev.balsa.") && !Exports.TYPES.contains(each))
+        .map(each -> type.getSimpleName() + " mentions " + each.getName())
+        .distinct()
+        .toList();
+  }
+}

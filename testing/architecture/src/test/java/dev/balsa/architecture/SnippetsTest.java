@@ -1,0 +1,133 @@
+package dev.balsa.architecture;
+
+import static dev.balsa.architecture.Modules.MAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import dev.balsa.testing.Sources;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles the snippets in the Javadoc of the exported types. */
+final class SnippetsTest {
+  private static final Pattern SNIPPET = Pattern.compile("\\{@snippet\\s*:");
+  private static final List<String> JDK_PACKAGES =
+      List.of(
+          "java.nio.file", "java.time", "java.util", "java.util.concurrent", "java.util.function");
+
+  @TempDir Path directory;
+
+  /** An entry type is one that an application implements, or an interface that it obtains. */
+  @Test
+  void everyEntryTypeHasASnippet() {
+    Set<String> entryTypes =
+        new TreeSet<>(
+            List.of(
+                "dev.balsa.Balsa",
+                "dev.balsa.BalsaMember",
+                "dev.balsa.Machine",
+                "dev.balsa.codec.Codec",
+                "dev.balsa.telemetry.RequestObserver"));
+    Stream.of("dev.balsa.Balsa", "dev.balsa.BalsaMember")
+        .flatMap(name -> MAIN.get(name).getMethods().stream())
+        .map(method -> method.getRawReturnType())
+        .filter(type -> type.isInterface() && Exports.TYPES.contains(type))
+        .forEach(type -> entryTypes.add(type.getName()));
+
+    assertThat(entryTypes).hasSizeGreaterThan(15).isSubsetOf(snippets().keySet());
+  }
+
+  @Test
+  void everySnippetCompiles() throws IOException {
+    assertThat(errors(snippets())).isEmpty();
+  }
+
+  @Test
+  void aWrongSnippetIsReported() throws IOException {
+    List<String> wrong = snippets("/**\n * {@snippet :\n * if (true) { balsa.fly(); }\n * }\n */");
+
+    assertThat(errors(Map.of("Wrong", wrong))).contains("balsa.fly()");
+  }
+
+  /** Returns the snippets of each exported top-level type that has any. */
+  private static Map<String, List<String>> snippets() {
+    Map<String, List<String>> all = new TreeMap<>();
+    for (String module : Exports.MODULES) {
+      for (JavaClass type : Exports.of(module)) {
+        if (type.isTopLevelClass()) {
+          String file = module + "/src/main/java/" + type.getName().replace('.', '/') + ".java";
+          all.put(type.getName(), snippets(Modules.read(file)));
+        }
+      }
+    }
+    all.values().removeIf(List::isEmpty);
+    return all;
+  }
+
+  private static List<String> snippets(String source) {
+    List<String> bodies = new ArrayList<>();
+    for (Matcher tag = SNIPPET.matcher(source); tag.find(); ) {
+      int end = tag.end();
+      for (int depth = 1; depth > 0; end++) {
+        depth += source.charAt(end) == '{' ? 1 : source.charAt(end) == '}' ? -1 : 0;
+      }
+      bodies.add(source.substring(tag.end(), end - 1).replaceAll("(?m)^ *\\*", ""));
+    }
+    return bodies;
+  }
+
+  /** Compiles each snippet as the body of a method, and returns the compiler's errors. */
+  private String errors(Map<String, List<String>> snippets) throws IOException {
+    Set<String> packages = new TreeSet<>(JDK_PACKAGES);
+    Exports.TYPES.forEach(type -> packages.add(type.getPackageName()));
+    List<Path> files = new ArrayList<>();
+    for (var type : snippets.entrySet()) {
+      String name = type.getKey().replace('.', '_');
+      StringBuilder source = new StringBuilder();
+      packages.forEach(each -> source.append("import ").append(each).append(".*;\n"));
+      source.append("class ").append(name).append(" {\n");
+      for (int i = 0; i < type.getValue().size(); i++) {
+        source.append(
+            "void run%d(Balsa balsa, BalsaMember member) throws Exception {%s}%n"
+                .formatted(i, type.getValue().get(i)));
+      }
+      files.add(Files.writeString(directory.resolve(name + ".java"), source.append('}')));
+    }
+    List<String> options =
+        List.of("--release", "21", "-proc:none", "-d", directory.toString(), "-cp", classPath());
+    StringWriter output = new StringWriter();
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    try (StandardJavaFileManager sources = compiler.getStandardFileManager(null, null, null)) {
+      var units = sources.getJavaFileObjectsFromPaths(files);
+      boolean compiled = compiler.getTask(output, sources, null, options, null, units).call();
+      return compiled ? "" : "errors:\n" + output;
+    }
+  }
+
+  private static String classPath() {
+    List<String> entries = new ArrayList<>();
+    for (String module : Exports.MODULES) {
+      entries.add(Sources.root().resolve(module).resolve("target/classes").toString());
+    }
+    entries.add(
+        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
+    return String.join(File.pathSeparator, entries);
+  }
+}
