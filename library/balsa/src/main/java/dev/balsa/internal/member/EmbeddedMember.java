@@ -119,10 +119,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   /**
-   * The structures of a member that runs already, for test kits; programs use {@link
-   * MemberConfig#start}.
+   * Wraps a member that is already running, for the test kit.
    *
-   * @param observed takes an observer, which must see all events of the node
+   * @param observed registers an observer, which must see all events of the node
    */
   public static EmbeddedMember on(
       MemberConfig cluster, RunningMember member, Consumer<NodeObserver> observed) {
@@ -307,7 +306,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     return cluster.name();
   }
 
-  /** The times and bounds of this member. */
   public MemberSettings memberSettings() {
     return cluster.memberSettings();
   }
@@ -317,20 +315,16 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     return MemberHealth.status(member, cluster.memberSettings());
   }
 
-  /** The identity of this member, on disk and for its peers. */
   public Identity identity() {
     return member.identity();
   }
 
-  /**
-   * The node below the structures, for other commands. Its futures end on threads of the member, so
-   * callbacks without an executor must be short and must not wait.
-   */
+  /** Returns the node. Its futures complete on the member's threads, which must not be blocked. */
   public RaftNode raftNode() {
     return member.node();
   }
 
-  /** The state of this member, for reading. */
+  /** Returns the local state, which the caller must not modify. */
   public Store store() {
     return member.store();
   }
@@ -345,7 +339,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     return terminated.copy();
   }
 
-  /** The connections to the other members. */
   public TcpTransport transport() {
     return member.transport();
   }

@@ -1,6 +1,5 @@
 package dev.balsa.internal.member;
 
-import dev.balsa.Balsa;
 import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.codec.Codec;
@@ -31,17 +30,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster, as a program that is to be one of its members sees it. Immutable: each method that
- * changes something answers with another instance.
+ * The immutable configuration of a member. Applications create it through {@link
+ * dev.balsa.MemberBuilder}, which documents the options.
  *
- * @param name the same on all members and all their data directories, and on no other cluster; the
- *     members compare the cluster id that is made from it
- * @param members all of them, this one too, ascending by id; the same on each
- * @param directory where this member keeps its data, or null if that is yet to be said
- * @param memberSettings times and bounds
- * @param observers watch the node
- * @param network how the started member connects to the others
- * @param part the part of the started member in the cluster
+ * @param name the cluster name, from which the cluster ID is derived
+ * @param members all members, including this one, in order of ID
+ * @param directory the data directory, or null if it is not set yet
  */
 public record MemberConfig(
     String name,
@@ -52,66 +46,45 @@ public record MemberConfig(
     Network network,
     Part part) {
   /**
-   * How a member connects to the others.
+   * How a member connects to its peers.
    *
-   * @param listen where it listens for them if not at its own address, as {@code host:port}, or
-   *     null
-   * @param security how members know each other
-   * @param listener watches the connections
+   * @param listen the {@code host:port} to bind, or null for the member's own address
    */
   public record Network(@Nullable String listen, Security security, NetListener listener) {
     /** Listens on the member's own address, which must be a loopback address. */
     static final Network DEFAULT = new Network(null, new Security.LoopbackOnly(), NetListener.NONE);
   }
 
-  /**
-   * The part of a member in the cluster.
-   *
-   * @param joins whether it is new, and waits until the others make it one of them; see {@link
-   *     #joining}
-   * @param rejoins whether it comes back by itself if it has lost its data; see {@link #rejoining}
-   * @param witness whether it keeps no state; see {@link #witness}
-   * @param machines the state machines of its program; see {@link #machine(Supplier)}
-   */
+  /** How a member takes part in the cluster. */
   public record Part(
       boolean joins, boolean rejoins, boolean witness, List<MachineType<?, ?, ?>> machines) {
     /** An initial member that stores the full state. */
     static final Part DEFAULT = new Part(false, false, false, List.of());
   }
 
-  /** Makes an observer of a member that is about to start. */
+  /** Creates an observer for a member that is about to start. */
   public interface Observing {
-    /**
-     * Creates one.
-     *
-     * @param log the log of the member; it may be read and must not be written
-     */
+    /** Creates the observer, which may read the member's log but must not write to it. */
     NodeObserver of(SegmentedLog log);
 
     /**
-     * Stands between the member and its connections, if it wants to. For experiments and lessons:
-     * by delaying or dropping messages it may cost the cluster its leader, but no acknowledged
-     * write, as long as it invents no messages.
-     *
-     * @return the transport itself, or one that passes on to it
+     * Wraps the transport, for tests and lessons. The wrapper may delay or drop messages, but must
+     * not invent any.
      */
     default Transport between(Transport transport) {
       return transport;
     }
   }
 
-  /** The name of a cluster that was given none. */
   public static final String NAME_DEFAULT = "balsa";
 
   private static final int NAME_LENGTH_MAX = 200;
 
   /**
-   * Checks the members.
+   * Validates the configuration.
    *
-   * @throws IllegalArgumentException if the name is empty or longer than 200 characters, members
-   *     are none or more than {@link Configuration#VOTERS_MAX}, two share an id or an address, or
-   *     the quota of the store is above {@link MemberSettings#quotaBytesMax} for the heap of this
-   *     program
+   * @throws IllegalArgumentException if the name, the members or the listen address are invalid, or
+   *     the quota does not fit the heap
    */
   public MemberConfig {
     if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
@@ -155,7 +128,7 @@ public record MemberConfig(
     return of(members);
   }
 
-  /** A cluster of members with chosen ids. */
+  /** Creates a configuration with the default settings. */
   public static MemberConfig of(List<Member> members) {
     return new MemberConfig(
         NAME_DEFAULT,
@@ -167,105 +140,63 @@ public record MemberConfig(
         Part.DEFAULT);
   }
 
-  /** Returns a copy with the given members. */
   public MemberConfig members(List<Member> newMembers) {
     return new MemberConfig(name, newMembers, directory, memberSettings, observers, network, part);
   }
 
-  /** The cluster with another name. */
   public MemberConfig name(String newName) {
     return new MemberConfig(newName, members, directory, memberSettings, observers, network, part);
   }
 
-  /** With a directory for the data of the member that is started; made if it is not there. */
   public MemberConfig directory(Path newDirectory) {
     return new MemberConfig(name, members, newDirectory, memberSettings, observers, network, part);
   }
 
-  /**
-   * Listening for the other members at an address other than the member's own, such as {@code
-   * 0.0.0.0:8000}.
-   */
   public MemberConfig listen(String newListen) {
     return network(new Network(newListen, network.security(), network.listener()));
   }
 
-  /** With other times and bounds. */
   public MemberConfig settings(MemberSettings newSettings) {
     return new MemberConfig(name, members, directory, newSettings, observers, network, part);
   }
 
-  /** Watched by a further observer. */
+  /** Returns a copy with an additional observer. */
   public MemberConfig observer(NodeObserver observer) {
     return observing(log -> observer);
   }
 
-  /**
-   * Watched by a further observer, which is made when the member's log has been opened and before
-   * the member runs.
-   */
+  /** Returns a copy with an additional observer, which is created once the log is open. */
   public MemberConfig observing(Observing observing) {
     List<Observing> all = new ArrayList<>(observers);
     all.add(observing);
     return new MemberConfig(name, members, directory, memberSettings, all, network, part);
   }
 
-  /** With its connections watched. */
   public MemberConfig netListener(NetListener newNetListener) {
     return network(new Network(network.listen(), network.security(), newNetListener));
   }
 
-  /**
-   * With certificates: members show each other theirs, which must name the member and this cluster
-   * as {@link dev.balsa.net.tls.CertificateNames#member} does, and their messages are encrypted.
-   * The files may be replaced while the member runs.
-   */
   public MemberConfig tls(TlsFiles files) {
     return security(new Security.Tls(files));
   }
 
-  /**
-   * Without certificates, even if other machines can reach the member: it trusts every machine that
-   * connects. Without this and without {@link #tls} a member listens on loopback addresses only.
-   */
   public MemberConfig unsafeWithoutTls() {
     return security(new Security.UnsafePlaintext());
   }
 
   /**
-   * The cluster as a new member sees that is yet to be added: it takes part in nothing until a
-   * change of the members names it, see {@link dev.balsa.BalsaMember#addVoter}. The members are the present
-   * ones and this one. To say so again when it is started a second time does no harm.
-   *
-   * <p>If the others remember an earlier data directory with this number, the member stops with
-   * {@link BalsaStartException.Kind#FENCED}. Start it again: it then joins as the replacement of
-   * that directory, as with {@link #rejoining}.
+   * Returns a copy for a member that waits to be added. If its peers remember an earlier directory
+   * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
     return part(new Part(true, part.rejoins(), part.witness(), part.machines()));
   }
 
-  /**
-   * With members that rejoin by themselves after a loss of data: if a data directory is damaged,
-   * was emptied, or is an old copy that the others refuse, it is set aside, into a folder {@code
-   * lost-1} inside it, and the member begins again as a learner, in the place of the lost
-   * directory, which loses its vote. It votes again when it has caught up. This needs a leader, and
-   * thus a majority of the others. The only member of a cluster stays stopped. See
-   * docs/server/repair.md.
-   *
-   * <p>A running member that the others refuse stops, see {@link Balsa#terminated}, and rejoins
-   * when it is started again.
-   */
+  /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
     return part(new Part(part.joins(), true, part.witness(), part.machines()));
   }
 
-  /**
-   * With this member as a {@link dev.balsa.node.Witness}: it votes, and keeps the log and a
-   * snapshot that another member took, but no state, so values, maps and lists cannot be asked
-   * here. Two members with a state and a witness survive the loss of any one. It leads only as long
-   * as no other can. Started without this again, it has a state again.
-   */
   public MemberConfig witness() {
     return part(new Part(part.joins(), part.rejoins(), true, part.machines()));
   }
@@ -315,20 +246,17 @@ public record MemberConfig(
   }
 
   /**
-   * Starts one of the members in this process. It takes part from now on, whether others are there
-   * yet or not.
+   * Starts the member with the given ID, without waiting for its peers.
    *
-   * @param member its id; the position in the list that was given to {@link #at}, from 1
-   * @throws IllegalArgumentException if the cluster has no such member or no directory was named;
-   *     nothing was touched
-   * @throws BalsaStartException if it cannot start
+   * @throws IllegalArgumentException if there is no such member, or no directory is set
+   * @throws BalsaStartException if the member cannot start
    */
   public EmbeddedMember start(long member) {
     return EmbeddedMember.start(this, member);
   }
 
   /**
-   * A member by its id.
+   * Returns the member with the given ID.
    *
    * @throws IllegalArgumentException if there is none
    */
@@ -346,19 +274,19 @@ public record MemberConfig(
   }
 
   /**
-   * The id of the cluster, between members and on disk: the first 8 bytes of the SHA-256 of its
-   * name, without the sign. A name from {@link #nameOf} stands for its id.
+   * Returns the cluster ID: the first 8 bytes of the name's SHA-256, without the sign bit. A name
+   * from {@link #nameOf} yields its original ID.
    */
   public long clusterId() {
     return id(name);
   }
 
-  /** The name for a cluster of which only the id is known: {@code 0x} and 16 hexadecimal digits. */
+  /** Returns a name for a cluster of which only the ID is known. */
   public static String nameOf(long clusterId) {
     return "0x" + HexFormat.of().toHexDigits(clusterId);
   }
 
-  /** The {@link #clusterId} of a cluster with a name. */
+  /** Returns the {@link #clusterId} for a name. */
   public static long id(String name) {
     if (name.matches("0x[0-9a-f]{16}")) {
       return HexFormat.fromHexDigitsToLong(name.substring(2));
@@ -372,10 +300,7 @@ public record MemberConfig(
     }
   }
 
-  /**
-   * The record of a member's very first start: that the cluster begins with these members, or that
-   * it joins one.
-   */
+  /** Returns what the first start records: the initial voters, or that the member joins. */
   public Bootstrap bootstrap() {
     return part.joins()
         ? Bootstrap.JOINING

@@ -12,21 +12,10 @@ import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
 
 /**
- * Every time and bound of a member, by the part it belongs to. The standard ones fit machines in
- * one building.
+ * The timeouts and limits of a member, grouped by component. The defaults suit a local network.
  *
- * @param consensus election and heartbeat times, sizes of batches and windows
- * @param node bounds of the clients' waiting requests, and the request timeout
- * @param log sizes of segments and records; its owner and group are filled in by the member
- * @param net frames, queues and reconnects between members
- * @param snapshots when snapshots are taken, how much log is kept beside them, how they travel
- * @param store bounds of one request, and the quota
- * @param compaction which old revisions this member keeps while it leads
- * @param scrub how fast and how often the disk is read again
- * @param sessions how long a program that uses structures may be silent, and how many results are
- *     kept so that its writes are applied once
- * @param leaseSeconds how long the locks and other holds of this member outlive its last renewal; 2
- *     to 600, and 10 in the standard
+ * @param log the log settings; the member fills in the owner and the group
+ * @param leaseSeconds the TTL of this member's lease, 2 to 600
  */
 public record MemberSettings(
     Settings consensus,
@@ -67,14 +56,14 @@ public record MemberSettings(
   private static final int LEASE_SECONDS_DEFAULT = 10;
   private static final int LEASE_SECONDS_MAX = 600;
 
-  /** The standard of every part, as far as the heap of this program has room for it. */
+  /** The default settings for this JVM's heap. */
   public static final MemberSettings DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
   /**
-   * Checks that the parts fit together.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException if a command that one part takes is too large for the next, or
-   *     the lease is out of its range
+   * @throws IllegalArgumentException if one component accepts commands that are too large for the
+   *     next, or the lease TTL is out of range
    */
   public MemberSettings {
     if (leaseSeconds < LEASE_SECONDS_MIN || leaseSeconds > LEASE_SECONDS_MAX) {
@@ -164,8 +153,8 @@ public record MemberSettings(
   }
 
   /**
-   * The largest quota for a heap, in bytes: a third of a small one. The queues stop growing, so a
-   * large one needs room for the state twice and 1 GiB.
+   * Returns the largest quota for a heap. The queues stop growing with the heap, so a large heap
+   * must hold only two copies of the state and 1 GiB.
    */
   public static long quotaBytesMax(long heapBytes) {
     return Math.max(heapBytes / STORE_HEAP_DIVISOR_MIN, (heapBytes - (1L << 30)) / 2);
@@ -186,65 +175,55 @@ public record MemberSettings(
     }
   }
 
-  /** The same settings with other times and bounds of the consensus core. */
   public MemberSettings with(Settings newConsensus) {
     return new MemberSettings(
         newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of the node. */
   public MemberSettings with(NodeLimits newNode) {
     return new MemberSettings(
         consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of the log. */
   public MemberSettings with(LogSettings newLog) {
     return new MemberSettings(
         consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of the transport. */
   public MemberSettings with(NetLimits newNet) {
     return new MemberSettings(
         consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of snapshots. */
   public MemberSettings with(SnapshotLimits newSnapshots) {
     return new MemberSettings(
         consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of the store. */
   public MemberSettings with(StoreLimits newStore) {
     return new MemberSettings(
         consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of compaction. */
   public MemberSettings with(AutoCompaction newCompaction) {
     return new MemberSettings(
         consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of reading again. */
   public MemberSettings with(ScrubLimits newScrub) {
     return new MemberSettings(
         consensus, node, log, net, snapshots, store, compaction, newScrub, sessions, leaseSeconds);
   }
 
-  /** The same settings with others of sessions. */
   public MemberSettings with(SessionLimits newSessions) {
     return new MemberSettings(
         consensus, node, log, net, snapshots, store, compaction, scrub, newSessions, leaseSeconds);
   }
 
   /**
-   * The same settings with another length of the longest command. Each bound that a command passes
-   * on its way grows as far as it must.
+   * Returns a copy with the given maximum command size, and raises every limit that depends on it.
    *
-   * @param bytes 64 to 32 MiB; the same on all members
+   * @param bytes 64 bytes to 32 MiB; the same on all members
    */
   public MemberSettings withCommandBytes(int bytes) {
     Check.range("commandBytesMax", bytes, StoreLimits.COMMAND_BYTES_MIN, 32 << 20);
@@ -298,7 +277,6 @@ public record MemberSettings(
         leaseSeconds);
   }
 
-  /** The same settings with another length of the lease. */
   public MemberSettings withLeaseSeconds(int seconds) {
     return new MemberSettings(
         consensus, node, log, net, snapshots, store, compaction, scrub, sessions, seconds);
