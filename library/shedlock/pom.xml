@@ -11,7 +11,7 @@
 
   <artifactId>balsa-shedlock</artifactId>
   <name>Balsa for ShedLock</name>
-  <description>A ShedLock LockProvider backed by an embedded member.</description>
+  <description>A ShedLock LockProvider backed by a Balsa member or client.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
-/** A ShedLock lock provider backed by an embedded member. */
+/** Provides a ShedLock lock provider on a member or a client. */
 @NullMarked
 package dev.balsa.shedlock;
 

@@ -1,132 +1,303 @@
 package dev.balsa.shedlock;
 
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.testing.Effort;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the contract of {@code LockProvider} in simulated time. */
 @BalsaTest(members = 3)
 class BalsaLockProviderTest {
-  /** ShedLock measures the minimum hold time with this clock, which the test kit does not drive. */
-  @BeforeAll
-  static void stopTheClock() {
-    ClockProvider.setClock(Clock.fixed(Instant.parse("2026-01-01T00:00:00Z"), ZoneOffset.UTC));
+  /** The time that a few simulated requests take. */
+  private static final Duration LATENCY = ofMillis(30);
+
+  private static final Duration MINUTE = ofMinutes(1);
+
+  private TestCluster cluster;
+  private BalsaLockProvider first;
+  private BalsaLockProvider second;
+
+  @BeforeEach
+  void start(TestCluster cluster) {
+    this.cluster = cluster;
+    InstantSource simulated = () -> Instant.EPOCH.plus(cluster.elapsed());
+    ClockProvider.setClock(simulated.withZone(ZoneOffset.UTC));
+    first = new BalsaLockProvider(cluster.member(1));
+    second = new BalsaLockProvider(cluster.member(2));
+    assertThat(isFree()).isTrue();
   }
 
-  @AfterAll
-  static void restoreTheClock() {
+  @AfterEach
+  void restoreTheClock() {
     ClockProvider.setClock(Clock.systemUTC());
   }
 
   @Test
-  void aTaskIsSkippedWhileAnotherMemberRunsIt(TestCluster cluster) {
-    List<String> ran = new ArrayList<>();
+  void aLockExcludesEveryoneUntilItIsUnlocked() {
+    SimpleLock lock = lock(first, MINUTE, ZERO).orElseThrow();
 
-    execute(
-        cluster,
-        1,
-        () -> {
-          ran.add("first");
-          // On another thread, because ShedLock lets a thread enter its own lock again.
-          cluster
-              .member(2)
-              .async(() -> {
-                execute(cluster, 2, () -> ran.add("meanwhile"));
-                return true;
-              })
-              .join();
-        });
-    execute(cluster, 2, () -> ran.add("afterward"));
+    assertThat(lock(first, MINUTE, ZERO)).isEmpty();
+    assertThat(isFree()).isFalse();
+    assertThat(second.lock(new LockConfiguration(ClockProvider.now(), "réport", MINUTE, ZERO)))
+        .isPresent();
 
-    assertThat(ran).containsExactly("first", "afterward");
+    lock.unlock();
+    assertThat(isFree()).isTrue();
+    assertThatIllegalStateException().isThrownBy(lock::unlock);
   }
 
   @Test
-  void ofMembersThatAskAtOnceOneGetsTheLock(TestCluster cluster) {
+  void theExecutorSkipsATaskThatIsRunningElsewhere() {
+    List<String> ran = new ArrayList<>();
+    var executor = new DefaultLockingTaskExecutor(first);
+    Runnable task = () -> ran.add("task");
+
+    SimpleLock elsewhere = lock(second, MINUTE, ZERO).orElseThrow();
+    executor.executeWithLock(task, report(MINUTE, ZERO));
+    ran.add("unlock");
+    elsewhere.unlock();
+    executor.executeWithLock(task, report(MINUTE, ZERO));
+
+    assertThat(ran).containsExactly("unlock", "task");
+  }
+
+  @Test
+  void oneOfSeveralSimultaneousCallersGetsTheLock() {
     var responses =
         Stream.of(1, 2, 3)
-            .map(member -> cluster.member(member).async(() -> lock(cluster, member, 60, 0)))
+            .map(cluster::member)
+            .map(member -> member.async(() -> lock(new BalsaLockProvider(member), MINUTE, ZERO)))
             .toList();
 
     assertThat(responses.stream().flatMap(response -> response.join().stream())).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {50, 1000, 2500})
+  void aLockExpiresAfterLockAtMostFor(long millis) {
+    assertThat(lock(first, ofMillis(millis), ZERO)).isPresent();
+
+    assertExpiresAfter(ofMillis(millis));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {100, 1000})
+  void anUnlockedLockExpiresAfterLockAtLeastFor(long millis) {
+    Duration end = cluster.elapsed().plusMillis(millis);
+    lock(first, MINUTE, ofMillis(millis)).orElseThrow().unlock();
+
+    assertExpiresAfter(end.minus(cluster.elapsed()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aClientHoldsExtendsAndUnlocks(boolean isEtcd) {
+    var client = new BalsaLockProvider(isEtcd ? cluster.etcdClient() : cluster.client());
+    SimpleLock lock = lock(client, MINUTE, ZERO).orElseThrow();
+    assertThat(isFree()).isFalse();
+    lock.unlock();
+
+    lock(client, MINUTE, ZERO).orElseThrow().extend(ofMillis(100), ZERO).orElseThrow();
+
+    assertExpiresAfter(ofMillis(100));
+  }
+
   @Test
-  void theLockOfADeadMemberLastsForItsLongestTime(TestCluster cluster) {
-    assertThat(lock(cluster, 1, 60, 0)).isPresent();
+  void lockAtLeastForCountsFromTheAcquisition() {
+    SimpleLock lock = lock(first, MINUTE, ofSeconds(1)).orElseThrow();
+    cluster.advance(ofSeconds(1));
+    lock.unlock();
+
+    assertThat(isFree()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {100, 3000})
+  void anExtensionReplacesTheRemainingTime(long millis) {
+    SimpleLock lock = lock(first, ofSeconds(1), ZERO).orElseThrow();
+    assertThat(lock.extend(ofMillis(millis), ZERO)).isPresent();
+
+    assertExpiresAfter(ofMillis(millis));
+    assertThatIllegalStateException().isThrownBy(lock::unlock);
+  }
+
+  @Test
+  void anExtensionReplacesLockAtLeastFor() {
+    SimpleLock lock = lock(first, MINUTE, ZERO).orElseThrow();
+    Duration end = cluster.elapsed().plusSeconds(1);
+    lock.extend(MINUTE, ofSeconds(1)).orElseThrow().unlock();
+
+    assertExpiresAfter(end.minus(cluster.elapsed()));
+  }
+
+  @Test
+  void anExpiredLockCannotBeExtendedEvenIfItIsFree() {
+    SimpleLock lock = lock(first, ofMillis(50), ZERO).orElseThrow();
+    cluster.advance(ofMillis(100));
+
+    assertThat(lock.extend(MINUTE, ZERO)).isEmpty();
+    assertThat(isFree()).isTrue();
+  }
+
+  @Test
+  void aLateHolderDoesNotAffectTheNextLock() {
+    SimpleLock unlocking = lock(first, ofMillis(50), ZERO).orElseThrow();
+    cluster.advance(ofMillis(100));
+    SimpleLock extending = lock(first, ofMillis(50), ZERO).orElseThrow();
+    cluster.advance(ofMillis(100));
+    assertThat(lock(first, ofSeconds(5), ZERO)).isPresent();
+    Duration end = cluster.elapsed().plusSeconds(5);
+
+    unlocking.unlock();
+    assertThat(extending.extend(ofMillis(50), ZERO)).isEmpty();
+
+    assertExpiresAfter(end.minus(cluster.elapsed()));
+  }
+
+  @Test
+  void aHolderThatWasPausedDoesNotRemoveTheNextLock() {
+    assertThat(lock(first, ofSeconds(1), ZERO)).isPresent();
+    cluster.pause(1);
+    cluster.advance(ofSeconds(8));
+    assertThat(lock(second, MINUTE, ZERO)).isPresent();
+
+    cluster.resume(1);
+    cluster.advance(ofSeconds(3));
+
+    assertThat(isFree()).isFalse();
+  }
+
+  @Test
+  void bothDurationsOutlastTheHolder() {
+    lock(first, MINUTE, ofSeconds(10)).orElseThrow().unlock();
+    var other = new LockConfiguration(ClockProvider.now(), "other", ofSeconds(10), ZERO);
+    assertThat(first.lock(other)).isPresent();
     cluster.kill(1);
 
-    assertFreeBetween(cluster, 59, 66);
+    cluster.advance(ofMillis(9800));
+    assertThat(isFree()).isFalse();
+    assertThat(second.lock(other)).isEmpty();
+    cluster.advance(ofSeconds(5));
+    assertThat(isFree()).isTrue();
+    assertThat(second.lock(other)).isPresent();
   }
 
   @Test
-  void theShortestTimeHoldsAlsoIfTheMemberDies(TestCluster cluster) {
-    lock(cluster, 1, 600, 60).orElseThrow().unlock();
-    cluster.kill(1);
+  void anInterruptedTaskUnlocks() {
+    SimpleLock lock = lock(first, MINUTE, ZERO).orElseThrow();
 
-    assertFreeBetween(cluster, 30, 66);
+    Thread.currentThread().interrupt();
+    lock.unlock();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(isFree()).isTrue();
   }
 
   @Test
-  void anExtendedLockLastsLonger(TestCluster cluster) {
-    assertThat(lock(cluster, 1, 5, 0).orElseThrow().extend(Duration.ofSeconds(30), Duration.ZERO))
-        .isPresent();
+  void lockingFailsWithoutAMajority() throws InterruptedException {
+    cluster.isolate(1);
 
-    assertFreeBetween(cluster, 29, 33);
+    assertThatThrownBy(() -> lock(first, MINUTE, ZERO)).isInstanceOf(RequestFailedException.class);
+    assertThat(first.awaitUnlocked(ZERO)).isTrue();
   }
 
   @Test
-  void aLateHolderNeitherExtendsNorEndsTheNextLock(TestCluster cluster) {
-    SimpleLock first = lock(cluster, 1, 1, 0).orElseThrow();
-    cluster.advance(Duration.ofSeconds(4));
-    SimpleLock second = lock(cluster, 1, 1, 0).orElseThrow();
-    cluster.advance(Duration.ofSeconds(4));
-    assertThat(lock(cluster, 1, 60, 0)).isPresent();
+  void awaitUnlockedWaitsForTasksButNotForLockAtLeastFor() throws InterruptedException {
+    SimpleLock lock = lock(first, ofSeconds(1), ZERO).orElseThrow();
+    SimpleLock extended = lock.extend(MINUTE, MINUTE).orElseThrow();
+    assertThat(first.awaitUnlocked(ofSeconds(2))).isFalse();
 
-    first.unlock();
-
-    assertThat(second.extend(Duration.ofSeconds(30), Duration.ZERO)).isEmpty();
-    assertThat(lock(cluster, 2, 60, 0)).isEmpty();
+    extended.unlock();
+    assertThat(first.awaitUnlocked(ZERO)).isTrue();
   }
 
-  private static void assertFreeBetween(TestCluster cluster, int heldSeconds, int freeSeconds) {
-    cluster.advance(Duration.ofSeconds(heldSeconds));
-    assertThat(lock(cluster, 2, 60, 0)).isEmpty();
-    cluster.advance(Duration.ofSeconds(freeSeconds - heldSeconds));
-    assertThat(lock(cluster, 2, 60, 0)).isPresent();
+  /** Compares random calls with a model that knows only the holder and when its lock ends. */
+  @Test
+  void randomCallsAgreeWithAModel() {
+    var random = new Random(1);
+    List<SimpleLock> open = new ArrayList<>();
+    SimpleLock holder = null;
+    Duration end = ZERO;
+    Duration minimumEnd = ZERO;
+    for (int step = Effort.choose(300, 1000, 50_000); step > 0; step--) {
+      cluster.advance(ofMillis(random.nextInt(150)));
+      if (end.minus(cluster.elapsed()).abs().compareTo(LATENCY.multipliedBy(2)) < 0) {
+        cluster.advance(LATENCY.multipliedBy(4)); // either result is legal around the end
+      }
+      Duration now = cluster.elapsed();
+      boolean isHeld = now.compareTo(end) < 0;
+      Duration atMost = ofMillis(50 + random.nextInt(600));
+      Duration atLeast = random.nextBoolean() ? ZERO : atMost.dividedBy(2);
+      Optional<SimpleLock> granted;
+      if (open.isEmpty() || random.nextBoolean()) {
+        granted = lock(random.nextBoolean() ? first : second, atMost, atLeast);
+        assertThat(granted.isPresent()).as("lock at %s", now).isEqualTo(!isHeld);
+      } else {
+        SimpleLock lock = open.remove(random.nextInt(open.size()));
+        boolean isHolder = isHeld && lock.equals(holder);
+        if (random.nextBoolean()) {
+          lock.unlock();
+          end = isHolder ? minimumEnd : end;
+          continue;
+        }
+        granted = lock.extend(atMost, atLeast);
+        assertThat(granted.isPresent()).as("extension at %s", now).isEqualTo(isHolder);
+      }
+      if (granted.isPresent()) {
+        holder = granted.get();
+        open.add(holder);
+        end = now.plus(atMost);
+        minimumEnd = now.plus(atLeast);
+      }
+    }
   }
 
-  private static void execute(TestCluster cluster, int member, Runnable task) {
-    new DefaultLockingTaskExecutor(new BalsaLockProvider(cluster.member(member)))
-        .executeWithLock(task, report(60, 0));
+  private void assertExpiresAfter(Duration time) {
+    cluster.advance(time.minus(LATENCY));
+    assertThat(isFree()).as("free early").isFalse();
+    cluster.advance(LATENCY.multipliedBy(2));
+    assertThat(isFree()).as("free on time").isTrue();
+  }
+
+  private boolean isFree() {
+    Optional<SimpleLock> lock = lock(second, MINUTE, ZERO);
+    lock.ifPresent(SimpleLock::unlock);
+    return lock.isPresent();
   }
 
   private static Optional<SimpleLock> lock(
-      TestCluster cluster, int member, int atMostSeconds, int atLeastSeconds) {
-    return new BalsaLockProvider(cluster.member(member))
-        .lock(report(atMostSeconds, atLeastSeconds));
+      BalsaLockProvider provider, Duration atMost, Duration atLeast) {
+    return provider.lock(report(atMost, atLeast));
   }
 
-  private static LockConfiguration report(int atMostSeconds, int atLeastSeconds) {
-    return new LockConfiguration(
-        ClockProvider.now(),
-        "nightly report",
-        Duration.ofSeconds(atMostSeconds),
-        Duration.ofSeconds(atLeastSeconds));
+  private static LockConfiguration report(Duration atMost, Duration atLeast) {
+    return new LockConfiguration(ClockProvider.now(), "nightly report", atMost, atLeast);
   }
 }
