@@ -44,6 +44,7 @@
     <module>library/opentelemetry</module>
     <module>library/shedlock</module>
     <module>library/spring-integration</module>
+    <module>library/spring-boot-starter</module>
     <module>etcd/server</module>
     <module>testing/support</module>
     <module>testing/simulator</module>
@@ -107,7 +108,11 @@
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>6.9.2</version.shedlock>
-    <version.spring-integration>7.2.0</version.spring-integration>
+    <!-- The Spring modules are compiled against the versions of Spring Boot 3.5, and also tested against those of 4. -->
+    <version.spring-boot-3>3.5.16</version.spring-boot-3>
+    <version.spring-boot-4>4.2.0</version.spring-boot-4>
+    <version.spring-integration-6>6.5.10</version.spring-integration-6>
+    <version.spring-integration-7>7.2.0</version.spring-integration-7>
     <version.teavm>0.15.0</version.teavm>
   </properties>
 

@@ -47,7 +47,7 @@
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
-      <version>${version.spring-integration}</version>
+      <version>${version.spring-integration-6}</version>
       <scope>test</scope>
     </dependency>
     <!-- The tests read the output directories of all modules. These dependencies make Maven build them first. -->
@@ -102,7 +102,7 @@
     </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-spring-integration</artifactId>
+      <artifactId>balsa-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

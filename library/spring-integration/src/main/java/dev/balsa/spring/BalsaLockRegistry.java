@@ -2,36 +2,99 @@ package dev.balsa.spring;
 
 import dev.balsa.Balsa;
 import dev.balsa.recipes.DistributedLock;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * A Spring Integration lock registry that returns a {@link DistributedLock} for each key. Locks
- * that are not held use no memory and need no expiry, and held locks are renewed automatically.
- * Thread-safe.
+ * Provides Spring Integration's locks on a member or a client. Works with Spring Integration 6.5
+ * and 7; with 7, declare variables and injection points as {@code LockRegistry<?>}.
+ *
+ * {@snippet :
+ * var registry = new BalsaLockRegistry(balsa);
+ * DistributedLock lock = registry.obtain("order:42");
+ * lock.lock();
+ * try {
+ *   System.out.println("shipping order 42");
+ * } finally {
+ *   lock.unlock();
+ * }
+ * }
+ *
+ * <p>Locks are reentrant, and are renewed for as long as they are held. The registry references
+ * them weakly, so unused locks need no expiry. This class is thread-safe.
  */
-public final class BalsaLockRegistry implements LockRegistry<DistributedLock> {
-  private final Balsa balsa;
+public final class BalsaLockRegistry implements LockRegistry {
+  /*
+   * LockRegistry has a type parameter only since version 7. A class that supplied an argument would
+   * make reflection on its supertypes fail with 6.5, so this module is compiled against 6.5.
+   */
 
-  /** Creates a registry. It sends no request, and never closes the member. */
+  private final Balsa balsa;
+  private final Map<String, CachedLock> locks = new HashMap<>();
+  private final ReferenceQueue<DistributedLock> collected = new ReferenceQueue<>();
+
+  /**
+   * Creates a registry without sending a request.
+   *
+   * @param balsa a member or a client, which the registry never closes
+   */
   public BalsaLockRegistry(Balsa balsa) {
     this.balsa = balsa;
   }
 
   /**
-   * Returns the lock {@code /lock/KEY}. The key is URL-encoded, so that {@code a} and {@code a/b}
-   * are independent locks. For a plain name, this is the same lock as {@link Balsa#lock}.
+   * Returns the lock for a key, without acquiring it. Equal keys return the same object. Unless the
+   * key starts with {@code /}, the lock is also the one that {@link Balsa#lock} returns.
    *
-   * @throws IllegalArgumentException if the key is not a string, because the string form of other
-   *     objects may differ between members
+   * @param lockKey a string that is a valid name of a lock
+   * @return the lock
+   * @throws IllegalArgumentException if the key is not a valid name, or not a string; the string
+   *     form of other objects may differ between processes
    */
   @Override
-  public DistributedLock obtain(Object lockKey) {
-    if (!(lockKey instanceof String name)) {
+  public synchronized DistributedLock obtain(Object lockKey) {
+    if (!(lockKey instanceof String key)) {
       throw new IllegalArgumentException(
-          "lock key must be a String, not a " + lockKey.getClass().getName());
+          "a lock key must be a String, but is a " + lockKey.getClass().getName());
     }
-    return balsa.lock("/lock/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
+    removeCollected();
+    CachedLock cached = locks.get(key);
+    DistributedLock lock = cached == null ? null : cached.get();
+    if (lock == null) {
+      lock = balsa.lock(name(key));
+      locks.put(key, new CachedLock(key, lock, collected));
+    }
+    return lock;
+  }
+
+  /** Returns the number of cached locks. */
+  synchronized int size() {
+    removeCollected();
+    return locks.size();
+  }
+
+  private void removeCollected() {
+    for (Reference<?> each = collected.poll(); each != null; each = collected.poll()) {
+      CachedLock cached = (CachedLock) each;
+      locks.remove(cached.key, cached);
+    }
+  }
+
+  /** Balsa treats a name with a leading slash as an etcd prefix, so /a would wait for /a/b. */
+  private static String name(String key) {
+    return key.startsWith("/") ? "/lock/" + key.replace("%", "%25").replace("/", "%2F") : key;
+  }
+
+  private static final class CachedLock extends WeakReference<DistributedLock> {
+    private final String key;
+
+    CachedLock(String key, DistributedLock lock, ReferenceQueue<DistributedLock> queue) {
+      super(lock, queue);
+      this.key = key;
+    }
   }
 }

@@ -1,4 +1,4 @@
-/** A Spring Integration lock registry backed by an embedded member. */
+/** Provides a Spring Integration lock registry on a member or a client. */
 @NullMarked
 package dev.balsa.spring;
 

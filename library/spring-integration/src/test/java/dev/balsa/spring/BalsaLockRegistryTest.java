@@ -3,43 +3,184 @@ package dev.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
+import dev.balsa.testing.Await;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.ResolvableType;
+import org.springframework.integration.support.locks.LockRegistry;
 
+/**
+ * Tests the contract of {@code LockRegistry} with one registry on a member and one on a client. The
+ * system tier repeats this with Spring Integration 7.
+ */
 @BalsaTest(members = 3)
 class BalsaLockRegistryTest {
-  @Test
-  void anotherMemberWaitsForTheSameKeyOnly(TestCluster cluster) throws Exception {
-    var first = new BalsaLockRegistry(cluster.member(1));
-    var second = new BalsaLockRegistry(cluster.member(2));
-    Duration patience = Duration.ofSeconds(30);
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
-    assertThat(first.obtain("orders/7").tryLock()).isTrue();
-    assertThatThrownBy(() -> second.executeLocked("orders/7", patience, () -> "ran"))
+  private TestCluster cluster;
+  private Balsa client;
+  private BalsaLockRegistry first;
+  private BalsaLockRegistry second;
+
+  @BeforeEach
+  void start(TestCluster cluster) {
+    this.cluster = cluster;
+    first = new BalsaLockRegistry(cluster.member(1));
+    client = cluster.client();
+    second = new BalsaLockRegistry(client);
+  }
+
+  @Test
+  void springCanInspectTheSupertypes() {
+    assertThat(LockRegistry.class.getPackage().getImplementationVersion())
+        .startsWith(System.getProperty("balsa.spring-integration", "6.5."));
+    assertThat(ResolvableType.forClass(BalsaLockRegistry.class).getInterfaces())
+        .extracting(type -> type.toClass().getName())
+        .containsExactly(LockRegistry.class.getName());
+  }
+
+  @Test
+  void equalKeysReturnTheSameObject() {
+    Lock lock = first.obtain("order:" + first.size());
+
+    assertThat(first.obtain("order:0")).isSameAs(lock).isNotSameAs(first.obtain("order:1"));
+  }
+
+  @Test
+  void unreferencedLocksAreForgottenButStayHeld() {
+    Lock referenced = first.obtain("referenced");
+    first.obtain("held").lock();
+    for (int order = 0; order < 1000; order++) {
+      first.obtain("order:" + order);
+    }
+
+    Await.until(
+        "the unreferenced locks are collected",
+        () -> {
+          System.gc();
+          return first.size() <= 2;
+        });
+
+    assertThat(first.obtain("referenced")).isSameAs(referenced);
+    assertThat(isFree("held")).isFalse();
+    first.obtain("held").unlock();
+    assertThat(isFree("held")).isTrue();
+  }
+
+  @Test
+  void anotherRegistryWaitsUntilTheLockIsReleased() throws Exception {
+    first.obtain("export").lock();
+    assertThatThrownBy(() -> second.executeLocked("export", SECOND, () -> "ran"))
         .isInstanceOf(TimeoutException.class);
-    assertThat(second.executeLocked("orders", patience, () -> "ran")).isEqualTo("ran");
+    var waiter = client.async(() -> second.executeLocked("export", () -> "ran"));
+    cluster.advance(SECOND);
+    assertThat(waiter).isNotDone();
 
-    first.obtain("orders/7").unlock();
-    assertThat(second.executeLocked("orders/7", patience, () -> "ran")).isEqualTo("ran");
+    first.obtain("export").unlock();
+
+    assertThat(waiter.join()).isEqualTo("ran");
+    assertThat(isFree("export")).isTrue();
   }
 
   @Test
-  void aLockIsReentrantAndIsTheLibrarysOwn(TestCluster cluster) {
-    var registry = new BalsaLockRegistry(cluster.member(1));
+  void anotherThreadCanNeitherLockNorUnlock() {
+    Lock lock = first.obtain("export");
+    var sameMember = new BalsaLockRegistry(cluster.member(1));
+    lock.lock();
 
-    assertThat(registry.obtain("export").tryLock()).isTrue();
-    assertThat(registry.obtain("export").tryLock()).isTrue();
-    registry.obtain("export").unlock();
-
-    assertThat(cluster.member(2).lock("export").tryLock()).isFalse();
+    assertThat(cluster.member(1).async(lock::tryLock).join()).isFalse();
+    assertThat(cluster.member(1).async(sameMember.obtain("export")::tryLock).join()).isFalse();
+    var unlock =
+        cluster.member(1).async(() -> {
+          lock.unlock();
+          return true;
+        });
+    assertThatThrownBy(unlock::join).hasCauseInstanceOf(IllegalMonitorStateException.class);
+    assertThat(isFree("export")).isFalse();
   }
 
   @Test
-  void aKeyThatIsNoStringIsRejected(TestCluster cluster) {
-    assertThatThrownBy(() -> new BalsaLockRegistry(cluster.member(1)).obtain(new Object()))
-        .hasMessageContaining("must be a String");
+  void aLockIsReentrant() throws InterruptedException {
+    first.obtain("export").lock();
+    first.obtain("export").lockInterruptibly();
+    assertThat(first.obtain("export").tryLock()).isTrue();
+    assertThat(first.obtain("export").tryLock(1, TimeUnit.SECONDS)).isTrue();
+
+    for (int holds = 4; holds > 0; holds--) {
+      assertThat(isFree("export")).isFalse();
+      first.obtain("export").unlock();
+    }
+
+    assertThat(isFree("export")).isTrue();
+    assertThatThrownBy(first.obtain("export")::unlock)
+        .isInstanceOf(IllegalMonitorStateException.class);
+  }
+
+  @Test
+  void anInterruptedWaiterNeverGetsTheLock() {
+    first.obtain("export").lock();
+    var thread = new AtomicReference<Thread>();
+    CompletableFuture<String> waiter =
+        cluster.member(3).async(() -> {
+          thread.set(Thread.currentThread());
+          return new BalsaLockRegistry(cluster.member(3)).executeLocked("export", () -> "ran");
+        });
+    cluster.advance(SECOND);
+
+    thread.get().interrupt();
+
+    assertThatThrownBy(waiter::join).hasCauseInstanceOf(InterruptedException.class);
+    first.obtain("export").unlock();
+    cluster.advance(SECOND);
+    assertThat(isFree("export")).isTrue();
+  }
+
+  @Test
+  void onlyTheInterruptibleMethodsRejectAnInterruptedThread() {
+    Lock lock = first.obtain("export");
+
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+    Thread.currentThread().interrupt();
+    lock.lock();
+    lock.unlock();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(isFree("export")).isTrue();
+  }
+
+  @Test
+  void differentKeysAreIndependent() {
+    String[] keys = {"a/b", "a", "/a/b", "/a", "%2Fa", "/lock/a", "zoë@example.org"};
+
+    for (String key : keys) {
+      assertThat(isFree(key)).as(key).isTrue();
+      first.obtain(key).lock();
+      assertThat(isFree(key)).as(key).isFalse();
+    }
+    assertThat(cluster.member(2).lock("zoë@example.org").tryLock()).isFalse();
+  }
+
+  @Test
+  void aKeyMustBeAString() {
+    assertThatThrownBy(() -> first.obtain(42)).hasMessageContaining("must be a String");
+  }
+
+  private boolean isFree(String key) {
+    Lock lock = second.obtain(key);
+    boolean isLocked = lock.tryLock();
+    if (isLocked) {
+      lock.unlock();
+    }
+    return isLocked;
   }
 }

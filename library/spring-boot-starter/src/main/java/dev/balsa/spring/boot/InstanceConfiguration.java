@@ -1,0 +1,124 @@
+package dev.balsa.spring.boot;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
+import dev.balsa.ClientBuilder;
+import dev.balsa.MemberBuilder;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.spring.boot.BalsaProperties.Mode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.FileSystemUtils;
+
+/** Creates the member or the client, unless the application defines its own. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMissingBean(Balsa.class)
+class InstanceConfiguration {
+  private static final int PORT_ATTEMPTS_MAX = 5;
+
+  @Bean(destroyMethod = "")
+  @Conditional(OnClient.class)
+  Balsa balsaClient(
+      BalsaProperties properties,
+      ObjectProvider<ClientBuilderCustomizer> customizers,
+      Shutdown shutdown) {
+    ClientBuilder builder;
+    try {
+      builder = Balsa.client(properties.endpoints().toArray(String[]::new));
+    } catch (IllegalStateException missing) {
+      throw new InvalidSettingsException(
+          "balsa.endpoints selects the client, which is not on the class path.",
+          "Add the dependency dev.balsa:balsa-client.",
+          missing);
+    }
+    properties.applyTo(builder);
+    customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    Balsa client = builder.connect();
+    shutdown.add(client);
+    return client;
+  }
+
+  /** The member is never lazy, because its peers need its vote. */
+  @Bean(destroyMethod = "")
+  @Conditional(OnMember.class)
+  @Lazy(false)
+  BalsaMember balsaMember(
+      BalsaProperties properties,
+      ObjectProvider<MemberBuilderCustomizer> customizers,
+      Shutdown shutdown)
+      throws IOException {
+    MemberBuilder builder = Balsa.builder();
+    properties.applyTo(builder);
+    customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    BalsaMember member =
+        properties.mode() == Mode.LOCAL ? startLocal(builder, shutdown) : builder.start();
+    shutdown.add(member);
+    return member;
+  }
+
+  private static BalsaMember startLocal(MemberBuilder builder, Shutdown shutdown)
+      throws IOException {
+    Path root = Files.createTempDirectory("balsa-");
+    shutdown.add(() -> FileSystemUtils.deleteRecursively(root));
+    for (int attempt = 1; ; attempt++) {
+      String address = "127.0.0.1:" + freePort();
+      Path directory = root.resolve(Integer.toString(attempt));
+      try {
+        BalsaMember member = builder.members(address).id(1).directory(directory).start();
+        BalsaAutoConfiguration.LOGGER.log(
+                WARNING,
+                "Started a single local Balsa member for tests and development at "
+                    + address
+                    + ". It shares no locks or data with other instances, and deletes "
+                    + directory
+                    + " at shutdown. In production, set balsa.members or balsa.endpoints.");
+        return member;
+      } catch (BalsaStartException failed) {
+        // Another process can take the port between the probe and the start.
+        if (failed.kind() != BalsaStartException.Kind.ADDRESS_IN_USE
+            || attempt == PORT_ATTEMPTS_MAX) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return probe.getLocalPort();
+    }
+  }
+
+  private static Mode mode(ConditionContext context) {
+    return Binder.get(context.getEnvironment()).bindOrCreate("balsa", BalsaProperties.class).mode();
+  }
+
+  static final class OnClient implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return mode(context) == Mode.CLIENT;
+    }
+  }
+
+  static final class OnMember implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return mode(context) != Mode.CLIENT;
+    }
+  }
+}

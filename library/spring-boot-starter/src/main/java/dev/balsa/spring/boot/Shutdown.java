@@ -1,0 +1,47 @@
+package dev.balsa.spring.boot;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Closes Balsa after all lifecycle phases have stopped and all ordinary beans have been destroyed.
+ *
+ * <p>Executors can run tasks until they are destroyed, and they do not depend on Balsa's bean, so
+ * neither a lifecycle phase nor that bean's destroy method is late enough. Spring destroys beans in
+ * reverse order of creation, and creates factory post-processors first; that is the only reason why
+ * this class is one.
+ */
+final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
+  private final Deque<AutoCloseable> steps = new ConcurrentLinkedDeque<>();
+
+  /** Adds a step that runs before those that were added earlier. */
+  void add(AutoCloseable step) {
+    steps.push(step);
+  }
+
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {}
+
+  @Override
+  public void destroy() {
+    boolean wasInterrupted = false;
+    for (AutoCloseable step = steps.poll(); step != null; step = steps.poll()) {
+      try {
+        step.close();
+      } catch (InterruptedException interrupted) {
+        wasInterrupted = true;
+      } catch (Exception failure) {
+        BalsaAutoConfiguration.LOGGER.log(
+            WARNING, "Balsa did not shut down cleanly", failure);
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

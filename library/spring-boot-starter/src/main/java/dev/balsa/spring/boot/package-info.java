@@ -1,0 +1,5 @@
+/** Auto-configures a member or a client in Spring Boot 3.5 and 4. */
+@NullMarked
+package dev.balsa.spring.boot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,178 @@
+package dev.balsa.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
+import dev.balsa.shedlock.BalsaLockProvider;
+import dev.balsa.spring.BalsaLockRegistry;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
+import dev.balsa.testing.SystemTest;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.ConsoleHandler;
+import java.util.logging.Logger;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.support.locks.PassThruLockRegistry;
+import org.springframework.test.util.ReflectionTestUtils;
+
+@SystemTest
+class BalsaAutoConfigurationTest {
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(BalsaAutoConfiguration.class));
+
+  @TempDir Path directory;
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Application {}
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void withoutPropertiesALocalMemberStartsAndCleansUp(CapturedOutput output) {
+    // The JDK's console handler keeps the standard error stream that it was created with.
+    var log = Logger.getLogger(BalsaAutoConfiguration.class.getName());
+    var handler = new ConsoleHandler();
+    log.addHandler(handler);
+    var member = new AtomicReference<BalsaMember>();
+    var data = new AtomicReference<Path>();
+    try {
+      runner
+          .withBean(MemberBuilderCustomizer.class, () -> builder -> builder.clusterName("custom"))
+          .withPropertyValues("balsa.cluster-name=overridden")
+          .run(context -> {
+            member.set(context.getBean(BalsaMember.class));
+            assertThat(member.get().waitUntilReady(Await.TIMEOUT)).isTrue();
+            assertThat(member.get().clusterName()).isEqualTo("custom");
+            assertThat(context).hasSingleBean(BalsaLockProvider.class);
+            assertThat(context).hasSingleBean(BalsaLockRegistry.class);
+            assertThat(context).doesNotHaveBean(MembersEndpoint.class);
+            assertThat(output).contains("single local Balsa member for tests and development");
+            data.set(Path.of(output.getAll().replaceAll("(?s).*deletes (.*?) at shutdown.*", "$1")));
+            assertThat(data.get()).isNotEmptyDirectory();
+          });
+    } finally {
+      log.removeHandler(handler);
+    }
+
+    assertThat(member.get().terminated()).succeedsWithin(Await.TIMEOUT);
+    assertThat(data.get().getParent()).doesNotExist();
+  }
+
+  @Test
+  void theApplicationsBeansWin() {
+    LockProvider provider = configuration -> Optional.empty();
+    try (BalsaMember own = Balsa.builder().members(address()).id(1).directory(directory).start()) {
+      runner
+          .withBean(Balsa.class, () -> own)
+          .withBean(LockProvider.class, () -> provider)
+          .withBean(PassThruLockRegistry.class)
+          .withBean("balsaHealthIndicator", String.class, () -> "own")
+          .withPropertyValues("balsa.probes=false")
+          .run(context -> {
+            assertThat(context).getBean(Balsa.class).isSameAs(own);
+            assertThat(context).getBean(LockProvider.class).isSameAs(provider);
+            assertThat(context).getBean(LockRegistry.class).isInstanceOf(PassThruLockRegistry.class);
+            assertThat(context).getBean("balsaHealthIndicator").isEqualTo("own");
+            assertThat(context).doesNotHaveBean(BalsaAvailability.class).hasBean("balsaMetrics");
+          });
+    }
+  }
+
+  @Test
+  void theFrameworksAreOptional() {
+    runner
+        .withClassLoader(
+            new FilteredClassLoader(
+                "io.micrometer",
+                "net.javacrumbs",
+                "org.springframework.integration",
+                "org.springframework.boot.actuate",
+                "org.springframework.boot.health"))
+        .run(context ->
+            assertThat(context.getBeanDefinitionNames())
+                .filteredOn(name -> name.matches("balsa\\w+"))
+                .containsExactlyInAnyOrder("balsaMember", "balsaShutdown", "balsaAvailability"));
+  }
+
+  @Test
+  void healthAndProbesFollowTheCluster() {
+    String self = address();
+    String peer = address();
+    try (ConfigurableApplicationContext context =
+        SpringApplication.run(
+            Application.class,
+            "--spring.jmx.enabled=true",
+            "--management.endpoints.jmx.exposure.include=balsa",
+            "--balsa.members=" + self + "," + peer,
+            "--balsa.id=1",
+            "--balsa.directory=" + directory.resolve("1"))) {
+      var availability = context.getBean(ApplicationAvailability.class);
+      assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+      assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+      assertThat(health(context)).startsWith("DOWN").contains("did not respond", "leader");
+
+      try (BalsaMember second =
+          Balsa.builder().members(self, peer).id(2).directory(directory.resolve("2")).start()) {
+        Await.until("the member is healthy", () -> health(context).startsWith("UP"));
+        Await.until(
+            "the application is ready",
+            () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+        checkMetricsAndEndpoint(context, second);
+
+        context.getBean(Balsa.class).close();
+        Await.until(
+            "the application is broken",
+            () -> availability.getLivenessState() == LivenessState.BROKEN);
+        assertThat(health(context)).startsWith("DOWN").contains("Balsa is closed");
+      }
+    }
+  }
+
+  private static void checkMetricsAndEndpoint(ApplicationContext context, BalsaMember second) {
+    context.getBean(Balsa.class).counter("visits").add(1);
+    assertThat(context.getBean(MeterRegistry.class).find("balsa.requests").timers()).isNotEmpty();
+
+    MembersEndpoint endpoint = context.getBean(MembersEndpoint.class);
+    assertThat(endpoint.cluster().members())
+        .hasSize(2)
+        .contains(new MembersEndpoint.Peer(2, second.self().address(), true));
+    assertThatThrownBy(() -> endpoint.add(3, "no port"))
+        .isInstanceOf(InvalidEndpointRequestException.class);
+    endpoint.remove(2);
+    Await.until("member 2 is removed", () -> endpoint.cluster().members().size() == 1);
+  }
+
+  /** Returns the status and the details. The types differ between Spring Boot 3.5 and 4. */
+  private static String health(ApplicationContext context) {
+    Object health = ReflectionTestUtils.invokeMethod(context.getBean("balsaHealthIndicator"), "health");
+    return String.valueOf(health);
+  }
+
+  private static String address() {
+    return "127.0.0.1:" + Ports.reserve();
+  }
+}
