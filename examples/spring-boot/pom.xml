@@ -1,61 +1,53 @@
-<?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
     <version>4.2.0</version>
     <relativePath />
   </parent>
-
   <groupId>example</groupId>
-  <artifactId>spring-boot-4</artifactId>
+  <artifactId>invoices</artifactId>
   <version>1</version>
 
   <properties>
     <java.version>21</java.version>
+    <balsa.version>0.1.0-SNAPSHOT</balsa.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <artifactId>balsa-spring-boot-starter</artifactId>
+      <version>${balsa.version}</version>
     </dependency>
+    <!-- Only for balsa.endpoints. -->
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-micrometer</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <artifactId>balsa-client</artifactId>
+      <version>${balsa.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <artifactId>spring-boot-starter-web</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
+    <finalName>invoices</finalName>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <netty>4.2.</netty>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>
