@@ -4,11 +4,13 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.BalsaMember;
+import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.remote.RemoteBalsa;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.node.driver.RaftNode;
@@ -27,15 +29,21 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Runs one seed. Three application threads on each of three members repeat a step while clocks
- * drift and members are killed, paused and partitioned, often for longer than their lease.
+ * Runs one seed. Nine application threads on three members, a client and a client in etcd mode
+ * repeat a step. Clocks drift, the clients' messages are lost and delayed, and processes are killed,
+ * paused and partitioned, often for longer than their lease.
  */
 public final class RecipeRun implements AutoCloseable {
   /** The factory method name for {@code MethodSource}. */
   public static final String SEEDS = "dev.balsa.testkit.RecipeRun#seeds";
 
   private static final int MEMBERS = 3;
-  private static final int PROGRAMS = 3;
+  private static final int ETCD_CLIENT = 5;
+
+  /** The number of threads on each host. Hosts 1 to 3 are members, and the others clients. */
+  private static final List<Integer> PROGRAMS = List.of(2, 2, 1, 2, 2);
+
+  private static final int HOSTS = PROGRAMS.size();
   private static final int FAULTS = 5;
   private static final int CHECK_MILLIS = 100;
 
@@ -45,16 +53,21 @@ public final class RecipeRun implements AutoCloseable {
     void run(Program program) throws Exception;
   }
 
-  /** One thread on one process of a member. */
+  /** One thread on one process of a member or client. */
   public final class Program {
-    public final BalsaMember balsa;
-    private final int member;
+    public final Balsa balsa;
+    private final ApplicationThreads threads;
+    private final int host;
     private boolean isAlive = true;
     private boolean isFinished;
 
-    private Program(int member) {
-      this.member = member;
-      this.balsa = cluster.member(member);
+    private Program(int host) {
+      this.host = host;
+      this.balsa = host <= MEMBERS ? cluster.member(host) : clients.get(host);
+      this.threads =
+          balsa instanceof RemoteBalsa client
+              ? client.backend().threads()
+              : processes.get(((EmbeddedMember) balsa).raftNode()).threads();
     }
 
     public boolean isAlive() {
@@ -64,29 +77,27 @@ public final class RecipeRun implements AutoCloseable {
     /** Sleeps for a random time below the given limit. */
     public void sleep(int millisMax) {
       try {
-        processes
-            .get(((EmbeddedMember) balsa).raftNode())
-            .threads()
-            .await(new CompletableFuture<>(), ofMillis(random.nextInt(millisMax)).toNanos());
+        threads.await(new CompletableFuture<>(), ofMillis(random.nextInt(millisMax)).toNanos());
       } catch (InterruptedException e) {
         throw new AssertionError(e);
       }
     }
 
     /**
-     * Simulates work. Faults prefer a working member, and the work lasts until the fault is over.
+     * Simulates work. Faults prefer a working host, and the work lasts until the fault is over.
      */
     public void work() {
-      worker = member;
+      worker = host;
       do {
         sleep(500);
-      } while (victim == member);
+      } while (victim == host);
     }
   }
 
   public final TestCluster cluster;
   public final SplittableRandom random;
   private final Map<RaftNode, SimulatedMember> processes = new HashMap<>();
+  private final Map<Integer, Balsa> clients = new HashMap<>();
   private final List<Program> programs = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
   private Runnable invariant = () -> {};
@@ -115,6 +126,11 @@ public final class RecipeRun implements AutoCloseable {
     return one != null ? LongStream.of(one) : LongStream.rangeClosed(1, last);
   }
 
+  /** Returns the highest revision that a member has applied. */
+  public long revision() {
+    return processes.values().stream().mapToLong(each -> each.store().revision()).max().orElse(0);
+  }
+
   /** Sets a check that runs ten times per simulated second. */
   public void always(Runnable check) {
     invariant = check;
@@ -129,16 +145,23 @@ public final class RecipeRun implements AutoCloseable {
 
   /** Injects the faults, then checks that every step completes and no waiter or hold remains. */
   public void play(Step step) {
-    for (int member = 1; member <= MEMBERS; member++) {
-      startPrograms(member, step);
+    cluster.setClientFaultRate(0.01);
+    for (int host = 1; host <= HOSTS; host++) {
+      startPrograms(host, step);
     }
     for (int i = 0; i < FAULTS; i++) {
       pass(random.nextInt(2000, 5000));
-      victim = random.nextBoolean() ? worker : 1 + random.nextInt(MEMBERS);
-      strike(step);
+      victim = random.nextBoolean() ? worker : 1 + random.nextInt(HOSTS);
+      int millis = random.nextBoolean() ? random.nextInt(3000) : random.nextInt(9000, 16_000);
+      if (victim <= MEMBERS) {
+        strikeMember(millis, step);
+      } else {
+        strikeClient(millis, step);
+      }
       victim = 0;
     }
     isOver = true;
+    cluster.setClientFaultRate(0);
     eventually(
         "every waiter is served",
         () -> programs.stream().allMatch(each -> each.isFinished || !each.isAlive));
@@ -154,8 +177,29 @@ public final class RecipeRun implements AutoCloseable {
             .allMatch(pair -> pair.lease() == 0 || pair.key().utf8().startsWith("/lease/"));
   }
 
-  private void strike(Step step) {
-    int millis = random.nextBoolean() ? random.nextInt(3000) : random.nextInt(9000, 16_000);
+  private void strikeClient(int millis, Step step) {
+    Balsa client = clients.get(victim);
+    switch (random.nextInt(4)) {
+      case 0 -> restart(host -> cluster.kill(client), millis, step);
+      case 1 -> {
+        cluster.pause(client);
+        pass(millis);
+        cluster.resume(client);
+      }
+      case 2 -> {
+        cluster.isolate(client);
+        pass(millis);
+        cluster.heal();
+      }
+      default -> {
+        cluster.setClientFaultRate(0.3);
+        pass(millis);
+        cluster.setClientFaultRate(0.01);
+      }
+    }
+  }
+
+  private void strikeMember(int millis, Step step) {
     switch (random.nextInt(6)) {
       case 0 -> restart(cluster::kill, millis, step);
       case 1 -> restart(cluster::powerOff, millis, step);
@@ -186,16 +230,21 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   private void restart(Consumer<Integer> end, int millis, Step step) {
-    programs.stream().filter(each -> each.member == victim).forEach(each -> each.isAlive = false);
+    programs.stream().filter(each -> each.host == victim).forEach(each -> each.isAlive = false);
     end.accept(victim);
     pass(millis);
-    cluster.start(victim);
+    if (victim <= MEMBERS) {
+      cluster.start(victim);
+    }
     startPrograms(victim, step);
   }
 
-  private void startPrograms(int member, Step step) {
-    for (int i = 0; i < PROGRAMS; i++) {
-      Program program = new Program(member);
+  private void startPrograms(int host, Step step) {
+    if (host > MEMBERS) {
+      clients.put(host, host == ETCD_CLIENT ? cluster.etcdClient() : cluster.client());
+    }
+    for (int i = 0; i < PROGRAMS.get(host - 1); i++) {
+      Program program = new Program(host);
       programs.add(program);
       var unused = program.balsa.async(() -> repeat(program, step));
     }

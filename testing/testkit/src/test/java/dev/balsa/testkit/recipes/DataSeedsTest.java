@@ -4,7 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.BalsaMember;
+import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Change;
@@ -180,12 +180,12 @@ class DataSeedsTest {
     record Heard(long after, List<String> changes) {}
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Program, Heard> heard = new LinkedHashMap<>();
+      AtomicLong revision = new AtomicLong();
+      run.always(() -> revision.set(run.revision()));
       run.play(program -> {
         DistributedMap<String, Integer> map = program.balsa.map("m", Integer.class);
         if (!heard.containsKey(program)) {
-          long after =
-              Math.max(
-                  0, ((EmbeddedMember) program.balsa).store().revision() - run.random.nextInt(3));
+          long after = Math.max(0, revision.get() - run.random.nextInt(3));
           Heard own = new Heard(after, new ArrayList<>());
           heard.put(program, own);
           map.listen(after, change -> own.changes.add(change.toString()));
@@ -221,8 +221,8 @@ class DataSeedsTest {
   @MethodSource(RecipeRun.SEEDS)
   void nearCache(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
-      Map<BalsaMember, DistributedMap<String, Long>> caches = new HashMap<>();
-      Map<BalsaMember, Long> seen = new HashMap<>();
+      Map<Balsa, DistributedMap<String, Long>> caches = new HashMap<>();
+      Map<Balsa, Long> seen = new HashMap<>();
       TreeMap<Duration, Long> answered = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
       run.cluster.member(1).map("m", Long.class).put("x", 0L);
       run.play(program -> {
