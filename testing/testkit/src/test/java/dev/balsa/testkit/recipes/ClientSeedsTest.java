@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
@@ -22,6 +23,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.recipes.Hold;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testkit.RecipeRun;
@@ -139,6 +141,32 @@ class ClientSeedsTest {
           assertThat(Failures.convert(write.outcome.exceptionNow()))
               .isInstanceOf(UnknownOutcomeException.class);
         }
+      }
+    }
+  }
+
+  /** Slow disks delay the responses to renewals, and a pause delays them further. */
+  @ParameterizedTest
+  @MethodSource(RecipeRun.SEEDS)
+  void lateRenewals(long seed) throws InterruptedException {
+    try (TestCluster cluster = new TestCluster(3, seed)) {
+      SplittableRandom random = new SplittableRandom(seed);
+      for (int member = 1; member <= 3; member++) {
+        cluster.slowDisk(member, ofMillis(200));
+      }
+      for (int round = 0; round < 4; round++) {
+        Balsa client = round % 2 == 0 ? cluster.client() : cluster.etcdClient();
+        Hold first = client.lock("l" + round).acquire();
+        cluster.advance(ofMillis(random.nextInt(1500, 3500)));
+        cluster.pause(client);
+        cluster.advance(ofMillis(random.nextInt(1000, 5000)));
+        cluster.isolate(client);
+        cluster.resume(client);
+
+        cluster.member(1).lock("l" + round).acquire().close();
+
+        assertThat(first.isHeld()).as("holders exclude each other").isFalse();
+        cluster.kill(client);
       }
     }
   }

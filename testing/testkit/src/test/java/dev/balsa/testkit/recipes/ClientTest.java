@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
@@ -32,6 +33,7 @@ import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.recipes.Hold;
 import dev.balsa.testkit.TestCluster;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -205,6 +207,32 @@ class ClientTest {
           .isEqualTo(revision);
       cluster.heal();
     }
+  }
+
+  /** The client is connected to one of the members, which then stops responding. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLockSurvivesAFrozenServer(boolean isEtcd) throws InterruptedException {
+    Hold hold = client(isEtcd).lock("l").acquire();
+    for (int member = 1; member <= 3; member++) {
+      cluster.pause(member);
+      cluster.advance(ofSeconds(12));
+      cluster.resume(member);
+      cluster.advance(ofSeconds(2));
+    }
+
+    assertThat(hold.isHeld()).isTrue();
+  }
+
+  @Test
+  void aKilledClientsLockLastsUntilItsLeaseExpires() throws InterruptedException {
+    Balsa client = cluster.client();
+    Hold hold = client.lock("l").acquire();
+
+    cluster.kill(client);
+
+    assertThat(cluster.member(1).lock("l").tryAcquire(ofSeconds(5))).isNull();
+    assertThat(cluster.member(1).lock("l").acquire().token()).isGreaterThan(hold.token());
   }
 
   @Test

@@ -124,7 +124,7 @@ class HoldSeedsTest {
         }
       });
       assertThat(
-              DataSeedsTest.history(run, "token")
+              DataSeedsTest.history(run, "/counter/token")
                   .map(change -> Long.valueOf(change.after().value().utf8())))
           .as("no holder writes after the next one")
           .isNotEmpty()

@@ -174,6 +174,13 @@ class RecipeMutantsTest {
               "ClientSeedsTest.writes",
               "a write is applied at most once"),
           new Bug(
+              "client: the TTL counts from the response",
+              LIBRARY + "internal/locks/GrantedLease",
+              "extend(sent);",
+              "extend(Renewal.sentNow(threads, sent.ttlSeconds()));",
+              "ClientSeedsTest.lateRenewals",
+              "holders exclude each other"),
+          new Bug(
               "client: a watch resumes one revision late",
               LIBRARY + "internal/remote/RemoteWatches",
               "Math.max(1, delivered)",
