@@ -8,6 +8,7 @@ import dev.balsa.bench.library.PathBench;
 import dev.balsa.bench.library.PeersBench;
 import dev.balsa.bench.memory.MemoryBench;
 import dev.balsa.bench.recipes.RecipesBench;
+import dev.balsa.bench.recipes.WaitersBench;
 import dev.balsa.bench.snapshot.SnapshotBench;
 import dev.balsa.bench.store.StoreBench;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
       PeersBench.class,
       PathBench.class,
       RecipesBench.class,
+      WaitersBench.class,
       SnapshotBench.class,
       StoreBench.class,
       GroupsBench.class,

@@ -106,7 +106,7 @@ final class RecipeRunner {
     Workload.Operation operation;
     try {
       client.map().clear();
-      client.balsa().deque(client.name(), Integer.class).clear();
+      client.balsa().queue(client.name(), Integer.class).delete();
       operation = setup.of(client);
     } finally {
       prepared.countDown();

@@ -21,6 +21,10 @@ class RecipeRunnerTest {
       for (Workload workload : Workload.ALL) {
         assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
       }
+      WaitersRunner waiters = new WaitersRunner(cluster.members());
+      for (BlockingRecipe recipe : BlockingRecipe.values()) {
+        assertThat(waiters.measure(recipe, 6, 1).requests()).as(recipe.label()).isGreaterThan(1);
+      }
     }
   }
 }

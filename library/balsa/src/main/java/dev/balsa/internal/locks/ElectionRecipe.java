@@ -3,7 +3,6 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.backend.Failures;
-import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.KeyValue;
@@ -225,21 +224,19 @@ public final class ElectionRecipe implements LeaderElection {
     WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
     try (queue) {
       queue.addObserver(moved);
-      // The shared copy may be stale, so the first report waits until it has caught up.
-      Deadline never = context.noDeadline();
-      KeyValue reported = Retries.until(never, () -> WaitQueue.readOldest(context, prefix)).orElse(null);
-      report(listener, reported);
-      long newest = reported == null ? 0 : reported.modRevision();
       queue.load();
+      boolean hasReported = false;
+      KeyValue reported = null;
       while (!isClosed) {
         queue.throwIfFailed();
-        boolean isCurrent = queue.revision() >= Math.max(1, newest);
+        boolean isLoaded = queue.isLoaded();
         KeyValue leader = queue.oldest();
-        if (isCurrent && !Objects.equals(leader, reported)) {
+        if (isLoaded && !(hasReported && Objects.equals(leader, reported))) {
+          hasReported = true;
           reported = leader;
           report(listener, leader);
         } else {
-          moved.await(never);
+          moved.await(context.noDeadline());
         }
       }
     } catch (InterruptedException | RuntimeException failure) {

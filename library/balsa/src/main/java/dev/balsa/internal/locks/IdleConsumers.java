@@ -24,6 +24,7 @@ final class IdleConsumers {
   private final SequencedSet<Signal> consumers = new LinkedHashSet<>();
   private volatile List<Watch> watches = List.of();
   private volatile long revision;
+  private long changes;
   private volatile @Nullable RuntimeException failure;
 
   synchronized IdleConsumers add(Signal consumer) {
@@ -52,15 +53,20 @@ final class IdleConsumers {
   }
 
   /**
-   * Returns the last revision at which an element may have become available, or 0.
+   * Returns how often an element may have become available.
    *
    * @throws RuntimeException the failure that ended a watch
    */
-  long revision() {
+  synchronized long changes() {
     RuntimeException failed = failure;
     if (failed != null) {
       throw Failures.convert(failed);
     }
+    return changes;
+  }
+
+  /** Returns a revision that includes all counted changes. */
+  long revision() {
     return revision;
   }
 
@@ -93,6 +99,7 @@ final class IdleConsumers {
 
   private synchronized void advance(long changeRevision) {
     revision = Math.max(revision, changeRevision);
+    changes++;
     wakeFirst();
   }
 
@@ -113,6 +120,8 @@ final class IdleConsumers {
 
     @Override
     public void onGap(long skippedRevision) {
+      // The revision decreases if the cluster was restored.
+      revision = skippedRevision;
       advance(skippedRevision);
     }
 

@@ -11,7 +11,6 @@ import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,6 +91,10 @@ class KeyMirror implements AutoCloseable {
     return state == State.EMPTY;
   }
 
+  final synchronized boolean isLoaded() {
+    return state == State.FOLLOWING;
+  }
+
   /** Starts from a read of the range, unless already started. A truncated read is repeated. */
   final void offer(long readRevision, RangeResponse read) {
     if (read.more()) {
@@ -118,8 +121,7 @@ class KeyMirror implements AutoCloseable {
           Deadline.never(context.threads()),
           () -> {
             if (isLoading()) {
-              TxnResponse read = context.requests().read(ReadMode.LINEARIZABLE, range).await();
-              follow(State.LOADING, read.revision(), RecipeContext.range(read, 0).kvs());
+              reload();
             }
             return true;
           });
@@ -128,6 +130,17 @@ class KeyMirror implements AutoCloseable {
     } catch (RuntimeException permanent) {
       fail(permanent);
     }
+  }
+
+  private void reload() {
+    List<LeasedKey> older;
+    synchronized (this) {
+      older = List.copyOf(ownKeys.values());
+    }
+    RangeResponse read = context.read(ReadMode.LINEARIZABLE, range);
+    // Only a cluster that was restored from a backup can be behind a key that already existed.
+    older.stream().filter(own -> own.token() > read.revision()).forEach(LeasedKey::onDeleted);
+    follow(State.LOADING, read.revision(), read.kvs());
   }
 
   private synchronized boolean isLoading() {

@@ -141,21 +141,21 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
             .compute(
                 prefix, (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
     try {
-      long emptyRevision = -1;
+      long seen = -1;
       while (!deadline.hasExpired()) {
         Retries.throwIfInterrupted();
-        long revision = idle.revision();
-        if (!idle.isFirst(changed) || revision <= emptyRevision) {
+        long changes = idle.changes();
+        if (!idle.isFirst(changed) || changes == seen) {
           changed.await(deadline);
           continue;
         }
-        RangeResponse elements = count(new ReadMode.AtLeast(revision), deadline);
+        RangeResponse elements = count(new ReadMode.AtLeast(idle.revision()), deadline);
         R result = elements.count() > 0 ? attempt.run() : null;
         if (result != null) {
           return result;
         }
-        emptyRevision = elements.revision();
-        idle.watch(context.requests().backend(), prefix, takenPrefix, emptyRevision);
+        seen = changes;
+        idle.watch(context.requests().backend(), prefix, takenPrefix, elements.revision());
       }
       return null;
     } finally {

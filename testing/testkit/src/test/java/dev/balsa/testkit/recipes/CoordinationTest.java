@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -93,13 +94,12 @@ class CoordinationTest {
   }
 
   @Test
-  void largestBarrierFitsInOneTransaction(TestCluster cluster) {
-    BalsaMember member = cluster.member(1);
+  void barrierTakesTwoThousandParties(TestCluster cluster) {
     var all =
-        Stream.generate(() -> member.async(() -> member.barrier("b", 127).await(ofMinutes(1))))
-            .limit(127)
+        IntStream.range(0, 2000)
+            .mapToObj(i -> cluster.member(1 + i % 3))
+            .map(member -> member.async(() -> member.barrier("b", 2000).await()))
             .toList();
     assertThat(all.stream().map(CompletableFuture::join)).containsOnly(1L);
-    assertThatThrownBy(() -> member.barrier("b", 128)).hasMessageContaining("1 to 127 parties");
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
@@ -16,7 +17,6 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
@@ -244,6 +244,11 @@ class LockFaultsTest {
     assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
   }
 
+  private static boolean isNoSpace(Throwable thrown) {
+    return thrown instanceof RejectedException rejected
+        && rejected.reason() == RejectedException.Reason.NO_SPACE;
+  }
+
   @Test
   void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
     MemberSettings small = MemberSettings.DEFAULT.with(StoreLimits.DEFAULT.withStoreBytes(8192));
@@ -252,9 +257,9 @@ class LockFaultsTest {
       Hold hold = member.lock("l").acquire();
       DistributedQueue<Integer> queue = member.queue("q", Integer.class);
       assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put))
-          .isInstanceOf(KvException.class);
-      assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
-      assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
+          .matches(LockFaultsTest::isNoSpace);
+      assertThatThrownBy(member.lock("other")::acquire).matches(LockFaultsTest::isNoSpace);
+      assertThatThrownBy(() -> queue.receive(Duration.ZERO)).matches(LockFaultsTest::isNoSpace);
       LeaderElection election = cluster.member(2).election("e").campaign();
       cluster.advance(ofSeconds(30));
       hold.close();

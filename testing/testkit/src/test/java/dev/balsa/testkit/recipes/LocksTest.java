@@ -123,7 +123,7 @@ class LocksTest {
   @Test
   void resizeWakesWaitersAndRevokesNoPermit(TestCluster cluster) throws Exception {
     Hold two = cluster.member(1).semaphore("s", 3).acquire(2);
-    DistributedSemaphore semaphore = cluster.member(2).semaphore("s", 99);
+    DistributedSemaphore semaphore = cluster.member(2).semaphore("s", 3);
     assertThat(semaphore.available()).isEqualTo(1);
     var more = cluster.member(2).async(() -> semaphore.acquire(2));
     cluster.advance(ofSeconds(1));

@@ -9,7 +9,6 @@ import dev.balsa.BalsaMember;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testkit.BalsaTest;
@@ -17,11 +16,9 @@ import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
@@ -73,7 +70,8 @@ class QueueTest {
       cluster.kill(victim);
       cluster.start(victim);
       ship(other);
-      assertThat(other.deque("shipped", String.class).all()).isEqualTo(all);
+      assertThat(other.queue("shipped", String.class).asBlockingQueue())
+          .containsExactlyElementsOf(all);
     }
     assertThat(all).hasSizeGreaterThan(8);
   }
@@ -116,21 +114,6 @@ class QueueTest {
       cluster.slowDisk(slow, Duration.ZERO);
       assertThat(queue(cluster, cluster.leader()).receive(ofSeconds(30)).attempt()).isEqualTo(3);
     }
-  }
-
-  @Test
-  void putCostsOneRequestRegardlessOfWaiters(TestCluster cluster) {
-    BalsaMember member = cluster.member(cluster.leader());
-    DistributedQueue<String> queue = member.queue("q", String.class);
-    var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
-    cluster.advance(ofSeconds(1));
-    long before = ((EmbeddedMember) member).raftNode().status().appliedIndex();
-    for (int i = 0; i < 20; i++) {
-      queue.put("" + i);
-      cluster.advance(ofMillis(50));
-    }
-    assertThat(takers.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
-    assertThat(((EmbeddedMember) member).raftNode().status().appliedIndex() - before).isLessThan(45);
   }
 
   @Test

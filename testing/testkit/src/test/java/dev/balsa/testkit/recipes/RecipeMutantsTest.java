@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;
   private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
-  private static final String HOLDS = LIBRARY + "recipes/holds/";
+  private static final String HOLDS = LIBRARY + "internal/locks/";
 
   /** A text replacement in a file, and the test that must fail with the given message. */
   record Bug(String what, String file, String search, String replace, String test, String words) {
@@ -63,9 +63,11 @@ class RecipeMutantsTest {
               "the next delivery is still held"),
           new Bug(
               "a timed-out waiter leaves its key",
-              HOLDS + "WaitQueue",
-              "own.abandon();\n        } else",
-              "return false; } else",
+              HOLDS + "Acquisition",
+              "if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
+              "if (deadline.lengthNanos() <= 2e9 && !isGuardSufficient && !queue.admits(key)) {"
+                  + " own = null; return false; }"
+                  + " if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
               "HoldSeedsTest.lock",
               "every waiter is served"),
           new Bug(
@@ -77,29 +79,36 @@ class RecipeMutantsTest {
               "no holder writes after the next one"),
           new Bug(
               "readers and writers are ordered by key",
-              HOLDS + "WaitQueue",
+              HOLDS + "KeyMirror",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.readWriteLock",
               "holders exclude each other"),
           new Bug(
               "permits are ordered by key",
-              HOLDS + "WaitQueue",
+              HOLDS + "KeyMirror",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.semaphore",
               "holders exclude each other"),
           new Bug(
+              "tryLock of a read lock ignores writers",
+              HOLDS + "LockRecipe",
+              "List.of(hasOnlyReaders)",
+              "List.of()",
+              "HoldSeedsTest.readWriteLock",
+              "holders exclude each other"),
+          new Bug(
               "onFollower is skipped if the term ends during onLeader",
-              LIBRARY + "member/LeaderCallbacks",
+              LIBRARY + "internal/threads/LeaderCallbacks",
               "invoke(listener.listener, ready);",
               "invoke(listener.listener, ready); announcedTerm = readyTerm;",
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
               "a dead party counts",
-              LIBRARY + "recipes/DistributedBarrier",
-              "!allConfirmed ||",
+              HOLDS + "BarrierParties",
+              "!unconfirmed.isEmpty() ||",
               "",
               "HoldSeedsTest.barrier",
               "all parties waited at one moment"),
@@ -133,7 +142,7 @@ class RecipeMutantsTest {
               "at most once"),
           new Bug(
               "absent keys are not compared",
-              LIBRARY + "requests/TransactionRequests",
+              LIBRARY + "internal/requests/TransactionRequests",
               "conditions.add(Compare.absent(read.key()));",
               "",
               "DataSeedsTest.transactions",
@@ -147,14 +156,14 @@ class RecipeMutantsTest {
               "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
-              LIBRARY + "requests/ChangeCursor",
+              LIBRARY + "internal/requests/ChangeCursor",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
               "a listener receives the history"),
           new Bug(
               "decoded values are cached by key only",
-              LIBRARY + "requests/DecodedValues",
+              LIBRARY + "internal/requests/DecodedValues",
               "&& known.revision() == pair.modRevision()",
               "",
               "DataSeedsTest.nearCache",

@@ -74,7 +74,7 @@ class RecipePagesTest {
   void fencing() throws Exception {
     // README.md
     try (Hold hold = balsa.lock("report").acquire()) {
-      export(hold.token()); // the receiver must refuse tokens below the greatest that it has seen
+      export(hold.token()); // the receiver must reject tokens below the greatest that it has seen
       balsa.transaction(tx -> {
         tx.require(hold); // the write happens only if the hold exists when it is applied
         return balsa.counter("reports").within(tx).add(1);
@@ -99,7 +99,7 @@ class RecipePagesTest {
       }
     }
 
-    lock.lock(); // or as any other java.util.concurrent.locks.Lock
+    lock.lock(); // or use it like any other java.util.concurrent.locks.Lock
     try {
       export(lock.current().token());
     } finally {
@@ -118,7 +118,7 @@ class RecipePagesTest {
     // read-write-lock.md
     DistributedReadWriteLock schema = balsa.readWriteLock("schema");
     try (Hold shared = schema.readLock().acquire()) {
-      export(shared.token()); // beside other exports
+      export(shared.token()); // concurrently with other exports
     }
     try (Hold alone = schema.writeLock().acquire()) {
       migrate(alone.token());
@@ -152,6 +152,7 @@ class RecipePagesTest {
     LeaderElection election = balsa.election("scheduler");
     election.onFollower(token -> stopScheduler());
     election.onLeader(token -> startScheduler(token));
+    election.campaign();
     // end
     cluster.advance(ofSeconds(5));
     election.close();
@@ -163,7 +164,7 @@ class RecipePagesTest {
     cluster.member(2).latch("parts-loaded", 2).countDown();
     // latch.md
     DistributedLatch loaded = balsa.latch("parts-loaded", 2);
-    loaded.countDown(); // each of two programs does this
+    loaded.countDown(); // in each of two processes
     boolean isComplete = loaded.await(Duration.ofMinutes(5));
     // end
     assertThat(isComplete).isTrue();
