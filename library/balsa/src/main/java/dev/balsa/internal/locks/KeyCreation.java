@@ -92,7 +92,9 @@ final class KeyCreation implements AutoCloseable {
     Bytes key = Bytes.utf8(mirror.range().key().utf8() + lease.nextName());
     PutRequest put = PutRequest.of(key, value).withLease(lease.id());
     List<RequestOp> create =
-        mirror.isEmpty() ? List.of(put, mirror.range().withLimit(READ_KEYS_MAX)) : List.of(put);
+        mirror.claimFirstRead()
+            ? List.of(put, mirror.range().withLimit(READ_KEYS_MAX))
+            : List.of(put);
     return new Attempt(lease, key, context.requests().backend().write(guard.apply(create)));
   }
 
@@ -103,7 +105,10 @@ final class KeyCreation implements AutoCloseable {
     ResponseOp last = last(response);
     if (last instanceof RangeResponse read) {
       mirror.offer(response.revision(), read);
-    } else if (!(last instanceof PutResponse)) {
+    } else if (last instanceof PutResponse) {
+      // The first read may have failed.
+      mirror.load();
+    } else {
       return null;
     }
     LeasedKey created =

@@ -45,6 +45,7 @@ class KeyMirror implements AutoCloseable {
   private final Set<Signal> observers = new LinkedHashSet<>();
   private State state = State.EMPTY;
   private @Nullable Follower follower;
+  private boolean isFirstReadClaimed;
   private long revision;
   private int users = 1;
   private volatile @Nullable RuntimeException failure;
@@ -86,9 +87,11 @@ class KeyMirror implements AutoCloseable {
     return pairs.get(key);
   }
 
-  /** Returns whether the mirror still needs a call of {@link #offer} or {@link #load}. */
-  final synchronized boolean isEmpty() {
-    return state == State.EMPTY;
+  /** Returns true to the one caller that should read the range along with its own request. */
+  final synchronized boolean claimFirstRead() {
+    boolean isFirst = state == State.EMPTY && !isFirstReadClaimed;
+    isFirstReadClaimed = true;
+    return isFirst;
   }
 
   final synchronized boolean isLoaded() {

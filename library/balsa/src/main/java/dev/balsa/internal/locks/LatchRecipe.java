@@ -80,10 +80,6 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
     return PutRequest.of(key, Bytes.utf8(Long.toString(value)));
   }
 
-  private TxnResponse write(TxnRequest request) {
-    return context.requests().write(request, TxnResponse.class).await();
-  }
-
   private RangeResponse read() {
     return context.read(ReadMode.LINEARIZABLE, RangeRequest.of(key));
   }
@@ -153,10 +149,9 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
       long value = newCount + Math.min(version, Long.MAX_VALUE - newCount);
       Compare isUnchanged =
           Compare.of(key, Compare.Target.VERSION, Compare.Relation.EQUAL, version);
-      TxnResponse response =
-          write(
-              new TxnRequest(
-                  List.of(isUnchanged), List.of(put(value)), List.of(RangeRequest.of(key))));
+      TxnRequest reset =
+          new TxnRequest(List.of(isUnchanged), List.of(put(value)), List.of(RangeRequest.of(key)));
+      TxnResponse response = context.requests().write(reset, TxnResponse.class).await();
       if (response.succeeded()) {
         return;
       }

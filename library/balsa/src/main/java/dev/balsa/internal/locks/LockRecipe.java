@@ -1,6 +1,7 @@
 package dev.balsa.internal.locks;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyRange;
@@ -56,8 +57,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
   /** Returns a transaction that creates the key only if no key would make it wait. */
   private TxnRequest ifFree(List<RequestOp> create) {
     Bytes end = KeyRange.prefixEnd(prefix);
-    Compare isEmpty =
-        new Compare(prefix, end, Compare.Relation.EQUAL, Compare.Target.VERSION, 0, Bytes.EMPTY);
+    Compare isEmpty = KeyHandle.noKeys(prefix, end);
     // A comparison of values fails for an empty range, so it cannot replace the first condition.
     Compare hasOnlyReaders =
         new Compare(

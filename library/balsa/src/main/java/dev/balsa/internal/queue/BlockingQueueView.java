@@ -12,8 +12,10 @@ import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.recipes.DistributedQueue;
@@ -48,7 +50,10 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public boolean offer(T element) {
-    queue.put(element);
+    Bytes value = KeyHandle.encode(codec, Objects.requireNonNull(element, "element"));
+    requests
+        .write(new PutSequentialRequest(consumer.prefix(), value), PutSequentialResponse.class)
+        .awaitUninterruptibly();
     return true;
   }
 
@@ -60,9 +65,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
 
   @Override
   public void put(T element) throws InterruptedException {
-    Objects.requireNonNull(element, "element");
     Retries.throwIfInterrupted();
-    queue.put(element);
+    add(element);
   }
 
   @Override

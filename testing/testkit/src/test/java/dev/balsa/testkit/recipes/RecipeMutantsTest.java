@@ -142,7 +142,7 @@ class RecipeMutantsTest {
               "at most once"),
           new Bug(
               "absent keys are not compared",
-              LIBRARY + "internal/requests/TransactionRequests",
+              LIBRARY + "requests/TransactionRequests",
               "conditions.add(Compare.absent(read.key()));",
               "",
               "DataSeedsTest.transactions",
@@ -156,14 +156,14 @@ class RecipeMutantsTest {
               "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
-              LIBRARY + "internal/requests/ChangeCursor",
+              LIBRARY + "requests/ChangeCursor",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
               "a listener receives the history"),
           new Bug(
               "decoded values are cached by key only",
-              LIBRARY + "internal/requests/DecodedValues",
+              LIBRARY + "requests/DecodedValues",
               "&& known.revision() == pair.modRevision()",
               "",
               "DataSeedsTest.nearCache",
