@@ -75,11 +75,7 @@ public final class RemoteBackend implements Backend {
     this.writes = new Lazy<>(loop, this::selectProtocol);
   }
 
-  /** Returns the prefix of the client's own keys, all of which have a lease. */
-  Bytes leasePrefix() {
-    return leasePrefix;
-  }
-
+  /** Returns one of the client's own keys, all of which have a lease. */
   private Bytes ownKey(String name) {
     return Bytes.utf8(leasePrefix.utf8() + name);
   }

@@ -21,7 +21,7 @@ public final class RemoteBalsa extends BalsaInstance {
   }
 
   private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
-    super(backend, backend.leasePrefix(), settings.leaseSeconds(), settings.name());
+    super(backend, null, settings.leaseSeconds(), settings.name());
     this.backend = backend;
     this.terminated = new CompletableFuture<>();
   }
