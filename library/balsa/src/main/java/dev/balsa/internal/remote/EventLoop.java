@@ -18,14 +18,17 @@ import java.util.function.Consumer;
  * can call back into it. Thread-safe.
  *
  * <p>A task runs on the thread that submits it, unless another task is running; that task's thread
- * then runs it too. Tasks must not block.
+ * then runs it too. After a batch of tasks, the timer thread takes over, so that a busy client
+ * cannot keep a caller, such as the thread that renews the lease. Tasks must not block.
  */
 final class EventLoop {
   private static final System.Logger LOG = AsyncLogger.of(EventLoop.class);
   private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final int BATCH_TASKS_MAX = 256;
   private static final int BACKOFF_DOUBLINGS_MAX = 7;
 
-  private record Timer(long dueNanos, Runnable task) {}
+  /** An action for the timer thread. */
+  private record Timer(long dueNanos, Runnable action) {}
 
   private final ApplicationThreads threads;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -46,14 +49,22 @@ final class EventLoop {
   void execute(Runnable task) {
     tasks.add(task);
     if (unfinished.getAndIncrement() == 0) {
-      do {
-        try {
-          tasks.remove().run();
-        } catch (RuntimeException | Error thrown) {
-          LOG.log(System.Logger.Level.ERROR, "a task of the client failed", thrown);
-        }
-      } while (unfinished.decrementAndGet() > 0);
+      runTasks();
     }
+  }
+
+  private void runTasks() {
+    int count = 0;
+    do {
+      if (++count > BATCH_TASKS_MAX && schedule(0, this::runTasks)) {
+        return;
+      }
+      try {
+        tasks.remove().run();
+      } catch (RuntimeException | Error thrown) {
+        LOG.log(System.Logger.Level.ERROR, "a task of the client failed", thrown);
+      }
+    } while (unfinished.decrementAndGet() > 0);
   }
 
   /** Passes the outcome of a future to a task. */
@@ -84,20 +95,25 @@ final class EventLoop {
    */
   void backOff(int attempt, Runnable task) {
     long halfNanos = (BACKOFF_NANOS_MIN << Math.min(attempt, BACKOFF_DOUBLINGS_MAX)) / 2;
-    long dueNanos = threads.nanos() + halfNanos + threads.randomId() % halfNanos;
-    boolean isQueued;
+    if (!schedule(halfNanos + threads.randomId() % halfNanos, () -> execute(task))) {
+      execute(task);
+    }
+  }
+
+  /** Passes an action to the timer thread, and returns false if that thread has ended. */
+  private boolean schedule(long delayNanos, Runnable action) {
     synchronized (timers) {
-      isQueued = !isClosed && timers.add(new Timer(dueNanos, task));
-      if (isQueued && !hasTimerThread) {
+      if (isClosed) {
+        return false;
+      }
+      timers.add(new Timer(threads.nanos() + delayNanos, action));
+      if (!hasTimerThread) {
         hasTimerThread = true;
         threads.start("balsa-client-timer", this::runTimers);
       }
     }
-    if (isQueued) {
-      timersChanged.raise();
-    } else {
-      execute(task);
-    }
+    timersChanged.raise();
+    return true;
   }
 
   private void runTimers() {
@@ -115,7 +131,7 @@ final class EventLoop {
         }
       }
       if (due != null) {
-        execute(due.task);
+        due.action.run();
         continue;
       }
       try {

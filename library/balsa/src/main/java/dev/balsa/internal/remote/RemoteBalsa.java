@@ -8,12 +8,15 @@ import dev.balsa.internal.threads.Deadline;
 import dev.balsa.telemetry.RequestObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A client of a Balsa or etcd cluster. Thread-safe. */
 public final class RemoteBalsa extends BalsaInstance {
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final RemoteBackend backend;
-  private final CompletableFuture<@Nullable Void> terminated;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
 
   /** Creates a client that owns the transport. It sends no request until it is used. */
   public RemoteBalsa(Transport transport, ApplicationThreads threads, ClientSettings settings) {
@@ -23,7 +26,6 @@ public final class RemoteBalsa extends BalsaInstance {
   private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
     super(backend, null, settings.leaseSeconds(), settings.name());
     this.backend = backend;
-    this.terminated = new CompletableFuture<>();
   }
 
   public RemoteBackend backend() {
@@ -46,8 +48,11 @@ public final class RemoteBalsa extends BalsaInstance {
         throw failure;
       }
       switch (rejected.reason()) {
-        case UNAVAILABLE -> {}
-        case CLOSED, OVERLOADED -> {
+        case UNAVAILABLE, OVERLOADED ->
+            backend
+                .threads()
+                .await(new CompletableFuture<>(), Math.min(RETRY_NANOS, deadline.remainingNanos()));
+        case CLOSED -> {
           return false;
         }
         default -> throw rejected;
