@@ -23,6 +23,11 @@
       <artifactId>grpc-netty</artifactId>
       <version>${version.grpc}</version>
     </dependency>
+    <!-- Applications get the current version unless they choose another. The oldest one needs sun.misc.Unsafe. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <!-- Applications would otherwise mix gRPC's Netty version with that of balsa-net. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -67,6 +67,8 @@
                   <includes>
                     <include>**/SecureEtcdTest.java</include>
                   </includes>
+                  <!-- Unlike the other tests, this allows sun.misc.Unsafe, which protobuf 3.25 needs. -->
+                  <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</argLine>
                   <reportNameSuffix>spring-boot-3.5</reportNameSuffix>
                   <systemPropertyVariables>
                     <balsa.jars>netty-codec-http2-${version.netty-4.1} netty-common-${version.netty-4.1} protobuf-java-${version.protobuf-oldest}</balsa.jars>

@@ -54,6 +54,8 @@ final class UnaryCall<Q extends Message, R extends Message> {
   }
 
   CompletableFuture<R> start() {
+    // An unusable protobuf runtime must fail here: on gRPC's thread, the call would never end.
+    int unused = request.getSerializedSize();
     startRound();
     return result;
   }
