@@ -1,6 +1,7 @@
 package dev.balsa;
 
 import dev.balsa.codec.Codec;
+import dev.balsa.codec.TypeToken;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.recipes.DistributedBarrier;
@@ -237,9 +238,49 @@ public interface Balsa extends AutoCloseable {
   <R extends @Nullable Object> R transaction(Function<Transaction, R> body);
 
   /**
-   * Runs a call of any structure, or several, on a virtual thread.
+   * Returns a handle that sends commands to a state machine. It sends no request, so a name or type
+   * that does not match the members' state machine is detected by the first command.
    *
-   * @return ends as the call does
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @param name the {@linkplain Machine#name name} of the state machine
+   * @param commandType the state machine's type of commands; for a sealed interface, the interface
+   *     itself
+   * @param resultType the state machine's type of results
+   * @return the handle
+   * @throws IllegalArgumentException if the name is invalid or a type cannot be encoded
+   */
+  <C, R> DistributedMachine<C, R> machine(String name, Class<C> commandType, Class<R> resultType);
+
+  /**
+   * Returns a handle for a state machine with generic types, such as an {@code Optional} result.
+   *
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @param name the {@linkplain Machine#name name} of the state machine
+   * @param commandType the state machine's type of commands
+   * @param resultType the state machine's type of results
+   * @return the handle
+   * @throws IllegalArgumentException if the name is invalid or a type cannot be encoded
+   */
+  <C, R> DistributedMachine<C, R> machine(
+      String name, TypeToken<C> commandType, TypeToken<R> resultType);
+
+  /**
+   * Runs blocking code on a new thread. Separate calls are not ordered.
+   *
+   * {@snippet :
+   * CompletableFuture<Hold> hold = balsa.async(() -> balsa.lock("report").acquire());
+   * hold.cancel(true); // stops waiting for the lock
+   * }
+   *
+   * <p>Calling {@code cancel(true)} on the returned future interrupts the code. If the code returns
+   * a {@link dev.balsa.recipes.Hold}, or an {@code Optional} of one, after the future was canceled
+   * or has timed out, the hold is released.
+   *
+   * @param <R> the type of the result
+   * @param call the code to run
+   * @return a future that completes with the result or the exception of the code
    */
   <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call);
 

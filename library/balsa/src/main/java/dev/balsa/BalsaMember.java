@@ -27,13 +27,18 @@ import org.jspecify.annotations.Nullable;
  */
 public interface BalsaMember extends Balsa {
   /**
-   * A state machine of this program, which {@link MemberBuilder#machine} has named.
+   * Returns a handle for a state machine that was registered with {@link MemberBuilder#machine}.
    *
-   * @param type its class
-   * @throws IllegalArgumentException if it was not named
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @param <S> the type of snapshots
+   * @param <M> the class of the state machine
+   * @param type the class of the state machine
+   * @return a handle that applies commands and reads the state
+   * @throws IllegalArgumentException if the class was not registered
    */
-  <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
-      DistributedMachine<M, C, R> machine(Class<M> type);
+  <C, R extends @Nullable Object, S, M extends Machine<C, R, S>> LocalMachine<M, C, R> machine(
+      Class<M> type);
 
   /** {@return the current status of this member} Sends no request, and works after closing. */
   MemberStatus status();

@@ -1,38 +1,47 @@
 package dev.balsa;
 
 import dev.balsa.exception.CodecException;
+import dev.balsa.exception.MachineException;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.recipes.DistributedValue;
-import java.util.function.Function;
+import dev.balsa.exception.UnknownOutcomeException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine of the program, shared by all members of the cluster. Safe for use by many
- * threads.
+ * Sends commands to a {@link Machine} that the members of the cluster run. It needs only the types
+ * of the commands and results, so it also works on a client. Thread-safe.
  *
- * <p>Calls end as those of {@link DistributedValue} do. Besides, {@link #apply} ends with {@link
- * RejectedException} and the reason {@code OLDER_MEMBER} as long as another member runs a program
- * that does not know the command yet.
+ * {@snippet :
+ * record Deposit(String account, long cents) {}
+ * DistributedMachine<Deposit, Long> bank = balsa.machine("Bank", Deposit.class, Long.class);
+ * long balance = bank.apply(new Deposit("ann", 500));
+ * }
  *
- * @param <M> the state machine
- * @param <C> its commands
- * @param <R> its answers
+ * @param <C> the type of commands
+ * @param <R> the type of results
  */
-public interface DistributedMachine<M, C, R extends @Nullable Object> {
+public interface DistributedMachine<C, R extends @Nullable Object> {
   /**
-   * Applies a command once on every member.
+   * Applies a command exactly once on every member, and returns its result.
    *
+   * @param command the command
    * @return the result of {@link Machine#apply}, which may be null
+   * @throws RejectedException if the command was not applied. The reason is {@code UNSUPPORTED} if
+   *     a member lacks the state machine or runs a version that could not decode the command
+   * @throws UnknownOutcomeException if the command may or may not have been applied
+   * @throws MachineException if {@link Machine#apply} threw an exception
    * @throws CodecException if the command cannot be encoded, in which case it is not applied, or if
-   *     it was applied and its result cannot be encoded
+   *     it was applied and its result cannot be encoded or decoded
+   * @throws IllegalStateException if called in a transaction or by a state machine
    */
   R apply(C command);
 
   /**
-   * Reads the state, linearizably: it sees every command that any member answered before the call.
+   * Applies a command without blocking. The commands of one {@link Balsa} instance are applied in
+   * call order. Canceling the future does not withdraw the command.
    *
-   * @param question runs on the thread that applies commands. So it must be quick, change nothing,
-   *     and return a copy of what may change later
+   * @param command the command, which is encoded before this method returns
+   * @return a future for the result, which fails with the exceptions of {@link #apply}
    */
-  <T extends @Nullable Object> T read(Function<M, T> question);
+  CompletableFuture<R> applyAsync(C command);
 }

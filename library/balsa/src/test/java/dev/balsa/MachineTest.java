@@ -3,10 +3,6 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.codec.Codec;
-import dev.balsa.core.Bytes;
-import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.DivergedException;
@@ -48,8 +44,6 @@ class MachineTest {
 
     record Forget() implements Command {}
 
-    record Fail(String reason) implements Command {}
-
     private final Map<String, Long> counts = new HashMap<>();
 
     @Override
@@ -61,7 +55,6 @@ class MachineTest {
           counts.clear();
           yield words;
         }
-        case Fail fail -> throw new IllegalArgumentException(fail.reason());
       };
     }
 
@@ -81,23 +74,23 @@ class MachineTest {
   }
 
   /** Stores the last command. */
-  static final class Last implements Machine<Bytes, Bytes, Bytes> {
-    private Bytes last = Bytes.EMPTY;
+  static final class Last implements Machine<byte[], byte[], byte[]> {
+    private byte[] last = {};
 
     @Override
-    public Bytes apply(Bytes command) {
-      Bytes before = last;
+    public byte[] apply(byte[] command) {
+      byte[] before = last;
       last = command;
       return before;
     }
 
     @Override
-    public Bytes save() {
+    public byte[] save() {
       return last;
     }
 
     @Override
-    public void load(Bytes saved) {
+    public void load(byte[] saved) {
       last = saved;
     }
   }
@@ -125,12 +118,12 @@ class MachineTest {
     try (ThreeMembers members = start()) {
       assertThat(add(members.get(1), "a")).isEqualTo(1);
       assertThat(add(members.get(2), "a")).isEqualTo(2);
-      members.get(3).machine(Last.class).apply(Bytes.utf8("x"));
+      members.get(3).machine(Last.class).apply(new byte[] {7});
       members.get(1).value("Words", String.class).set("a value");
       for (EmbeddedMember balsa : members.all()) {
         assertThat(count(balsa, "a")).isEqualTo(2);
-        Bytes last = balsa.machine(Last.class).read(machine -> machine.last);
-        assertThat(last).isEqualTo(Bytes.utf8("x"));
+        byte[] last = balsa.machine(Last.class).read(machine -> machine.last);
+        assertThat(last).containsExactly(7);
         assertThat(balsa.value("Words", String.class).get()).isEqualTo("a value");
       }
       assertThat(members.get(1).machine(Words.class).apply(new Words.Forget())).isEqualTo(1);
@@ -235,20 +228,27 @@ class MachineTest {
   }
 
   @Test
-  void failingCommandStopsMemberAndIsReported() throws Exception {
-    MemberConfig cluster = alone().machine(Words::new);
-    try (EmbeddedMember balsa = cluster.start(1)) {
-      add(balsa, "a");
-      assertThatThrownBy(() -> balsa.machine(Words.class).apply(new Words.Fail("no such thing")))
-          .isInstanceOf(UnknownOutcomeException.class);
-      assertThatThrownBy(() -> Await.result(balsa.terminated()))
-          .hasMessageContaining("the state machine cannot apply entry ")
-          .hasMessageContaining(
-              "Words cannot apply Fail[reason=no such thing]:"
-                  + " java.lang.IllegalArgumentException: no such thing");
+  void witnessDoesNotBlockCommands() throws Exception {
+    MemberConfig cluster = Clusters.of(3).machine(Words::new);
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2);
+        EmbeddedMember witness = cluster.witness().directory(directory.resolve("3")).start(3)) {
+      assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
+      assertThat(add(one, "a")).isEqualTo(1);
+      assertThat(add(two, "a")).isEqualTo(2);
     }
-    assertThatThrownBy(() -> terminated(cluster))
-        .hasMessageContaining("Fail[reason=no such thing]");
+  }
+
+  @Test
+  void blockingCallInQueryFails() throws Exception {
+    try (EmbeddedMember balsa = alone().machine(Words::new).start(1)) {
+      var words = balsa.machine(Words.class);
+      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").get()))
+          .isInstanceOf(IllegalStateException.class);
+      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").addAsync(1).join()))
+          .isInstanceOf(IllegalStateException.class);
+      assertThat(add(balsa, "a")).isEqualTo(1);
+    }
   }
 
   private MemberConfig alone() throws Exception {
@@ -275,40 +275,9 @@ class MachineTest {
       takeSnapshot(balsa);
       assertThatThrownBy(() -> balsa.machine(Last.class))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("register it first with cluster.machine(Last::new)");
+          .hasMessageContaining("register it first with builder.machine(Last::new)");
     }
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
-  }
-
-  /** A machine whose state cannot be encoded as JSON. */
-  static final class Broken implements Machine<Integer, Integer, Double> {
-    private double sum;
-
-    @Override
-    public Integer apply(Integer command) {
-      sum /= command;
-      return (int) sum;
-    }
-
-    @Override
-    public Double save() {
-      return sum;
-    }
-
-    @Override
-    public void load(Double saved) {
-      sum = saved;
-    }
-  }
-
-  @Test
-  void unsavableStateDoesNotStopMember() throws Exception {
-    try (EmbeddedMember balsa = alone().machine(Broken::new).start(1)) {
-      balsa.machine(Broken.class).apply(0);
-      assertThatThrownBy(() -> Await.result(balsa.raftNode().takeSnapshot()))
-          .hasCauseInstanceOf(RejectedException.class);
-      assertThat(balsa.machine(Broken.class).apply(1)).isZero();
-    }
   }
 
   /** A nondeterministic machine that returns a local setting. */
@@ -336,7 +305,7 @@ class MachineTest {
         EmbeddedMember two = others.directory(directory.resolve("2")).start(2);
         EmbeddedMember odd =
             cluster.machine(() -> new Local(2)).directory(directory.resolve("3")).start(3)) {
-      DistributedMachine<Local, Integer, Long> machine = one.machine(Local.class);
+      DistributedMachine<Integer, Long> machine = one.machine(Local.class);
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         clients.add(
@@ -378,17 +347,5 @@ class MachineTest {
         .hasMessageContaining("cannot encode T as JSON");
     assertThatThrownBy(() -> cluster.machine(Words::new).machine(Words::new))
         .hasMessageContaining("duplicate state machine Words");
-  }
-
-  @Test
-  void supportsCustomCommandCodec() throws Exception {
-    Codec<Words.Command> codec =
-        Codec.of(
-            command -> Codec.utf8().encode(((Words.Add) command).word()),
-            bytes -> new Words.Add(Codec.utf8().decode(bytes)));
-    try (EmbeddedMember balsa = alone().machine(Words::new, codec).start(1)) {
-      assertThat(add(balsa, "short")).isEqualTo(1);
-      assertThat(count(balsa, "short")).isEqualTo(1);
-    }
   }
 }

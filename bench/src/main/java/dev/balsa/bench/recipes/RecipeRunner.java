@@ -52,7 +52,7 @@ final class RecipeRunner {
             MemberConfig.at(config.hostPorts())
                 .settings(settings)
                 .machine(Workload.JsonSum::new)
-                .machine(Workload.TextSum::new, Workload.TextSum.CODEC)
+                .machine(Workload.TextSum::new)
                 .directory(config.directory())
                 .start(config.id()));
   }

@@ -1,15 +1,13 @@
 package dev.balsa.bench.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.balsa.DistributedMachine;
 import dev.balsa.Machine;
-import dev.balsa.codec.Codec;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -86,12 +84,25 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     }
   }
 
-  /** The same state machine with a custom codec. */
-  static final class TextSum extends JsonSum {
-    static final Codec<Add> CODEC =
-        Codec.of(
-            add -> Integer.toString(add.amount()).getBytes(UTF_8),
-            bytes -> new Add(Integer.parseInt(new String(bytes, UTF_8))));
+  /** A state machine whose commands are raw bytes. */
+  static final class TextSum implements Machine<byte[], Long, Long> {
+    private long sum;
+
+    @Override
+    public Long apply(byte[] command) {
+      sum += Integer.parseInt(new String(command, StandardCharsets.UTF_8));
+      return sum;
+    }
+
+    @Override
+    public Long save() {
+      return sum;
+    }
+
+    @Override
+    public void load(Long saved) {
+      sum = saved;
+    }
   }
 
   static final Setup PUT =
@@ -215,7 +226,10 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
           parallel(
               "state machine: own codec",
               0.95,
-              client -> adding(client.balsa.machine(TextSum.class))));
+              client -> {
+                var sum = client.balsa.machine(TextSum.class);
+                return i -> sum.apply(Integer.toString(i).getBytes(StandardCharsets.UTF_8));
+              }));
 
   private static final int LISTENERS = 100;
 
@@ -245,7 +259,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     return PUT.of(client);
   }
 
-  private static Operation adding(DistributedMachine<?, JsonSum.Add, Long> machine) {
+  private static Operation adding(DistributedMachine<JsonSum.Add, Long> machine) {
     return i -> machine.apply(new JsonSum.Add(i));
   }
 

@@ -64,8 +64,8 @@ public interface Codec<T> {
    *       BigInteger} if necessary) and other numbers as {@code Double}.
    * </ul>
    *
-   * <p>Nesting is limited to 500 levels, a number to 1,000 digits, and a property name to 50,000
-   * characters. {@link #encode} rejects a value that {@link #decode} could not read back.
+   * <p>Nesting is limited to 500 levels, and a number to 1,000 digits. {@link #encode} rejects a
+   * value that {@link #decode} could not read back.
    *
    * @param <T> the type of the values
    * @param type the class of the values

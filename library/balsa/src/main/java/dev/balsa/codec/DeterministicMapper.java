@@ -40,7 +40,6 @@ import tools.jackson.databind.type.LogicalType;
 final class DeterministicMapper {
   private static final int DEPTH_MAX = 500;
   private static final int NUMBER_DIGITS_MAX = 1_000;
-  private static final int NAME_CHARS_MAX = 50_000;
 
   static final JsonMapper INSTANCE =
       JsonMapper.builder(factory())
@@ -92,11 +91,14 @@ final class DeterministicMapper {
             StreamReadConstraints.builder()
                 .maxNestingDepth(DEPTH_MAX)
                 .maxNumberLength(NUMBER_DIGITS_MAX)
-                .maxNameLength(NAME_CHARS_MAX)
                 // The input is already in memory, and the store limits its size.
+                .maxNameLength(Integer.MAX_VALUE)
                 .maxStringLength(Integer.MAX_VALUE)
                 .build())
         .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+        // Any string can become a map key. The shared table of names would retain long keys, and
+        // rejects a document in which too many keys have the same hash.
+        .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
         .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
         .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS, JsonWriteFeature.ESCAPE_FORWARD_SLASHES)

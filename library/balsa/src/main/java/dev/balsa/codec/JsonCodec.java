@@ -23,6 +23,10 @@ final class JsonCodec<T> implements Codec<T> {
   private static final int PATH_CHARS_MAX = 200;
   private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
+  /** An escaped surrogate, or an escaped backslash, which cannot begin one. */
+  private static final Pattern SURROGATE_ESCAPE =
+      Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
+
   private final ObjectReader reader;
   private final ObjectWriter writer;
   private final UnaryOperator<JsonParser> parsers;
@@ -104,7 +108,7 @@ final class JsonCodec<T> implements Codec<T> {
   }
 
   private T parse(String json) {
-    try (JsonParser parser = parsers.apply(reader.createParser(json))) {
+    try (JsonParser parser = parsers.apply(reader.createParser(unescapeSurrogates(json)))) {
       T value = reader.readValue(parser);
       if (value == null || json.strip().equals("null")) {
         throw new CodecException("invalid JSON: the value must not be null");
@@ -119,6 +123,19 @@ final class JsonCodec<T> implements Codec<T> {
       // Jackson does not wrap the errors of top-level numbers.
       throw new CodecException("invalid JSON: " + e.getMessage(), e);
     }
+  }
+
+  /** Jackson accepts an unpaired surrogate in a property name only if it is not escaped. */
+  private static String unescapeSurrogates(String json) {
+    if (json.indexOf('\\') < 0) {
+      return json;
+    }
+    return SURROGATE_ESCAPE
+        .matcher(json)
+        .replaceAll(escape ->
+            escape.group(1) == null
+                ? "$0"
+                : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
   /** Returns the location of an error as a JSON path, such as {@code $.items[2].count}. */

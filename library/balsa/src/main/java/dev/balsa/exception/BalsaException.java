@@ -7,7 +7,11 @@ import org.jspecify.annotations.Nullable;
  * standard exceptions instead, such as {@link IllegalArgumentException}.
  */
 public abstract sealed class BalsaException extends RuntimeException
-    permits RequestFailedException, LockLostException, CodecException, BalsaStartException {
+    permits RequestFailedException,
+        LockLostException,
+        CodecException,
+        MachineException,
+        BalsaStartException {
   private static final long serialVersionUID = 1;
 
   BalsaException(String message, @Nullable Throwable cause) {

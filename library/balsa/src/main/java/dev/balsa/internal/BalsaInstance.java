@@ -1,7 +1,9 @@
 package dev.balsa.internal;
 
 import dev.balsa.Balsa;
+import dev.balsa.DistributedMachine;
 import dev.balsa.codec.Codec;
+import dev.balsa.codec.TypeToken;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.data.CounterRecipe;
@@ -21,10 +23,12 @@ import dev.balsa.internal.locks.ReadWriteLockRecipe;
 import dev.balsa.internal.locks.RecipeContext;
 import dev.balsa.internal.locks.SemaphoreRecipe;
 import dev.balsa.internal.locks.SharedLease;
+import dev.balsa.internal.machine.MachineRecipe;
 import dev.balsa.internal.queue.QueueRecipe;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.threads.AsyncCall;
 import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
@@ -40,9 +44,9 @@ import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Transaction;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -173,17 +177,25 @@ public abstract class BalsaInstance implements Balsa {
   }
 
   @Override
+  public <C, R> DistributedMachine<C, R> machine(
+      String name, Class<C> commandType, Class<R> resultType) {
+    return MachineRecipe.of(requests, name, commandType, resultType, this::machineFailure);
+  }
+
+  @Override
+  public <C, R> DistributedMachine<C, R> machine(
+      String name, TypeToken<C> commandType, TypeToken<R> resultType) {
+    return MachineRecipe.of(
+        requests, name, commandType.type(), resultType.type(), this::machineFailure);
+  }
+
+  /** Returns the exception that a state machine in this process threw at a log index, or null. */
+  protected @Nullable Throwable machineFailure(long index) {
+    return null;
+  }
+
+  @Override
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
-    return requests
-        .threads()
-        .run(() -> {
-          try {
-            return call.call();
-          } catch (RuntimeException unchecked) {
-            throw unchecked;
-          } catch (Exception checked) {
-            throw new CompletionException(checked);
-          }
-        });
+    return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
   }
 }

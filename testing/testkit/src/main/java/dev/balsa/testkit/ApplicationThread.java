@@ -12,6 +12,9 @@ final class ApplicationThread {
   private volatile boolean hasTurn;
   private boolean isWoken;
 
+  /** Whether the wait ends with an {@link InterruptedException}. */
+  volatile boolean isInterrupted;
+
   ApplicationThread(@Nullable SimulatedProcess member) {
     this.member = member;
   }

@@ -1,5 +1,6 @@
 package dev.balsa.testkit;
 
+import dev.balsa.Machine;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -7,17 +8,20 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives the tests of a class a {@link TestCluster} as a parameter, each test another one.
- *
- * <p>On a method it replaces that of the class.
+ * Supplies a new {@link TestCluster} to each JUnit test that has a parameter of that type, and
+ * closes it afterward. The test shares the cluster with its {@code @BeforeEach} and
+ * {@code @AfterEach} methods. An annotation on a method replaces the one on its class.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(TestClusterExtension.class)
 public @interface BalsaTest {
-  /** The number of members, 1 to {@value TestCluster#MEMBERS_MAX}. */
+  /** {@return the number of members, from 1 to {@value TestCluster#MEMBERS_MAX}} */
   int members() default 3;
 
-  /** All chance comes from it: the same seed is the same run. */
+  /** {@return the source of all randomness; the same seed gives the same run} */
   long seed() default 1;
+
+  /** {@return the state machines of every member, each with a no-argument constructor} */
+  Class<? extends Machine<?, ?, ?>>[] machines() default {};
 }

@@ -3,14 +3,15 @@ package dev.balsa.testkit;
 import dev.balsa.BalsaMember;
 import dev.balsa.Machine;
 import dev.balsa.core.Bytes;
-import dev.balsa.exception.CodecException;
-import dev.balsa.exception.RequestFailedException;
-import dev.balsa.internal.machine.DeterminismCheck;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.simulator.plan.CalmPlan;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,18 +25,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a program's own state machine on simulated members, once for each seed: clients send
- * commands while members are killed, lose power, stand still, are cut off or have slow disks, and
- * get snapshots from each other.
+ * Tests a state machine on a simulated cluster, once for each seed. Clients send commands while
+ * members crash, lose power, pause, are isolated, have slow disks and receive snapshots. Obtain one
+ * from {@link SeedRun#machine}. Not thread-safe.
  *
- * <p>After every command on every member the properties of {@link #always} must hold. At the end
- * {@link Machine#save} must give the same state on all members, also on those that began with a
- * snapshot.
+ * <p>The properties added with {@link #always} must hold on every member after every command. At
+ * the end, {@link Machine#save} must return the same state on all members, including those that
+ * loaded a snapshot.
  *
- * @param <M> the state machine
- * @param <C> its commands
- * @param <R> its answers
- * @param <S> its state in a snapshot
+ * @param <M> the class of the state machine
+ * @param <C> the type of commands
+ * @param <R> the type of results
+ * @param <S> the type of snapshots
  */
 public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable Object, S> {
   private static final int FAULTS = 4;
@@ -49,7 +50,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   private record Property<M>(String text, Predicate<M> holds) {}
 
   private final SeedRun seeds;
-  private final Supplier<M> maker;
+  private final Supplier<M> factory;
   private final MachineType<C, R, S> type;
   private final Class<M> machineClass;
   private final List<C> first = new ArrayList<>();
@@ -58,14 +59,19 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   private @Nullable Function<RandomGenerator, C> command;
 
   @SuppressWarnings("unchecked") // The runtime class of an M is a Class<M>.
-  MachineRun(SeedRun seeds, Supplier<M> maker) {
+  MachineRun(SeedRun seeds, Supplier<M> factory) {
     this.seeds = seeds;
-    this.maker = maker;
-    this.type = MachineTypes.of(maker, null);
+    this.factory = factory;
+    this.type = MachineTypes.of(factory);
     this.machineClass = (Class<M>) type.type();
   }
 
-  /** Commands that are applied before the faults begin, in this order. */
+  /**
+   * Adds commands that are applied before the faults begin.
+   *
+   * @param commands the commands, in order
+   * @return this run
+   */
   @SafeVarargs
   public final MachineRun<M, C, R, S> first(C... commands) {
     for (C each : commands) {
@@ -75,32 +81,44 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   }
 
   /**
-   * The clients, which send their commands on all members in turn.
+   * Sets the clients, which are spread over the members.
    *
-   * @param number how many there are
-   * @param commands makes the next command; all chance must come from the argument
+   * @param number the number of concurrent clients, which must be positive
+   * @param commands creates a command, using only its argument for randomness
+   * @return this run
    */
   public MachineRun<M, C, R, S> clients(int number, Function<RandomGenerator, C> commands) {
+    if (number < 1) {
+      throw new IllegalArgumentException("the number of clients must be positive, not " + number);
+    }
     clients = number;
     command = commands;
     return this;
   }
 
-  /** Adds something that must hold after every command, on every member. */
+  /**
+   * Adds a property that must hold on every member after every log entry, including the entries
+   * that precede the first command.
+   *
+   * @param property the description for the failure message
+   * @param holds tests the property without modifying the state machine
+   * @return this run
+   */
   public MachineRun<M, C, R, S> always(String property, Predicate<M> holds) {
     properties.add(new Property<>(property, holds));
     return this;
   }
 
   /**
-   * Plays all seeds.
+   * Runs all seeds.
    *
-   * <p>Before, the commands are applied in a second JVM, too, with another time zone, locale and
-   * order of {@code Map.of}, if the state machine has a constructor without arguments.
+   * <p>First, the state machine's class files are searched for calls to clocks, random number
+   * generators and local settings. If it has a no-argument constructor, commands are also applied
+   * in a second JVM with a different time zone, locale and iteration order of {@code Map.of}.
    *
-   * @throws AssertionError if the state machine calls a clock or the like, if it answers otherwise
-   *     in the second JVM, if a command or result cannot be encoded, if a property is broken, or if
-   *     two members have different states; it names the seed and shows how the run ended
+   * @throws AssertionError if the search finds a call, a result differs in the second JVM, {@code
+   *     apply} throws, a command or result cannot be encoded, a property is violated, or two
+   *     members have different states. For a failed seed, the message says how to replay it
    */
   public void run() {
     List<String> calls = DeterminismCheck.of(machineClass);
@@ -110,9 +128,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     if (hasPlainConstructor()) {
       SecondJvm.compare(machineClass, type, someCommands());
     }
-    long from = seeds.only() == 0 ? 1 : seeds.only();
-    long to = seeds.only() == 0 ? seeds.seeds() : seeds.only();
-    for (long seed = from; seed <= to; seed++) {
+    for (long seed = seeds.firstSeed; seed <= seeds.lastSeed; seed++) {
       try {
         runSeed(seed, null);
       } catch (AssertionError | RuntimeException broken) {
@@ -162,9 +178,12 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
     List<AssertionError> broken = new ArrayList<>();
     try (TestCluster cluster =
         new TestCluster(
-            seeds.members(), this::named, CalmPlan.withSnapshots(seed, seeds.members()), trace)) {
+            seeds.members, this::named, CalmPlan.withSnapshots(seed, seeds.members), trace)) {
       cluster.onStart(member -> watch(member, broken));
-      first.forEach(cluster.member(cluster.leader()).machine(machineClass)::apply);
+      int leader = cluster.leader();
+      // Commands would wait for a member that crashed before it announced its schema.
+      cluster.advance(Duration.ofSeconds(1));
+      first.forEach(cluster.member(leader).machine(machineClass)::apply);
       RandomFaults faults = new RandomFaults(cluster, random);
       for (int fault = 0; fault < FAULTS && broken.isEmpty(); fault++) {
         for (int client = 0; client < clients; client++) {
@@ -185,7 +204,7 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   }
 
   private MemberConfig named(MemberConfig cluster) {
-    return cluster.machine(maker);
+    return cluster.machine(factory);
   }
 
   private int send(BalsaMember member, Random random, List<AssertionError> broken) {
@@ -195,13 +214,19 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
       try {
         sent++;
         member.machine(machineClass).apply(next.apply(random));
-      } catch (RequestFailedException notDoneOrUnknown) {
-        // Only the state is checked, not the outcome of the request.
-      } catch (CodecException unencodable) {
-        broken.add(new AssertionError(unencodable.getMessage(), unencodable));
+      } catch (RuntimeException e) {
+        if (!isCausedByFault(e)) {
+          broken.add(new AssertionError(e.getMessage(), e));
+        }
       }
     }
     return sent;
+  }
+
+  private static boolean isCausedByFault(RuntimeException failure) {
+    return failure instanceof RejectedException rejected
+        ? rejected.reason() != Reason.TOO_LARGE && rejected.reason() != Reason.FAILED_PRECONDITION
+        : failure instanceof UnknownOutcomeException;
   }
 
   private void watch(SimulatedMember member, List<AssertionError> broken) {
@@ -233,6 +258,6 @@ public final class MachineRun<M extends Machine<C, R, S>, C, R extends @Nullable
   }
 
   private Bytes saved(TestCluster cluster, int member) {
-    return Bytes.wrap(type.saved().encode(cluster.machine(member, machineClass).save()));
+    return Bytes.wrap(type.states().encode(cluster.machine(member, machineClass).save()));
   }
 }

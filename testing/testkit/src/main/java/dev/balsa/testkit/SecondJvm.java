@@ -1,15 +1,15 @@
 package dev.balsa.testkit;
 
 import dev.balsa.Machine;
-import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Constructor;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +30,7 @@ final class SecondJvm {
    * @throws AssertionError if a result or the saved state differs
    */
   static <C, R, S> void compare(Class<?> machine, MachineType<C, R, S> type, List<C> commands) {
-    List<String> lines =
-        commands.stream().map(command -> Bytes.wrap(type.commands().encode(command)).utf8()).toList();
+    List<String> lines = commands.stream().map(each -> line(type.commands().encode(each))).toList();
     List<String> here = apply(type, lines);
     List<String> there = applyThere(machine, lines);
     for (int i = 0; i < here.size(); i++) {
@@ -40,22 +39,34 @@ final class SecondJvm {
             "%s is %s here but %s in a JVM with a different locale, time zone and Map.of order"
                 .formatted(
                     i < lines.size() ? "the result of " + commands.get(i) : "save()",
-                    here.get(i),
-                    there.get(i)));
+                    text(here.get(i)),
+                    text(there.get(i))));
       }
     }
   }
 
   /** Returns the results of the commands, followed by the saved state. */
   private static <C, R, S> List<String> apply(MachineType<C, R, S> type, List<String> commands) {
-    Machine<C, R, S> machine = type.maker().get();
+    Machine<C, R, S> machine = type.factory().get();
     List<String> results = new ArrayList<>();
-    for (String command : commands) {
-      R response = machine.apply(type.commands().decode(Bytes.utf8(command).toArray()));
-      results.add(Bytes.wrap(type.responses().encode(response)).utf8());
+    for (String line : commands) {
+      C command = type.commands().decode(Base64.getDecoder().decode(line));
+      try {
+        results.add(line(type.results().encode(machine.apply(command)).toArray()));
+      } catch (RuntimeException thrown) {
+        results.add(line(thrown.getClass().getName().getBytes(StandardCharsets.UTF_8)));
+      }
     }
-    results.add(Bytes.wrap(type.saved().encode(machine.save())).utf8());
+    results.add(line(type.states().encode(machine.save())));
     return results;
+  }
+
+  private static String line(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static String text(String line) {
+    return new String(Base64.getDecoder().decode(line), StandardCharsets.UTF_8);
   }
 
   private static List<String> applyThere(Class<?> machine, List<String> commands) {
@@ -110,18 +121,7 @@ final class SecondJvm {
    *     output file
    */
   public static void main(String[] arguments) throws ReflectiveOperationException, IOException {
-    Constructor<?> constructor = Class.forName(arguments[0]).getDeclaredConstructor();
-    constructor.setAccessible(true);
-    MachineType<?, ?, ?> type = MachineTypes.of(() -> made(constructor), null);
+    MachineType<?, ?, ?> type = MachineTypes.of(Constructors.factory(Class.forName(arguments[0])));
     Files.write(Path.of(arguments[2]), apply(type, Files.readAllLines(Path.of(arguments[1]))));
-  }
-
-  @SuppressWarnings("unchecked") // The constructor belongs to a state machine class.
-  private static Machine<Object, Object, Object> made(Constructor<?> constructor) {
-    try {
-      return (Machine<Object, Object, Object>) constructor.newInstance();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot instantiate the state machine", e);
-    }
   }
 }

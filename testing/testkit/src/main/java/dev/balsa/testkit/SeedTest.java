@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that gets a {@link SeedRun}, which plays a cluster under faults once for each seed. {@code
- * -Dbalsa.seed=4711} plays one seed only.
+ * Marks a JUnit test that receives a {@link SeedRun}, which runs a cluster under random faults once
+ * for each seed. The system property {@code balsa.seed} selects a single seed, to replay a failure.
  */
 @Test
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SeedRunExtension.class)
 public @interface SeedTest {
-  /** How many seeds are played, from 1. */
+  /** {@return the number of seeds, which must be positive} */
   int seeds() default 100;
 
-  /** The number of members, 1 to {@value TestCluster#MEMBERS_MAX}. */
+  /** {@return the number of members, from 1 to {@value TestCluster#MEMBERS_MAX}} */
   int members() default 3;
 }

@@ -1,6 +1,7 @@
 package dev.balsa.testkit;
 
 import dev.balsa.Balsa;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.remote.ClientSettings;
 import dev.balsa.internal.remote.RemoteBalsa;
@@ -26,8 +27,8 @@ final class SimulatedClients {
   }
 
   /** Makes a new process of a member reachable. */
-  void started(SimulatedMember member) {
-    servers.put(member.id(), new SimulatedServer(member, settings));
+  void started(SimulatedMember member, EmbeddedMember balsa) {
+    servers.put(member.id(), new SimulatedServer(member, balsa, settings));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.balsa.testkit;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.RemoteSessions;
 import dev.balsa.internal.remote.Transport;
@@ -43,11 +44,13 @@ final class SimulatedServer {
       new WatchLimits(256 << 10, 1000, Long.MAX_VALUE, 2000);
 
   private final SimulatedMember member;
+  private final EmbeddedMember balsa;
   private final MemberSettings settings;
   private final RemoteSessions sessions;
   private @Nullable WatchHub hub;
 
-  SimulatedServer(SimulatedMember member, MemberSettings settings) {
+  SimulatedServer(SimulatedMember member, EmbeddedMember balsa, MemberSettings settings) {
+    this.balsa = balsa;
     this.member = member;
     this.settings = settings;
     this.sessions =
@@ -116,14 +119,17 @@ final class SimulatedServer {
 
   CompletableFuture<SessionResult> execute(
       Transport.Session session, long number, long acknowledged, Transport.Operation operation) {
-    return propose(
-        switch (operation) {
-          case Transport.Operation.Write(Request request) ->
-              sessions.write(id(session), number, acknowledged, request, Caller.TRUSTED);
-          case Transport.Operation.Apply(String machine, Bytes command) ->
-              sessions.apply(
-                  id(session), number, acknowledged, new MachineCommand(machine, command));
-        });
+    return switch (operation) {
+      case Transport.Operation.Write(Request request) ->
+          propose(sessions.write(id(session), number, acknowledged, request, Caller.TRUSTED));
+      case Transport.Operation.Apply(String machine, Bytes bytes) -> {
+        var command = new MachineCommand(machine, bytes);
+        yield balsa
+            .checkCommand(command)
+            .thenCompose(
+                checked -> propose(sessions.apply(id(session), number, acknowledged, command)));
+      }
+    };
   }
 
   CompletableFuture<SessionResult> keepAlive(Transport.Session session, long acknowledged) {

@@ -1,6 +1,9 @@
 package dev.balsa.testkit;
 
+import dev.balsa.internal.threads.ApplicationFuture;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.node.sessions.SessionTicker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +43,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    NonBlocking.check();
     member.checkRuns(ThreadScheduler.isOwn());
     return scheduler.await(member, future, nanos);
   }
@@ -50,12 +54,17 @@ final class SimulatedThreads implements ApplicationThreads {
   }
 
   @Override
+  public void interrupt(Thread thread) {
+    scheduler.interrupt(thread);
+  }
+
+  @Override
   public Thread start(String name, Runnable task) {
     return scheduler.start(member, name, task);
   }
 
   @Override
-  public <T extends @Nullable Object> CompletableFuture<T> future() {
+  public <T extends @Nullable Object> ApplicationFuture<T> future() {
     return new SimulatedFuture<>();
   }
 
@@ -94,7 +103,7 @@ final class SimulatedThreads implements ApplicationThreads {
   }
 
   /** A future whose blocking methods advance simulated time. */
-  private final class SimulatedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+  private final class SimulatedFuture<T extends @Nullable Object> extends ApplicationFuture<T> {
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
       return new SimulatedFuture<>();
@@ -102,6 +111,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
+      NonBlocking.check();
       scheduler.await(member, this, Long.MAX_VALUE);
       return super.get();
     }
@@ -109,6 +119,7 @@ final class SimulatedThreads implements ApplicationThreads {
     @Override
     public T get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
+      NonBlocking.check();
       if (!scheduler.await(member, this, unit.toNanos(timeout))) {
         throw new TimeoutException();
       }
@@ -117,11 +128,8 @@ final class SimulatedThreads implements ApplicationThreads {
 
     @Override
     public T join() {
-      try {
-        scheduler.await(member, this, Long.MAX_VALUE);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      NonBlocking.check();
+      Uninterruptibly.await(() -> scheduler.await(member, this, Long.MAX_VALUE));
       return super.join();
     }
   }

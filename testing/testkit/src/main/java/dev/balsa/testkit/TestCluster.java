@@ -2,24 +2,13 @@ package dev.balsa.testkit;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
-import dev.balsa.Member;
-import dev.balsa.internal.machine.CombinedMachine;
-import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.MemberBuilder;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.kv.Store;
-import dev.balsa.simulator.Run;
 import dev.balsa.simulator.disk.SimClock;
-import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
-import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.CalmPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,55 +17,65 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of one cluster in this process, on simulated disks, a simulated network and simulated
- * clocks. The library on top of them is the real one.
+ * Runs a cluster inside a test: the real library on simulated disks, a simulated network and
+ * simulated clocks. Create one with a constructor or with {@link BalsaTest}.
  *
- * <p>Simulated time goes on only while a test waits: in a call of Balsa, in {@link #advance}, or
- * for a future that Balsa returned. So a test never sleeps, and the same test always runs the same
- * way. Nothing goes wrong unless the test says so. All the while the simulator checks the
- * properties of Raft; a call throws if one is broken.
+ * {@snippet :
+ * try (TestCluster cluster = new TestCluster(3, 1)) {
+ *   int first = cluster.leader();
+ *   cluster.member(first).value("greeting", String.class).set("hello");
+ *   cluster.kill(first);
+ *   String kept = cluster.member(cluster.leader()).value("greeting", String.class).get();
+ * }
+ * }
  *
- * <p>Threads that a test starts may use the cluster, too; they run one at a time. For use by the
- * test that got it.
+ * <p>Simulated time advances only while the test waits: in a Balsa call, in {@link #advance}, or
+ * for a future that Balsa returned. A test therefore never sleeps, and the same seed always gives
+ * the same run. Faults occur only when the test injects them. The simulator checks Raft's safety
+ * properties throughout, and a call throws if one is violated or a member stops unexpectedly.
+ *
+ * <p>Members are identified by IDs that start at 1. Methods throw {@link IllegalArgumentException}
+ * for an unknown or removed member. Threads that the test starts may use the cluster; they run one
+ * at a time.
+ *
+ * <p>This class is long because it documents every fault that a test can inject.
  */
 public final class TestCluster implements AutoCloseable {
-  /** The most members of a cluster. */
+  /** The maximum number of members, including those that have been removed. */
   public static final int MEMBERS_MAX = 9;
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
-  private static final int PORT = 8000;
+  private static final long AWAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** A process and the library instance that runs on it. */
-  private record Running(SimulatedMember member, BalsaMember balsa) {}
-
-  private final World world;
-  private final ThreadScheduler scheduler;
-  private final SimulatedClients clients;
-  private final MemberConfig cluster;
-  private final @Nullable Running[] running;
-  private final Set<Integer> paused = new HashSet<>();
-  private Consumer<SimulatedMember> startListener = member -> {};
-  private @Nullable CombinedMachine newest;
+  private final UnaryOperator<MemberConfig> options;
+  private final SimulatedMembers members;
 
   /**
-   * Starts all members, and waits until they run.
+   * Starts a cluster with the default configuration.
    *
-   * @param members 1 to {@value #MEMBERS_MAX}
-   * @param seed all chance comes from it: the same seed is the same run
+   * @param members the number of members, from 1 to {@value #MEMBERS_MAX}
+   * @param seed the source of all randomness, such as network delays
    */
   public TestCluster(int members, long seed) {
-    this(members, program -> program, CalmPlan.withDefaults(seed, checked(members)), null);
+    this(members, seed, builder -> {});
   }
 
   /**
-   * The same for a program with state machines of its own.
+   * Starts a cluster whose members have state machines or other options.
    *
-   * @param program names them, as in {@code cluster -> cluster.machine(Bank::new)}
+   * @param members the number of members, from 1 to {@value #MEMBERS_MAX}
+   * @param seed the source of all randomness, such as network delays
+   * @param configuration configures each member, as in {@code b -> b.machine(Bank::new)}. It may be
+   *     called many times. Options for IDs, directories and TLS have no effect
+   * @throws IllegalArgumentException if the configuration sets the members, makes a member join,
+   *     rejoin or act as a witness, or raises the maximum request size
    */
-  public TestCluster(int members, long seed, UnaryOperator<MemberConfig> program) {
-    this(members, program, CalmPlan.withDefaults(seed, checked(members)), null);
+  public TestCluster(int members, long seed, Consumer<MemberBuilder> configuration) {
+    this(
+        members,
+        SimulatedMembers.options(configuration),
+        CalmPlan.withDefaults(seed, checked(members)),
+        null);
   }
 
   /**
@@ -85,26 +84,14 @@ public final class TestCluster implements AutoCloseable {
    * @param trace receives a line for each event; may be null
    */
   TestCluster(
-      int members,
-      UnaryOperator<MemberConfig> program,
-      Plan plan,
-      @Nullable Consumer<String> trace) {
-    List<Member> all = new ArrayList<>();
-    for (int member = 1; member <= members; member++) {
-      all.add(Member.of(member, "member-" + member + ".test:" + (PORT + member)));
-    }
-    this.cluster = program.apply(MemberConfig.of(all));
-    this.running = new Running[members];
-    this.world = new Run(plan, trace).world();
-    this.scheduler = new ThreadScheduler(world);
-    this.clients = new SimulatedClients(scheduler, cluster.memberSettings(), plan.seed());
-    world.program(this::machines);
-    world.onStart(this::started);
-    world.machines().forEach(Machine::start);
-    await("all members to start", () -> world.machines().stream().allMatch(Machine::isUp));
+      int size, UnaryOperator<MemberConfig> options, Plan plan, @Nullable Consumer<String> trace) {
+    this.options = options;
+    this.members = new SimulatedMembers(size, options, plan, trace);
+    members.current().forEach(id -> members.machine(id).start());
+    await("all members to start", () -> members.current().allMatch(this::isUp));
   }
 
-  private static int checked(int members) {
+  static int checked(int members) {
     if (members < 1 || members > MEMBERS_MAX) {
       throw new IllegalArgumentException(
           "a test cluster must have 1 to " + MEMBERS_MAX + " members, not " + members);
@@ -112,68 +99,126 @@ public final class TestCluster implements AutoCloseable {
     return members;
   }
 
-  private CombinedMachine machines(Store store) {
-    newest = new CombinedMachine(store, cluster.part().machines());
-    return newest;
-  }
-
-  private void started(Incarnation process) {
-    // The state machine is created with the process, so the newest one belongs to it.
-    SimulatedMember member =
-        new SimulatedMember(scheduler, process, Objects.requireNonNull(newest), world);
-    startListener.accept(member);
-    clients.started(member);
-    running[(int) member.id() - 1] =
-        new Running(member, EmbeddedMember.on(cluster, member, process::observe));
+  private boolean isUp(int member) {
+    return members.machine(member).isUp();
   }
 
   /** Sets a listener that is called with each current and future process. */
   void onStart(Consumer<SimulatedMember> listener) {
-    startListener = listener;
-    for (Running each : running) {
-      if (each != null) {
-        listener.accept(each.member());
-      }
-    }
+    members.onStart(listener);
   }
 
   /** Returns the state machine of a running member. */
   <M extends dev.balsa.Machine<?, ?, ?>> M machine(int member, Class<M> type) {
-    return Objects.requireNonNull(running[index(member)]).member().machines().machine(type);
+    return members.running(member).process().machines().machine(type);
   }
 
   /** Waits until all members are running and have applied the same entries. */
   void settle() {
-    await(
-        "all members to converge",
-        () -> world.machines().stream().map(TestCluster::applied).distinct().limit(2).count() == 1);
+    await("all members to converge", members::haveConverged);
   }
 
-  private static long applied(Machine machine) {
-    Incarnation process = machine.process();
-    return process == null
-            || process.node().status().appliedIndex() < process.node().status().core().lastIndex()
-        ? -machine.id()
-        : process.node().status().appliedIndex();
-  }
-
-  /** The number of members. */
+  /** {@return the highest member ID, which is the number of members unless one was removed} */
   public int size() {
-    return running.length;
+    return members.size();
   }
 
   /**
-   * What a program on a member works with.
+   * Returns a running member. After a restart, it is a different instance.
    *
-   * @throws IllegalStateException if the member does not run
+   * @param member the member's ID
+   * @return the member
+   * @throws IllegalStateException if the member is not running
    */
   public BalsaMember member(int member) {
-    Running found = running[index(member)];
-    if (found == null || !found.member().isAlive()) {
-      throw new IllegalStateException(
-          "member " + member + " is not running; call start(" + member + ")");
+    return members.running(member).balsa();
+  }
+
+  /**
+   * Waits until there is a leader in the highest term of the members that are not paused. An
+   * isolated leader counts until it steps down or the others start a new term.
+   *
+   * @return the leader's ID
+   * @throws AssertionError if there is none within a minute of simulated time
+   */
+  public int leader() {
+    await("a leader", () -> members.newestLeader() != 0);
+    return members.newestLeader();
+  }
+
+  /**
+   * Starts a member with the cluster's initial configuration, and adds it as a voter.
+   *
+   * @return the new member's ID
+   * @throws IllegalStateException if {@value #MEMBERS_MAX} IDs have been used
+   */
+  public int addMember() {
+    return join(members.add(options));
+  }
+
+  /**
+   * Starts a member with its own configuration, and adds it as a voter.
+   *
+   * @param configuration as for {@link #restart}
+   * @return the new member's ID
+   * @throws IllegalStateException if {@value #MEMBERS_MAX} IDs have been used
+   */
+  public int addMember(Consumer<MemberBuilder> configuration) {
+    return join(members.add(SimulatedMembers.options(configuration)));
+  }
+
+  private int join(int member) {
+    start(member);
+    member(leader()).addVoter(member, SimulatedMembers.address(member));
+    return member;
+  }
+
+  /**
+   * Removes a member from the cluster, and stops it. Its ID is not used again.
+   *
+   * @param member the member's ID
+   * @throws IllegalStateException if no other member is running
+   */
+  public void removeMember(int member) {
+    members.machine(member);
+    int leader = leader();
+    int caller =
+        leader != member
+            ? leader
+            : members
+                .current()
+                .filter(id -> id != member && isUp(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no other member is running"));
+    member(caller).removeMember(member);
+    members.remove(member);
+  }
+
+  /**
+   * Closes a member if it is running, and starts it with another configuration, as in a rolling
+   * upgrade. Waits until it is running, but not until it has caught up.
+   *
+   * @param member the member's ID
+   * @param configuration replaces the member's configuration, also for later starts. The election
+   *     timeout, heartbeat interval and request timeout should remain those of the cluster
+   */
+  public void restart(int member, Consumer<MemberBuilder> configuration) {
+    members.configure(member, SimulatedMembers.options(configuration));
+    if (isUp(member)) {
+      member(member).close();
     }
-    return found.balsa();
+    members.end(member, Machine::stop);
+    start(member);
+  }
+
+  /**
+   * Starts a member that has stopped, and waits until it is running.
+   *
+   * @param member the member's ID
+   */
+  public void start(int member) {
+    members.machine(member).start();
+    await("member " + member + " to start", () -> isUp(member));
   }
 
   /**
@@ -182,7 +227,7 @@ public final class TestCluster implements AutoCloseable {
    * @return a new client, which connects to any member and fails over to the others
    */
   public Balsa client() {
-    return clients.connect(false);
+    return members.clients.connect(false);
   }
 
   /**
@@ -192,7 +237,16 @@ public final class TestCluster implements AutoCloseable {
    * @return a new client
    */
   public Balsa etcdClient() {
-    return clients.connect(true);
+    return members.clients.connect(true);
+  }
+
+  /**
+   * Kills a member's process, as {@code kill -9} does. Its disk keeps everything that was written.
+   *
+   * @param member the member's ID
+   */
+  public void kill(int member) {
+    members.end(member, Machine::kill);
   }
 
   /**
@@ -201,7 +255,25 @@ public final class TestCluster implements AutoCloseable {
    * @param client a client of this cluster
    */
   public void kill(Balsa client) {
-    clients.process(client).kill();
+    members.clients.process(client).kill();
+  }
+
+  /**
+   * Cuts the power to a member's machine. Writes that were not synced may be lost or torn.
+   *
+   * @param member the member's ID
+   */
+  public void powerOff(int member) {
+    members.end(member, Machine::cutPower);
+  }
+
+  /**
+   * Suspends all threads of a member, as a long garbage collection does.
+   *
+   * @param member the member's ID
+   */
+  public void pause(int member) {
+    members.setPaused(member, true);
   }
 
   /**
@@ -210,7 +282,17 @@ public final class TestCluster implements AutoCloseable {
    * @param client a client of this cluster
    */
   public void pause(Balsa client) {
-    clients.process(client).setPaused(true);
+    members.clients.process(client).setPaused(true);
+  }
+
+  /**
+   * Resumes a paused member, which takes 20 ms of simulated time.
+   *
+   * @param member the member's ID
+   */
+  public void resume(int member) {
+    members.setPaused(member, false);
+    sleep(2 * SimulatedMembers.PAUSE_NANOS);
   }
 
   /**
@@ -219,7 +301,19 @@ public final class TestCluster implements AutoCloseable {
    * @param client a client of this cluster
    */
   public void resume(Balsa client) {
-    clients.process(client).setPaused(false);
+    members.clients.process(client).setPaused(false);
+  }
+
+  /**
+   * Blocks all messages between a member and the other members until {@link #heal}.
+   *
+   * @param member the member's ID
+   */
+  public void isolate(int member) {
+    members.machine(member);
+    for (int other = 1; other <= MEMBERS_MAX; other++) {
+      block(member, other);
+    }
   }
 
   /**
@@ -228,7 +322,30 @@ public final class TestCluster implements AutoCloseable {
    * @param client a client of this cluster
    */
   public void isolate(Balsa client) {
-    clients.process(client).setIsolated(true);
+    members.clients.process(client).setIsolated(true);
+  }
+
+  /**
+   * Blocks all messages between two members until {@link #heal}.
+   *
+   * @param one the ID of one member
+   * @param other the ID of the other member
+   */
+  public void partition(int one, int other) {
+    block(members.machine(one).id(), members.machine(other).id());
+  }
+
+  private void block(long one, long other) {
+    if (one != other) {
+      members.world.network().block(one, other, true);
+      members.world.network().block(other, one, true);
+    }
+  }
+
+  /** Ends all partitions, and the isolation of all members and clients. */
+  public void heal() {
+    members.world.network().healAll();
+    members.clients.heal();
   }
 
   /**
@@ -238,171 +355,102 @@ public final class TestCluster implements AutoCloseable {
    *     connection; 0 to 1, initially 0
    */
   public void setClientFaultRate(double rate) {
-    clients.setFaultRate(rate);
-  }
-
-  /** The member that leads, once there is one that a majority follows. */
-  public int leader() {
-    await("a leader", () -> newestLeader() != 0);
-    return newestLeader();
-  }
-
-  private int newestLeader() {
-    long term = 0;
-    int leader = 0;
-    for (Machine machine : world.machines()) {
-      Incarnation process = machine.process();
-      if (process != null && !paused.contains((int) machine.id()) && process.raft().term() > term) {
-        term = process.raft().term();
-        leader = 0;
-      }
-      if (process != null && process.leads() && process.raft().term() == term) {
-        leader = (int) machine.id();
-      }
-    }
-    return leader;
-  }
-
-  /** Kills the process of a member, as {@code kill -9} does. What its disk holds stays. */
-  public void kill(int member) {
-    end(member, Machine::kill);
-  }
-
-  /** Cuts the power of a member's machine: what was not synced may be lost or half written. */
-  public void powerOff(int member) {
-    end(member, Machine::cutPower);
-  }
-
-  private void end(int member, Consumer<Machine> how) {
-    how.accept(machine(member));
-    Running ended = running[index(member)];
-    if (ended != null) {
-      scheduler.ended(ended.member());
-    }
+    members.clients.setFaultRate(rate);
   }
 
   /**
-   * Starts a member again, and waits until it runs. Then {@link #member} gives another instance.
+   * Delays each sync of a member's disk.
+   *
+   * @param member the member's ID
+   * @param delay the additional time, which must not be negative; zero ends the fault
    */
-  public void start(int member) {
-    Machine machine = machine(member);
-    machine.start();
-    await("member " + member + " to start", machine::isUp);
+  public void slowDisk(int member, Duration delay) {
+    members.machine(member).delaySyncs(nanos(delay));
   }
 
-  /** Holds up all threads of a member, as a long garbage collection or {@code kill -STOP} does. */
-  public void pause(int member) {
-    machine(member);
-    if (paused.add(member)) {
-      extendPause(member);
-    }
-  }
-
-  private void extendPause(int member) {
-    if (paused.contains(member)) {
-      machine(member).pause(world.nowNanos() + 2 * PAUSE_NANOS);
-      world.at(world.nowNanos() + PAUSE_NANOS, () -> extendPause(member));
-    }
-  }
-
-  /** Lets a paused member go on. */
-  public void resume(int member) {
-    machine(member);
-    paused.remove(member);
-    advance(Duration.ofNanos(2 * PAUSE_NANOS));
-  }
-
-  /** Lets nothing pass between a member and all others. */
-  public void isolate(int member) {
-    for (int other = 1; other <= size(); other++) {
-      if (other != member) {
-        partition(member, other);
-      }
-    }
-  }
-
-  /** Lets nothing pass between two members. */
-  public void partition(int one, int other) {
-    world.network().block(machine(one).id(), machine(other).id(), true);
-    world.network().block(other, one, true);
-  }
-
-  /** Lets everything pass between all members again. */
-  public void heal() {
-    world.network().healAll();
-    clients.heal();
-  }
-
-  /** Makes each sync of a member's disk take so much longer; zero ends it. */
-  public void slowDisk(int member, Duration each) {
-    machine(member).delaySyncs(each.toNanos());
-  }
-
-  /** Leaves no room on the disk of a member but for what it holds. */
+  /**
+   * Leaves no free space on a member's disk until {@link #freeDisk}.
+   *
+   * @param member the member's ID
+   */
   public void fillDisk(int member) {
-    machine(member).disk().fill(0);
+    members.machine(member).disk().fill(0);
   }
 
-  /** Gives the disk of a member room again. */
+  /**
+   * Restores the free space on a member's disk.
+   *
+   * @param member the member's ID
+   */
   public void freeDisk(int member) {
-    machine(member).disk().disarm();
+    members.machine(member).disk().disarm();
   }
 
   /**
    * Sets the rate of a member's clock.
    *
-   * @param rate 1 is right, 1.05 is five percent too fast; 0.5 to 2
+   * @param member the member's ID
+   * @param rate from 0.5 to 2; 1 is accurate, and 1.05 is five percent fast
    */
   public void setClockRate(int member, double rate) {
     if (!(rate >= 0.5 && rate <= 2)) {
       throw new IllegalArgumentException("clock rate must be 0.5 to 2, not " + rate);
     }
-    machine(member).setClock(Math.round(SimClock.NOMINAL_RATE * rate));
+    members.machine(member).setClock(Math.round(SimClock.NOMINAL_RATE * rate));
   }
 
-  /** Lets simulated time pass. */
+  /**
+   * Advances simulated time, during which members and application threads run.
+   *
+   * @param time the time to advance, which must not be negative
+   */
   public void advance(Duration time) {
-    wait(new CompletableFuture<>(), time.toNanos());
+    long stepNanos = ThreadScheduler.WAIT_NANOS_MAX / 2;
+    long leftNanos = nanos(time);
+    do {
+      sleep(Math.min(leftNanos, stepNanos));
+      leftNanos -= stepNanos;
+    } while (leftNanos > 0 && !Thread.currentThread().isInterrupted());
   }
 
-  /** The simulated time since the cluster was made. */
+  /** {@return the simulated time since the cluster was created} */
   public Duration elapsed() {
-    return Duration.ofNanos(world.nowNanos());
+    return Duration.ofNanos(members.world.nowNanos());
   }
 
-  private void await(String what, BooleanSupplier holds) {
-    long deadlineNanos = world.nowNanos() + AWAIT_TIMEOUT.toNanos();
-    while (!holds.getAsBoolean()) {
-      if (world.nowNanos() > deadlineNanos) {
+  private static long nanos(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("the duration must not be negative: " + time);
+    }
+    return time.toNanos();
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    long deadlineNanos = members.world.nowNanos() + AWAIT_NANOS;
+    while (!condition.getAsBoolean()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new AssertionError("interrupted while waiting for " + what);
+      }
+      if (members.world.nowNanos() > deadlineNanos) {
         throw new AssertionError(
             "timed out after one minute of simulated time waiting for " + what);
       }
-      wait(new CompletableFuture<>(), POLL_NANOS);
+      sleep(POLL_NANOS);
     }
   }
 
-  private void wait(CompletableFuture<Object> future, long nanos) {
+  private void sleep(long nanos) {
     try {
-      scheduler.await(null, future, nanos);
+      members.scheduler.await(null, new CompletableFuture<>(), nanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private int index(int member) {
-    if (member < 1 || member > size()) {
-      throw new IllegalArgumentException("member ID must be 1 to " + size() + ", not " + member);
-    }
-    return member - 1;
-  }
-
-  private Machine machine(int member) {
-    return world.machines().get(index(member));
-  }
-
-  /** Ends all members and the threads of their programs. */
+  /** Stops all members and clients, and ends their threads. */
   @Override
   public void close() {
-    scheduler.end();
+    members.scheduler.end();
+    members.scheduler.throwFailure();
   }
 }

@@ -29,7 +29,15 @@ final class TestClusterExtension implements ParameterResolver, AfterEachCallback
             .or(() -> of(test.getTestClass()))
             .orElseThrow(
                 () -> new IllegalStateException("the test is not annotated with @BalsaTest"));
-    TestCluster cluster = new TestCluster(wanted.members(), wanted.seed());
+    TestCluster cluster =
+        new TestCluster(
+            wanted.members(),
+            wanted.seed(),
+            builder -> {
+              for (Class<?> machine : wanted.machines()) {
+                builder.machine(Constructors.factory(machine));
+              }
+            });
     test.getStore(OWN).put(TestCluster.class, cluster);
     return cluster;
   }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,9 @@ final class ThreadScheduler {
   private volatile boolean isInside;
   private volatile boolean isOver;
 
+  /** A failure of the simulation on a member's thread, which the test has not seen yet. */
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
   /** Creates a scheduler whose current thread is the caller. */
   ThreadScheduler(World world) {
     this.world = world;
@@ -85,7 +89,7 @@ final class ThreadScheduler {
     }
     isInside = true;
     try {
-      var unused = future.whenComplete((result, failure) -> wake(me));
+      var unused = future.whenComplete((result, thrown) -> wake(me));
       if (isLimited || !isOwn) {
         world.at(untilNanos, () -> wake(me));
       }
@@ -97,15 +101,39 @@ final class ThreadScheduler {
       }
     }
     if (isOver) {
+      throwFailure();
       throw new Ended();
     }
     if (member != null) {
       member.checkAlive(isOwn);
     }
+    if (me.isInterrupted) {
+      if (!future.isDone()) {
+        throw new InterruptedException();
+      }
+      Thread.currentThread().interrupt();
+    }
     if (!future.isDone() && !isLimited) {
       throw new AssertionError("a thread has been blocked for one hour of simulated time");
     }
     return future.isDone();
+  }
+
+  /**
+   * Interrupts a thread at a deterministic point. After {@link Thread#interrupt}, a waiting thread
+   * would become runnable only when the operating system schedules it.
+   */
+  void interrupt(Thread thread) {
+    ApplicationThread found;
+    synchronized (this) {
+      found = waiting.stream().filter(each -> each.thread().equals(thread)).findAny().orElse(null);
+    }
+    if (found == null) {
+      thread.interrupt();
+    } else {
+      found.isInterrupted = true;
+      wake(found);
+    }
   }
 
   /** Returns whether the calling thread belongs to a member rather than to the test. */
@@ -138,6 +166,7 @@ final class ThreadScheduler {
     for (int looks = 0; ; ) {
       synchronized (this) {
         if (isOver) {
+          throwFailure();
           throw new Ended();
         }
         if (current == null || current.equals(me)) {
@@ -202,7 +231,11 @@ final class ThreadScheduler {
           return;
         }
       }
-      step();
+      try {
+        step();
+      } catch (Ended failed) {
+        return;
+      }
     }
   }
 
@@ -259,12 +292,30 @@ final class ThreadScheduler {
     return isInterrupted;
   }
 
+  /** Any thread may be stepping when a check fails, but only the test's threads can report it. */
   private void step() {
-    if (world.nextNanos() == Long.MAX_VALUE) {
-      throw new AssertionError(
-          "all threads are blocked and no event is scheduled; check that a member is running");
+    try {
+      if (world.nextNanos() == Long.MAX_VALUE) {
+        throw new AssertionError(
+            "all threads are blocked and no event is scheduled; check that a member is running");
+      }
+      world.step();
+    } catch (RuntimeException | AssertionError e) {
+      if (!isOwn()) {
+        throw e;
+      }
+      failure.set(e);
+      end();
+      throw new Ended();
     }
-    world.step();
+  }
+
+  /** Throws the failure that ended the simulation, once, on a thread of the test. */
+  void throwFailure() {
+    Throwable thrown = isOwn() ? null : failure.getAndSet(null);
+    if (thrown != null) {
+      throw new AssertionError(thrown.getMessage(), thrown);
+    }
   }
 
   /** Wakes the nodes, because application threads may have submitted requests. */

@@ -1,6 +1,7 @@
 /**
- * Tests of programs that use Balsa: members with simulated disks, network and clocks, and the real
- * library on top of them.
+ * Tests applications against the real library on simulated disks, networks and clocks. Start with
+ * {@link dev.balsa.testkit.TestCluster}, or with {@link dev.balsa.testkit.SeedTest} for a state
+ * machine.
  */
 @NullMarked
 package dev.balsa.testkit;

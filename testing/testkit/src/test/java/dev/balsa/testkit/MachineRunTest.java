@@ -3,7 +3,6 @@ package dev.balsa.testkit;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.Machine;
-import dev.balsa.kv.codec.Command;
 import dev.balsa.testing.SystemTest;
 import java.text.NumberFormat;
 import java.time.Instant;

@@ -10,8 +10,6 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
-import dev.balsa.internal.member.EmbeddedMemberBuilder;
-import dev.balsa.internal.member.MemberConfig;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,15 +92,9 @@ class MemberOperationsTest {
     assertThat(member.status().problems()).anyMatch(text -> text.contains("disk is full"));
   }
 
-  private static MemberConfig withSmallQuota(MemberConfig config) {
-    var builder = new EmbeddedMemberBuilder(config);
-    builder.quotaBytes(32 << 10);
-    return builder.config();
-  }
-
   @Test
   void fullQuotaIsAProblem() {
-    try (TestCluster small = new TestCluster(1, 1, MemberOperationsTest::withSmallQuota)) {
+    try (TestCluster small = new TestCluster(1, 1, builder -> builder.quotaBytes(32 << 10))) {
       BalsaMember only = small.member(small.leader());
       assertThat(only.status().problems()).isEmpty();
 

@@ -119,6 +119,42 @@ class TestClusterTest {
   }
 
   @Test
+  void allMembersCanBeReplaced(TestCluster cluster) {
+    cluster.member(1).value("name", String.class).set("kept");
+    for (int old = 1; old <= 3; old++) {
+      assertThat(cluster.addMember()).isEqualTo(old + 3);
+      cluster.removeMember(old);
+    }
+    cluster.kill(4);
+    assertThat(cluster.member(6).value("name", String.class).get()).isEqualTo("kept");
+    assertThat(cluster.member(6).status().voters()).containsExactly(4L, 5L, 6L);
+    assertThat(cluster.client().value("name", String.class).get()).isEqualTo("kept");
+    assertThatExceptionOfType(IllegalArgumentException.class)
+        .isThrownBy(() -> cluster.start(1))
+        .withMessage("member 1 was removed");
+  }
+
+  @Test
+  void configuredElectionTimeoutApplies() {
+    try (TestCluster cluster =
+        new TestCluster(3, 1, builder -> builder.electionTimeout(Duration.ofSeconds(20)))) {
+      int first = cluster.leader();
+      cluster.advance(Duration.ofSeconds(1));
+      Duration before = cluster.elapsed();
+      cluster.pause(first);
+      assertThat(cluster.leader()).isNotEqualTo(first);
+      assertThat(cluster.elapsed().minus(before)).isGreaterThan(Duration.ofSeconds(10));
+    }
+  }
+
+  @Test
+  void rejectsOptionsThatCannotBeSimulated() {
+    assertThatExceptionOfType(IllegalArgumentException.class)
+        .isThrownBy(() -> new TestCluster(3, 1, builder -> builder.witness()))
+        .withMessageContaining("witness()");
+  }
+
+  @Test
   void sameSeedIsDeterministic() {
     assertThat(run(7)).isEqualTo(run(7)).isNotEqualTo(run(8));
   }

@@ -59,7 +59,7 @@ public record ServedMember(
         member.raftNode(),
         member.store(),
         member.sessions(),
-        command -> CompletableFuture.completedFuture(null),
+        member::checkCommand,
         member.memberSettings().store(),
         () -> member.transport().status().values(),
         events,

@@ -4,6 +4,7 @@ import dev.balsa.Machine;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.internal.machine.RunningMachine.SavedState;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
@@ -19,6 +20,8 @@ import java.io.SequenceInputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +31,24 @@ import org.jspecify.annotations.Nullable;
 public final class CombinedMachine implements StateMachine {
   /*
    * A snapshot starts with the states of the machines that have applied a command: "machines", the
-   * format version, the count, and each machine's name, length and bytes. Numbers are 4 bytes long.
-   * The store's snapshot follows. If no machine has been used, the header is omitted, so older
-   * application versions can still read the snapshot.
+   * format version, the count, and each machine's name, state version, length and bytes. Numbers
+   * are 4 bytes long. The store's snapshot follows. If no machine has been used, the header is
+   * omitted, so older application versions can still read the snapshot. Format 1 has no state
+   * versions.
    */
   private static final Bytes MARK = Bytes.utf8("machines");
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
+
+  /** The number of recent exceptions that are retained as causes for their callers. */
+  private static final int FAILURES_MAX = 256;
 
   private static final System.Logger LOG = AsyncLogger.of(CombinedMachine.class);
 
   private final Store store;
   private final Map<String, MachineType<?, ?, ?>> types = new TreeMap<>();
+  private final ConcurrentNavigableMap<Long, Throwable> failures = new ConcurrentSkipListMap<>();
   private Map<String, RunningMachine<?, ?, ?>> machines;
+  private volatile @Nullable String snapshotProblem;
 
   public CombinedMachine(Store store, List<MachineType<?, ?, ?>> types) {
     this.store = store;
@@ -66,6 +75,27 @@ public final class CombinedMachine implements StateMachine {
     throw new IllegalStateException(missing(type.getSimpleName()));
   }
 
+  /** Returns the state machine with a name, or null. May be called from any thread. */
+  public @Nullable MachineType<?, ?, ?> type(String name) {
+    return types.get(name);
+  }
+
+  /**
+   * Returns the exception that the command at a log index threw, or null if it is no longer
+   * retained. May be called from any thread.
+   */
+  public @Nullable Throwable failure(long index) {
+    return failures.get(index);
+  }
+
+  /**
+   * Returns a sentence that explains why the last snapshot failed, or null if it did not. May be
+   * called from any thread.
+   */
+  public @Nullable String snapshotProblem() {
+    return snapshotProblem;
+  }
+
   @Override
   public Bytes apply(Entry entry) {
     MachineCommand command = MachineCommand.decode(entry.payload());
@@ -76,7 +106,19 @@ public final class CombinedMachine implements StateMachine {
     if (running == null) {
       throw new IllegalStateException(missing(command.machine()));
     }
-    return running.apply(command.command());
+    return running.apply(command.command(), thrown -> failed(entry.index(), command, thrown));
+  }
+
+  private Bytes failed(long index, MachineCommand command, Throwable thrown) {
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "the state machine " + command.machine() + " threw an exception at entry " + index,
+        thrown);
+    failures.put(index, thrown);
+    if (failures.size() > FAILURES_MAX) {
+      failures.pollFirstEntry();
+    }
+    return ResultCodec.failure(index, thrown);
   }
 
   /** Validates a command. May be called from any thread. */
@@ -92,25 +134,14 @@ public final class CombinedMachine implements StateMachine {
       return store.rejection(bytes);
     }
     MachineType<?, ?, ?> type = types.get(command.machine());
-    if (type == null) {
-      return missing(command.machine());
-    }
-    try {
-      type.commands().decode(command.command().toArray());
-      return null;
-    } catch (RuntimeException unreadable) {
-      return "the state machine "
-          + type.name()
-          + " cannot decode the command: "
-          + unreadable.getMessage();
-    }
+    return type == null ? missing(command.machine()) : type.rejection(command.command());
   }
 
   private static String missing(String name) {
     return "this application has no state machine "
         + name
         + ", but the cluster uses it: register it before starting the member, as in "
-        + "cluster.machine("
+        + "builder.machine("
         + name
         + "::new)";
   }
@@ -122,24 +153,23 @@ public final class CombinedMachine implements StateMachine {
   @Override
   public @Nullable FrozenState freeze() {
     StoreView view = store.freeze();
-    Map<String, Bytes> saved = new TreeMap<>();
+    Map<String, SavedState> saved = new TreeMap<>();
     for (Map.Entry<String, RunningMachine<?, ?, ?>> each : machines.entrySet()) {
       if (each.getValue().isUsed()) {
         try {
           saved.put(each.getKey(), each.getValue().save());
-        } catch (RuntimeException e) {
-          LOG.log(
-              System.Logger.Level.ERROR,
-              "the state machine "
-                  + each.getKey()
-                  + " cannot save its state; skipping the snapshot, so the log will keep "
-                  + "growing: "
-                  + e.getMessage(),
-              e);
+        } catch (Exception | Error e) {
+          // Saving changes nothing, so even an Error leaves the state intact.
+          String problem =
+              "The state machine %s cannot save its state, so the log keeps growing: %s"
+                  .formatted(each.getKey(), e);
+          snapshotProblem = problem;
+          LOG.log(System.Logger.Level.ERROR, problem, e);
           return null;
         }
       }
     }
+    snapshotProblem = null;
     return saved.isEmpty()
         ? view
         : out -> {
@@ -147,11 +177,13 @@ public final class CombinedMachine implements StateMachine {
           head.write(MARK.toArray());
           head.writeInt(FORMAT);
           head.writeInt(saved.size());
-          for (Map.Entry<String, Bytes> each : saved.entrySet()) {
-            Bytes state = each.getValue();
+          for (Map.Entry<String, SavedState> each : saved.entrySet()) {
+            SavedState state = each.getValue();
             head.writeUTF(each.getKey());
-            head.writeInt(state.length());
-            head.write(state.sharedArray(), state.sharedOffset(), state.length());
+            head.writeInt(state.version());
+            head.writeInt(state.bytes().length());
+            head.write(
+                state.bytes().sharedArray(), state.bytes().sharedOffset(), state.bytes().length());
           }
           head.flush();
           view.writeTo(out);
@@ -174,30 +206,33 @@ public final class CombinedMachine implements StateMachine {
       store.restore(new SequenceInputStream(new ByteArrayInputStream(head), snapshot));
     }
     machines = restored;
+    snapshotProblem = null;
   }
 
   private static void load(DataInputStream in, Map<String, RunningMachine<?, ?, ?>> into)
       throws IOException {
     int format = in.readInt();
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT) {
       throw new UnsupportedFormatException(
           "the snapshot of the application's state machines", format, FORMAT);
     }
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();
+      int version = format == 1 ? 1 : in.readInt();
       byte[] state = in.readNBytes(in.readInt());
       RunningMachine<?, ?, ?> running = into.get(name);
       if (running == null) {
         throw new IOException(missing(name));
       }
       try {
-        running.load(Bytes.wrap(state));
+        running.load(new SavedState(version, Bytes.wrap(state)));
       } catch (RuntimeException e) {
         throw new IOException(
             "the state machine "
                 + name
-                + " cannot load its state from the snapshot, which may have been written "
-                + "by another application version: "
+                + " cannot load a snapshot of state version "
+                + version
+                + ": "
                 + e.getMessage(),
             e);
       }

@@ -2,37 +2,78 @@ package dev.balsa.internal.machine;
 
 import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
-import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.requests.KeyLayout;
-import java.util.List;
+import dev.balsa.internal.threads.NonBlocking;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine that a program names with {@link MemberConfig#machine}.
+ * Describes a registered state machine.
  *
- * @param name as {@link Machine#name}
- * @param type its class
- * @param maker makes one without a state
- * @param commands writes its commands
- * @param responses writes its answers
- * @param saved writes its state
- * @param known the names of the commands that this program knows
+ * @param factory creates an instance in its initial state
+ * @param schema the commands that this application version can decode
  */
 public record MachineType<C, R, S>(
     String name,
+    int stateVersion,
     Class<?> type,
-    Supplier<? extends Machine<C, R, S>> maker,
+    Supplier<? extends Machine<C, R, S>> factory,
     Codec<C> commands,
-    Codec<R> responses,
-    Codec<S> saved,
-    List<String> known) {
+    ResultCodec<R> results,
+    Codec<S> states,
+    CommandSchema schema) {
+  /** Half of the JSON codec's limit, so that a state can hold any command at a depth of its own. */
+  private static final int COMMAND_DEPTH_MAX = 250;
+
   /**
-   * Checks the name.
+   * Validates the name and the state version.
    *
-   * @throws IllegalArgumentException if it is no name of a structure
+   * @throws IllegalArgumentException if either is invalid
    */
   public MachineType {
-    known = List.copyOf(known);
-    KeyLayout.value(name);
+    KeyLayout.machine(name, 0);
+    if (stateVersion < 1) {
+      throw new IllegalArgumentException(
+          "the state version of %s is %s; it must be positive".formatted(name, stateVersion));
+    }
+  }
+
+  /**
+   * Returns the reason that a command must not enter the log, or null. It never throws, because the
+   * leader calls it on its consensus thread with bytes from any client.
+   */
+  public @Nullable String rejection(Bytes command) {
+    if (schema.isJson() && depth(command) > COMMAND_DEPTH_MAX) {
+      return "a command of the state machine %s is nested more than %s levels deep"
+          .formatted(name, COMMAND_DEPTH_MAX);
+    }
+    try {
+      NonBlocking.call("the constructor of a command", () -> commands.decode(command.toArray()));
+      return null;
+    } catch (Exception | Error e) {
+      return "the state machine " + name + " cannot decode the command: " + e.getMessage();
+    }
+  }
+
+  private static int depth(Bytes json) {
+    int deepest = 0;
+    int depth = 0;
+    boolean isInString = false;
+    boolean isEscaped = false;
+    for (int i = 0; i < json.length(); i++) {
+      int next = json.at(i);
+      if (isInString) {
+        isInString = isEscaped || next != '"';
+        isEscaped = !isEscaped && next == '\\';
+      } else if (next == '"') {
+        isInString = true;
+      } else if (next == '[' || next == '{') {
+        deepest = Math.max(deepest, ++depth);
+      } else if (next == ']' || next == '}') {
+        depth--;
+      }
+    }
+    return deepest;
   }
 }

@@ -3,13 +3,12 @@ package dev.balsa.internal.machine;
 import dev.balsa.Machine;
 import dev.balsa.codec.Codec;
 import dev.balsa.codec.TypeToken;
-import dev.balsa.core.Bytes;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Derives the types and codecs of an application's state machine by reflection. */
 public final class MachineTypes {
@@ -18,30 +17,32 @@ public final class MachineTypes {
   /**
    * Creates the descriptor of a state machine.
    *
-   * @param commands the command codec, or null for the default
-   * @throws IllegalArgumentException if the class does not declare its type arguments, or one of
-   *     them has no codec
+   * @throws IllegalArgumentException if the class does not declare its type arguments, one of them
+   *     has no codec, or its name or state version is invalid
    */
-  public static <C, R, S> MachineType<C, R, S> of(
-      Supplier<? extends Machine<C, R, S>> maker, @Nullable Codec<C> commands) {
-    Machine<C, R, S> first = maker.get();
+  public static <C, R, S> MachineType<C, R, S> of(Supplier<? extends Machine<C, R, S>> factory) {
+    Machine<C, R, S> first = Objects.requireNonNull(factory.get(), "the factory returned null");
     Type[] types = arguments(first.getClass());
+    if (first == factory.get()) {
+      throw new IllegalArgumentException(
+          "the factory of the state machine %s must return a new instance on each call"
+              .formatted(first.name()));
+    }
     return new MachineType<>(
         first.name(),
+        first.stateVersion(),
         first.getClass(),
-        maker,
-        commands == null ? codec(types[0]) : commands,
+        factory,
+        codec(types[0]),
         new ResultCodec<>(first.name(), types[1]),
         codec(types[2]),
-        CommandNames.all(types[0]));
+        CommandSchemas.of(types[0]));
   }
 
-  @SuppressWarnings("unchecked") // T is Bytes if the type is.
-  private static <T> Codec<T> codec(Type type) {
-    return (Codec<T>)
-        (type == Bytes.class
-            ? Codec.of(Bytes::toArray, Bytes::wrap)
-            : Codec.json(TypeToken.of(type)));
+  /** Returns the codec for the commands or the state of a state machine. */
+  @SuppressWarnings("unchecked") // T is the given type.
+  static <T> Codec<T> codec(Type type) {
+    return (Codec<T>) (type == byte[].class ? Codec.bytes() : Codec.json(TypeToken.of(type)));
   }
 
   /**
@@ -78,7 +79,7 @@ public final class MachineTypes {
     throw new IllegalArgumentException(
         "this member was started without the state machine "
             + name
-            + ": register it first with cluster.machine("
+            + ": register it first with builder.machine("
             + name
             + "::new)");
   }

@@ -5,32 +5,37 @@ import dev.balsa.codec.TypeToken;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import dev.balsa.exception.MachineException;
 import dev.balsa.log.AsyncLogger;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the results of a state machine. Encoding never throws: the command has already changed
- * the state, and an exception would stop every member, again on every replay. A result that cannot
- * be encoded becomes a marker for which {@link #decode} throws, on the caller's thread.
+ * Encodes the outcomes of commands. A failure becomes a marker for which {@link #decode} throws, on
+ * the caller's thread. Markers omit exception messages, which may differ between members, because
+ * the members compare hashes of their results.
  */
-final class ResultCodec<R> implements Codec<R> {
+public final class ResultCodec<R> {
   private static final System.Logger LOG = AsyncLogger.of(ResultCodec.class);
 
   // No value is encoded as one of these: the JSON codec never writes null, and raw bytes are
   // tagged.
   private static final Bytes NULL = Bytes.utf8("null");
   private static final Bytes EMPTY = Bytes.utf8("Optional.empty");
-
-  /** Omits the cause, whose message may differ between members; they compare hashes of results. */
   private static final Bytes UNENCODABLE = Bytes.utf8("unencodable");
 
-  private static final Codec<Bytes> TAGGED =
+  /** Followed by the log index, a space and the class of the exception. */
+  private static final Bytes THREW = Bytes.utf8("threw ");
+
+  private static final Codec<byte[]> TAGGED =
       Codec.of(
-          bytes -> new ByteWriter(1 + bytes.length()).octet('=').raw(bytes).written().toArray(),
-          bytes -> Bytes.wrap(bytes, 1, bytes.length - 1));
+          bytes ->
+              new ByteWriter(1 + bytes.length).octet('=').raw(Bytes.wrap(bytes)).written().toArray(),
+          bytes -> Arrays.copyOfRange(bytes, 1, bytes.length));
 
   private final String machine;
   private final boolean isOptional;
@@ -52,34 +57,54 @@ final class ResultCodec<R> implements Codec<R> {
     }
   }
 
-  @SuppressWarnings("unchecked") // The machine returns Bytes if it declares that type.
+  @SuppressWarnings("unchecked") // The machine returns the type that it declares.
   private static Codec<Object> values(Type type) {
-    return type == Bytes.class
-        ? (Codec<Object>) (Codec<?>) TAGGED
-        : (Codec<Object>) Codec.json(TypeToken.of(type == Void.class ? Object.class : type));
+    Codec<?> codec =
+        type == byte[].class
+            ? TAGGED
+            : Codec.json(TypeToken.of(type == Void.class ? Object.class : type));
+    return (Codec<Object>) codec;
   }
 
-  @Override
-  public byte[] encode(@Nullable R result) {
+  /** Returns the outcome of a command for which the state machine threw an exception. */
+  static Bytes failure(long index, Throwable thrown) {
+    return Bytes.utf8(THREW.utf8() + index + " " + thrown.getClass().getName());
+  }
+
+  /** Encodes a result, or a marker if that fails: the command has already changed the state. */
+  public Bytes encode(@Nullable R result) {
     if (result == null) {
-      return NULL.toArray();
+      return NULL;
     }
     try {
       return isOptional
-          ? ((Optional<?>) result).map(values::encode).orElseGet(EMPTY::toArray)
-          : values.encode(result);
+          ? ((Optional<?>) result).map(values::encode).map(Bytes::wrap).orElse(EMPTY)
+          : Bytes.wrap(values.encode(result));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       LOG.log(
           System.Logger.Level.WARNING,
           "the state machine " + machine + " returned a result that cannot be encoded: " + e);
-      return UNENCODABLE.toArray();
+      return UNENCODABLE;
     }
   }
 
-  @Override
+  /**
+   * Returns the result of a command, or throws its failure.
+   *
+   * @param causes returns the exception that was thrown at a log index, or null
+   */
   @SuppressWarnings({"unchecked", "NullAway"}) // Returns what the machine returned as an R.
-  public R decode(byte[] encoded) {
-    Bytes bytes = Bytes.wrap(encoded);
+  R decode(Bytes bytes, LongFunction<@Nullable Throwable> causes) {
+    if (bytes.length() > THREW.length() && bytes.slice(0, THREW.length()).equals(THREW)) {
+      String[] words = bytes.utf8().split(" ", 3);
+      Throwable cause = causes.apply(Long.parseLong(words[1]));
+      throw new MachineException(
+          cause == null
+              ? "the state machine %s threw %s; see entry %s in a member's log output"
+                  .formatted(machine, words[2], words[1])
+              : "the state machine %s threw %s".formatted(machine, cause),
+          cause);
+    }
     if (bytes.equals(UNENCODABLE)) {
       throw new CodecException(
           "the state machine "
@@ -91,9 +116,19 @@ final class ResultCodec<R> implements Codec<R> {
       return null;
     }
     if (bytes.equals(EMPTY)) {
-      return (R) Optional.empty();
+      return isOptional ? (R) Optional.empty() : null;
     }
-    Object value = values.decode(encoded);
-    return (R) (isOptional ? Optional.of(value) : value);
+    try {
+      Object value = values.decode(bytes.toArray());
+      return (R) (isOptional ? Optional.of(value) : value);
+    } catch (CodecException e) {
+      throw new CodecException(
+          "the state machine "
+              + machine
+              + " applied the command, but its result cannot be decoded; do not repeat the"
+              + " command: "
+              + e.getMessage(),
+          e);
+    }
   }
 }

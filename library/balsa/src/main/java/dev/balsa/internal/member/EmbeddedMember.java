@@ -1,13 +1,14 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.BalsaMember;
-import dev.balsa.DistributedMachine;
+import dev.balsa.LocalMachine;
 import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.MemberStatus;
 import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.machine.MachineType;
 import dev.balsa.internal.machine.MachineTypes;
 import dev.balsa.internal.requests.KeyLayout;
@@ -49,7 +50,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   private final LocalBackend backend;
   private final MembershipChanges changes;
   private final RequestObservers observers;
-  private final KnownCommands known;
   private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
 
   private EmbeddedMember(
@@ -69,7 +69,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     this.backend = backend;
     this.changes = new MembershipChanges(member.node(), member.threads());
     this.observers = observers;
-    this.known = new KnownCommands(requests, member, this::members);
   }
 
   private static EmbeddedMember create(
@@ -138,7 +137,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     leadership.start();
     DutyProposer.start(member, cluster.memberSettings());
     EarlierLeases.revoke(member, KeyLayout.leases(member.identity().memberId()), recipes.lease());
-    known.announce(cluster.part().machines());
+    SchemaAnnouncer.start(member, backend, cluster.part().machines());
     return this;
   }
 
@@ -190,9 +189,25 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
-      DistributedMachine<M, C, R> machine(Class<M> type) {
+      LocalMachine<M, C, R> machine(Class<M> type) {
     MachineType<C, R, S> found = MachineTypes.find(cluster.part().machines(), type);
-    return new MachineHandle<>(requests, found, () -> member.machines().machine(type), known);
+    return new LocalMachineRecipe<>(requests, backend, member.machines(), found, type);
+  }
+
+  @Override
+  protected @Nullable Throwable machineFailure(long index) {
+    return member.machines().failure(index);
+  }
+
+  /**
+   * Checks a client's command for a state machine before it is proposed. Never blocks. The futures
+   * of accepted commands complete in call order, possibly on an internal thread.
+   *
+   * @return a future that fails with a {@code NotDone} exception if the state machine is unknown,
+   *     any member could not decode the command, or the members' schemas cannot be read
+   */
+  public CompletableFuture<?> checkCommand(MachineCommand command) {
+    return backend.commands().check(command);
   }
 
   @Override

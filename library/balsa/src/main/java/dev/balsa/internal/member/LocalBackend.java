@@ -10,6 +10,7 @@ import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.requests.RequestObservers;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
@@ -48,6 +49,7 @@ public final class LocalBackend implements Backend {
   private final RequestObservers observers;
   private final KeyWatches watches;
   private final LocalReads reads;
+  private final CommandGate commands;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
   LocalBackend(RunningMember member, MemberSettings settings, RequestObservers observers) {
@@ -71,10 +73,12 @@ public final class LocalBackend implements Backend {
     this.observers = observers;
     this.watches = new KeyWatches(store);
     this.reads = new LocalReads(node, watches, threads);
+    this.commands = new CommandGate(member, timeoutMillis);
   }
 
   @Override
   public CompletableFuture<Response> write(Request request) {
+    NonBlocking.check();
     return decoded(() -> observers.write(session, request, Commands.encode(request, limits)));
   }
 
@@ -92,17 +96,23 @@ public final class LocalBackend implements Backend {
   }
 
   /** Proposes a write at least once. It has no result, so it also works on a witness. */
-  public CompletableFuture<?> writeWithoutResult(Request request) {
+  CompletableFuture<?> writeWithoutResult(Request request) {
     return node.proposeWithoutResult(Commands.encode(request, limits));
   }
 
   @Override
   public CompletableFuture<Bytes> apply(String machine, Bytes command) {
-    return observers.command(session, new MachineCommand(machine, command).encode());
+    NonBlocking.check();
+    return commands.submit(
+        new MachineCommand(machine, command), proposal -> observers.command(session, proposal));
+  }
+
+  CommandGate commands() {
+    return commands;
   }
 
   /** Runs a linearizable read on the applier thread. */
-  public <T extends @Nullable Object> CompletableFuture<T> query(Supplier<T> query) {
+  <T extends @Nullable Object> CompletableFuture<T> query(Supplier<T> query) {
     return observers.read(() -> node.read(query));
   }
 

@@ -213,15 +213,7 @@ public record MemberConfig(
    */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> maker) {
-    return machine(MachineTypes.of(maker, null));
-  }
-
-  /**
-   * As {@link #machine(Supplier)}, with a faster codec for the commands, the same on all members.
-   */
-  public <C, R extends @Nullable Object, S> MemberConfig machine(
-      Supplier<? extends Machine<C, R, S>> maker, Codec<C> commands) {
-    return machine(MachineTypes.of(maker, commands));
+    return machine(MachineTypes.of(maker));
   }
 
   private MemberConfig machine(MachineType<?, ?, ?> type) {

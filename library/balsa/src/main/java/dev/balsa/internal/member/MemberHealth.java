@@ -11,6 +11,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Builds the public status of a member, including the reasons that it is unhealthy. */
@@ -30,6 +31,7 @@ final class MemberHealth {
     long storeBytes = MemberGauge.STORE_BYTES.read(node, store, limits);
     long quotaBytes = store.quotaBytes(limits);
     List<String> problems = problems(node, storeBytes, quotaBytes);
+    Optional.ofNullable(member.machines().snapshotProblem()).ifPresent(problems::add);
     Configuration members = node.members().configuration();
     List<Long> voters = numbers(members.electorate());
     return new MemberStatus(

@@ -2,6 +2,7 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Withdrawable;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Uninterruptibly;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
   private <A> A result(CompletableFuture<A> response, Uninterruptibly.Wait wait) {
     try {
       if (!wait.run()) {
+        withdraw(response);
         throw new UnknownOutcomeException(
             "no response within "
                 + timeoutMillis
@@ -40,10 +42,18 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
     } catch (CompletionException e) {
       throw Failures.convert(e);
     } catch (InterruptedException e) {
+      withdraw(response);
       Thread.currentThread().interrupt();
       throw new UnknownOutcomeException(
           "interrupted while waiting for the response; read the state to find out "
               + "whether the request was applied");
+    }
+  }
+
+  /** An abandoned write must not take effect after the caller's next one. */
+  private static void withdraw(CompletableFuture<?> response) {
+    if (response instanceof Withdrawable queued) {
+      queued.withdraw();
     }
   }
 }

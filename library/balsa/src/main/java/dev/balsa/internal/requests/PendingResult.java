@@ -2,6 +2,7 @@ package dev.balsa.internal.requests;
 
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.NonBlocking;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,12 +49,14 @@ public final class PendingResult<A, T extends @Nullable Object> {
 
   /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
+    NonBlocking.check();
     precondition.run();
     return mapper.apply(blockingCall.join(request.get()));
   }
 
   /** Like {@link #await}, for a response that must not be lost to an interrupt. */
   public T awaitUninterruptibly() {
+    NonBlocking.check();
     precondition.run();
     return mapper.apply(blockingCall.joinUninterruptibly(request.get()));
   }
@@ -68,7 +71,7 @@ public final class PendingResult<A, T extends @Nullable Object> {
 
   /**
    * Sends the request. The mapping and the caller's callbacks run on {@link
-   * ApplicationThreads#callbacks}.
+   * ApplicationThreads#completions}.
    */
   public CompletableFuture<T> async() {
     precondition.run();

@@ -6,6 +6,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Request;
@@ -170,7 +171,7 @@ public final class RequestObservers implements NodeObserver {
   private <T> void notifyEach(List<T> receivers, Consumer<T> news) {
     for (T receiver : receivers) {
       try {
-        news.accept(receiver);
+        NonBlocking.run("a request observer", () -> news.accept(receiver));
       } catch (Throwable thrown) {
         if (!logged.getAndSet(true)) {
           LOG.log(

@@ -6,16 +6,13 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Backend;
 import dev.balsa.internal.backend.ReadMode;
 import dev.balsa.internal.backend.Replica;
-import dev.balsa.internal.member.LocalBackend;
 import dev.balsa.internal.threads.ApplicationThreads;
-import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.node.Consistency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -49,10 +46,6 @@ public final class Requests implements StoreRequests {
 
   public Backend backend() {
     return backend;
-  }
-
-  private LocalBackend embedded() {
-    return (LocalBackend) backend;
   }
 
   @Override
@@ -115,21 +108,6 @@ public final class Requests implements StoreRequests {
         () -> backend.apply(machine, command), result -> responses.decode(result.toArray()));
   }
 
-  /**
-   * Creates a linearizable read of an application state machine, which runs on the applier thread.
-   */
-  public <T extends @Nullable Object> PendingResult<T, T> query(Supplier<T> question) {
-    return result(() -> embedded().query(question));
-  }
-
-  /**
-   * Proposes a write that returns no result, which also works on a witness. It is applied at least
-   * once.
-   */
-  public void writeWithoutResult(Request request) {
-    blockingCall.join(embedded().writeWithoutResult(request));
-  }
-
   /** Creates a read of a range, which is linearizable unless it names a revision. */
   @Override
   public PendingResult<?, RangeResponse> range(RangeRequest range) {
@@ -158,25 +136,6 @@ public final class Requests implements StoreRequests {
   public <T extends @Nullable Object> PendingResult<T, T> result(
       Supplier<CompletableFuture<T>> work) {
     return new PendingResult<>(work, value -> value, blockingCall);
-  }
-
-  /** Creates a linearizable read of the whole state. */
-  public PendingResult<StoreView, StoreView> state() {
-    return query(watches()::view);
-  }
-
-  /**
-   * Fails on a witness, whose empty store would look like an empty cluster. Its node rejects the
-   * read.
-   */
-  public void rejectIfWitness() {
-    if (embedded().node().status().witness()) {
-      blockingCall.join(embedded().node().read(Consistency.LOCAL, watches()::view));
-    }
-  }
-
-  public KeyWatches watches() {
-    return embedded().watches();
   }
 
   /** Returns the ID of a lease that lasts at least the given time and is not renewed. */

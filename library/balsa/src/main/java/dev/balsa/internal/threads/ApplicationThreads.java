@@ -18,8 +18,8 @@ public interface ApplicationThreads extends NanoClock {
   /*
    * The node's futures complete on its own threads, and so do any stages chained to them. A slow
    * stage would stall the state machine, and one that waits for another response would deadlock.
-   * Applications therefore only get futures that complete on the callback executor, which uses one
-   * thread per response so that a blocked callback delays no other.
+   * Applications therefore only get futures that complete on the completion executor, on which a
+   * blocked callback delays no other.
    * CompletableFuture.thenApplyAsync is not sufficient, because it propagates failures on the
    * thread that completes the source.
    */
@@ -29,6 +29,7 @@ public interface ApplicationThreads extends NanoClock {
    *
    * @param nanos the maximum time to wait
    * @return whether the future has completed
+   * @throws IllegalStateException in {@link NonBlocking} code
    */
   boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
 
@@ -44,17 +45,27 @@ public interface ApplicationThreads extends NanoClock {
   /** Returns an executor that runs each task on a dedicated thread, so tasks may block. */
   Executor callbacks();
 
+  /** Returns the executor that completes the application's futures. It may reuse threads. */
+  default Executor completions() {
+    return callbacks();
+  }
+
+  /** Interrupts a thread of {@link #callbacks}. */
+  default void interrupt(Thread thread) {
+    thread.interrupt();
+  }
+
   /** Starts a daemon thread that may block. */
   Thread start(String name, Runnable task);
 
   /** Returns a new future that the application can safely block on. */
-  <T extends @Nullable Object> CompletableFuture<T> future();
+  <T extends @Nullable Object> ApplicationFuture<T> future();
 
   /** Returns a ticker that runs a short task periodically on a thread with the given name. */
   SessionTicker ticker(String name, int pauseMillis);
 
   /**
-   * Maps a result on a thread of {@link #callbacks}.
+   * Maps a result on a thread of {@link #completions}.
    *
    * @param mapper the mapping function; if it throws, the returned future fails with that exception
    * @return a future for the mapped result, which fails with the same exception as the source
@@ -75,13 +86,13 @@ public interface ApplicationThreads extends NanoClock {
                 mapped.completeExceptionally(thrown);
               }
             },
-            callbacks());
+            completions());
     return mapped;
   }
 
   /** Runs a multi-request task on a thread of {@link #callbacks}. */
   default <T extends @Nullable Object> CompletableFuture<T> run(Supplier<T> work) {
-    return after(CompletableFuture.completedFuture(true), begin -> work.get());
+    return AsyncCall.start(this, work::get);
   }
 
   /** Unwraps a {@link CompletionException}. */

@@ -7,7 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class RealThreads implements ApplicationThreads {
   public static final RealThreads INSTANCE = new RealThreads();
 
-  private final Executor callbacks =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("balsa-answer-", 0).factory());
+  /**
+   * The maximum number of platform threads in the process for callbacks, and again for completions.
+   * Platform threads are preferred because the application's virtual threads may pin every carrier
+   * while they wait for Balsa, as they do in a synchronized block before Java 24.
+   */
+  static final int PLATFORM_THREADS_MAX = 256;
+
+  private final Executor completions =
+      new CompletionExecutor("balsa-completion", PLATFORM_THREADS_MAX);
+  private final Semaphore callbackThreads = new Semaphore(PLATFORM_THREADS_MAX);
 
   private final NanoClock clock = NanoClock.system();
   private final SecureRandom random = new SecureRandom();
@@ -41,6 +49,7 @@ public final class RealThreads implements ApplicationThreads {
 
   @Override
   public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    NonBlocking.check();
     try {
       future.get(nanos, TimeUnit.NANOSECONDS);
       return true;
@@ -53,7 +62,29 @@ public final class RealThreads implements ApplicationThreads {
 
   @Override
   public Executor callbacks() {
-    return callbacks;
+    return this::startCallback;
+  }
+
+  /** Never reuses a thread, because a thread that ends may still own a reentrant lock. */
+  private void startCallback(Runnable task) {
+    if (!callbackThreads.tryAcquire()) {
+      Thread.ofVirtual().name("balsa-callback").start(task);
+      return;
+    }
+    start(
+        "balsa-callback",
+        () -> {
+          try {
+            task.run();
+          } finally {
+            callbackThreads.release();
+          }
+        });
+  }
+
+  @Override
+  public Executor completions() {
+    return completions;
   }
 
   @Override
@@ -62,8 +93,8 @@ public final class RealThreads implements ApplicationThreads {
   }
 
   @Override
-  public <T extends @Nullable Object> CompletableFuture<T> future() {
-    return new CompletableFuture<>();
+  public <T extends @Nullable Object> ApplicationFuture<T> future() {
+    return new ApplicationFuture<>();
   }
 
   @Override

@@ -43,6 +43,11 @@ final class CorruptedStateMachine implements StateMachine {
   }
 
   @Override
+  public @Nullable String rejection(Bytes command) {
+    return machine.rejection(command);
+  }
+
+  @Override
   public @Nullable FrozenState freeze() {
     return corruptedIndex == 0 ? machine.freeze() : null;
   }

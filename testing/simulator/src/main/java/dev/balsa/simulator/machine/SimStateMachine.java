@@ -21,7 +21,7 @@ final class SimStateMachine {
 
   SimStateMachine(World world, Machine host) {
     this.world = world;
-    this.sessions = new Sessions(world.program().apply(store));
+    this.sessions = new Sessions(world.program().apply(host.id(), store));
     this.corrupted = new CorruptedStateMachine(sessions, world.corruption(), host);
     boolean witness = world.plan().isWitness(host.id());
     this.machine = witness ? new Witness() : corrupted;

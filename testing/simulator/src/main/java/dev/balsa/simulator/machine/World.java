@@ -16,8 +16,8 @@ import dev.balsa.simulator.marks.MarkCounts;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ public final class World {
   private final FaultAtlas atlas;
   private final StateCorruption corruption = new StateCorruption(this);
   private final List<Machine> machines = new ArrayList<>();
-  private Function<Store, StateMachine> program = store -> store;
+  private BiFunction<Long, Store, StateMachine> program = (machine, store) -> store;
   private Consumer<Incarnation> startListener = process -> {};
   private Plan.Disk diskBehavior;
   private @Nullable InvariantViolation broken;
@@ -152,14 +152,15 @@ public final class World {
   /**
    * Sets a custom state machine for each process.
    *
-   * @param newProgram wraps the store in a state machine, which must keep the store up to date
+   * @param newProgram receives the ID of the machine and its store, and returns a state machine
+   *     that keeps the store up to date
    */
-  public void program(Function<Store, StateMachine> newProgram) {
+  public void program(BiFunction<Long, Store, StateMachine> newProgram) {
     program = newProgram;
   }
 
   /** Returns the function that wraps a process's store in its state machine. */
-  public Function<Store, StateMachine> program() {
+  public BiFunction<Long, Store, StateMachine> program() {
     return program;
   }
 

@@ -12,7 +12,6 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -192,7 +191,7 @@ class LockFaultsTest {
   /** Creates a cluster whose leases outlast the test's outages, so expiry cannot cause cleanup. */
   static TestCluster withLongLeases() {
     return new TestCluster(
-        3, 1, cluster -> cluster.settings(MemberSettings.DEFAULT.withLeaseSeconds(600)));
+        3, 1, builder -> builder.leaseTtl(ofSeconds(600)));
   }
 
   @Test
@@ -251,8 +250,7 @@ class LockFaultsTest {
 
   @Test
   void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
-    MemberSettings small = MemberSettings.DEFAULT.with(StoreLimits.DEFAULT.withStoreBytes(8192));
-    try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
+    try (TestCluster cluster = new TestCluster(3, 1, builder -> builder.quotaBytes(8192))) {
       BalsaMember member = cluster.member(1);
       Hold hold = member.lock("l").acquire();
       DistributedQueue<Integer> queue = member.queue("q", Integer.class);

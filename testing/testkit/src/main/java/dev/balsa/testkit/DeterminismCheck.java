@@ -1,7 +1,7 @@
-package dev.balsa.internal.machine;
+package dev.balsa.testkit;
 
 import dev.balsa.Machine;
-import dev.balsa.internal.machine.ClassCalls.Method;
+import dev.balsa.testkit.ClassCalls.Method;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,13 +18,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a {@link Machine} for calls that have another result on each member: of clocks, chance,
- * and settings of the computer. For tests: {@code
- * assertThat(DeterminismCheck.of(Bank.class)).isEmpty()}.
+ * Searches a {@link Machine} for calls whose results differ between members: clocks, random numbers
+ * and local settings.
  */
-public final class DeterminismCheck {
+final class DeterminismCheck {
   /*
-   * Starting from apply, save, load and the constructors, follows all calls to classes in the same
+   * Starting from the methods of Machine and the constructors, follows calls to classes in the same
    * jar or directory. Library code is not analyzed, nor is a class that is called only through an
    * interface, unless the interface is sealed.
    */
@@ -87,13 +86,13 @@ public final class DeterminismCheck {
    *
    * @return for example {@code Bank.apply calls Instant.now(): put the time into the command}
    */
-  public static List<String> of(Class<? extends Machine<?, ?, ?>> type) {
+  static List<String> of(Class<? extends Machine<?, ?, ?>> type) {
     DeterminismCheck check = new DeterminismCheck(type);
     for (Class<?> each = type;
         each != null && check.isApplicationClass(each);
         each = each.getSuperclass()) {
       for (Method method : check.read(each).keySet()) {
-        if (Set.of("apply", "save", "load", "<init>", "<clinit>").contains(method.name())) {
+        if (Set.of("apply", "save", "load", "migrate", "<init>", "<clinit>").contains(method.name())) {
           check.open.add(method);
         }
       }

@@ -1,12 +1,16 @@
-package dev.balsa.testkit;
+package dev.balsa.testkit.machines;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Machine;
-import dev.balsa.core.Bytes;
+import dev.balsa.codec.TypeToken;
 import dev.balsa.exception.CodecException;
+import dev.balsa.testkit.SeedRun;
+import dev.balsa.testkit.SeedTest;
+import dev.balsa.testkit.TestCluster;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,17 +55,17 @@ class MachineResultsTest {
     }
   }
 
-  static final class Echo extends Counting implements Machine<String, @Nullable Bytes, Long> {
+  static final class Echo extends Counting implements Machine<String, byte @Nullable [], Long> {
     @Override
-    public @Nullable Bytes apply(String text) {
+    public byte @Nullable [] apply(String text) {
       applied++;
-      return text.equals("-") ? null : Bytes.utf8(text);
+      return text.equals("-") ? null : text.getBytes(StandardCharsets.UTF_8);
     }
   }
 
   @Test
   void allowsNullResultAndUnencodableResultFailsOnlyCaller() {
-    try (TestCluster cluster = new TestCluster(3, 1, program -> program.machine(Reciprocal::new))) {
+    try (TestCluster cluster = new TestCluster(3, 1, builder -> builder.machine(Reciprocal::new))) {
       var machine = cluster.member(1).machine(Reciprocal.class);
       assertThat(machine.apply(-1L)).isNull();
       assertThatThrownBy(() -> machine.apply(0L))
@@ -84,20 +88,26 @@ class MachineResultsTest {
   @Test
   void voidAndOptionalAreResultTypes() {
     try (TestCluster cluster =
-        new TestCluster(1, 1, program -> program.machine(Silent::new).machine(Positive::new))) {
+        new TestCluster(1, 1, builder -> builder.machine(Silent::new).machine(Positive::new))) {
       assertThat(cluster.member(1).machine(Silent.class).apply(1L)).isNull();
       assertThat(cluster.member(1).machine(Positive.class).apply(1L)).contains(1L);
       assertThat(cluster.member(1).machine(Positive.class).apply(0L)).isEmpty();
+      var remote =
+          cluster
+              .client()
+              .machine("Positive", new TypeToken<Long>() {}, new TypeToken<Optional<Long>>() {});
+      assertThat(remote.apply(1L)).contains(1L);
+      assertThat(remote.apply(0L)).isEmpty();
     }
   }
 
   @Test
   void emptyBytesAreDistinctFromNull() {
-    try (TestCluster cluster = new TestCluster(1, 1, program -> program.machine(Echo::new))) {
+    try (TestCluster cluster = new TestCluster(1, 1, builder -> builder.machine(Echo::new))) {
       var machine = cluster.member(1).machine(Echo.class);
       assertThat(machine.apply("-")).isNull();
-      assertThat(machine.apply("")).isEqualTo(Bytes.EMPTY);
-      assertThat(machine.apply("null")).isEqualTo(Bytes.utf8("null"));
+      assertThat(machine.apply("")).isEmpty();
+      assertThat(machine.apply("null")).asString(StandardCharsets.UTF_8).isEqualTo("null");
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.internal.machine;
+package dev.balsa.testkit;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Extracts the calls made by each method of a class file, including calls through method references
  * and lambdas (Java Virtual Machine Specification, chapters 4 and 6).
  */
-public final class ClassCalls {
+final class ClassCalls {
   /*
    * The JDK's class-file API requires Java 24, but this code must run on 21. It parses only the
    * constants that name methods and the instructions that refer to them.
@@ -27,7 +27,7 @@ public final class ClassCalls {
    * @param name the method name, or {@code <init>} for a constructor
    * @param descriptor the method descriptor, such as {@code ()Ljava/time/Instant;}
    */
-  public record Method(String owner, String name, String descriptor) {}
+  record Method(String owner, String name, String descriptor) {}
 
   private static final int UTF8 = 1;
   private static final int INTEGER = 3;
@@ -60,7 +60,7 @@ public final class ClassCalls {
   }
 
   /** Returns the methods called by each method of a class. */
-  public static Map<Method, List<Method>> read(InputStream classFile) throws IOException {
+  static Map<Method, List<Method>> read(InputStream classFile) throws IOException {
     ClassCalls calls = new ClassCalls(classFile);
     calls.readClass();
     Map<Method, List<Method>> all = new HashMap<>();

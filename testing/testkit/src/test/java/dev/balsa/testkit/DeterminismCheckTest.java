@@ -1,8 +1,8 @@
-package dev.balsa;
+package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.internal.machine.DeterminismCheck;
+import dev.balsa.Machine;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,0 +1,79 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.machine.MachineType;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.log.directory.MemberId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes a member's command schemas under {@code /machine/NAME/MEMBER} for the {@link
+ * CommandGate} of the other members, and restores them if a client changes or deletes them.
+ */
+final class SchemaAnnouncer {
+  /** The announcement of a witness, which applies nothing and so supports every command. */
+  static final Bytes EVERYTHING = Bytes.utf8("*");
+
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final RunningMember member;
+  private final LocalBackend backend;
+  private final List<MachineType<?, ?, ?>> types;
+  private final Set<String> announced = new HashSet<>();
+
+  private SchemaAnnouncer(
+      RunningMember member, LocalBackend backend, List<MachineType<?, ?, ?>> types) {
+    this.member = member;
+    this.backend = backend;
+    this.types = types;
+  }
+
+  static void start(RunningMember member, LocalBackend backend, List<MachineType<?, ?, ?>> types) {
+    if (!types.isEmpty()) {
+      member.threads().start("balsa-schemas", new SchemaAnnouncer(member, backend, types)::run);
+    }
+  }
+
+  /** Returns the value of a key in a member's own store, which may be stale, or null. */
+  static @Nullable Bytes stored(RunningMember member, Bytes key) {
+    List<KeyValue> found = member.store().view().range(RangeRequest.of(key)).kvs();
+    return found.isEmpty() ? null : found.getFirst().value();
+  }
+
+  private void run() {
+    try {
+      long pauseNanos;
+      do {
+        for (MachineType<?, ?, ?> type : types) {
+          announce(type);
+        }
+        pauseNanos = announced.size() == types.size() ? CHECK_NANOS : RETRY_NANOS;
+      } while (!member.threads().await(backend.stopped(), pauseNanos));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The first write does not depend on a read, so a member announces before it has caught up. */
+  private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
+    Bytes key = KeyLayout.machine(type.name(), MemberId.number(member.identity().memberId()));
+    boolean isWitness = member.node().status().witness();
+    Bytes schema = isWitness ? EVERYTHING : type.schema().encoded();
+    if (announced.contains(type.name()) && (isWitness || schema.equals(stored(member, key)))) {
+      return;
+    }
+    CompletableFuture<?> write = backend.writeWithoutResult(PutRequest.of(key, schema));
+    if (member.threads().await(write, Long.MAX_VALUE) && !write.isCompletedExceptionally()) {
+      announced.add(type.name());
+    }
+  }
+}

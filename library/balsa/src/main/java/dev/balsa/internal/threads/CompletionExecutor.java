@@ -1,0 +1,69 @@
+package dev.balsa.internal.threads;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs tasks that are usually short but may block, without needing a carrier of virtual threads.
+ * Thread-safe.
+ *
+ * <p>Before a worker runs a task, it ensures that another worker is starting for the rest of the
+ * queue, so a blocked task delays no other. Only one worker is starting at a time, so a burst of
+ * short tasks needs few threads. Workers beyond the limit are virtual threads.
+ */
+final class CompletionExecutor implements Executor {
+  private static final long IDLE_SECONDS = 2;
+
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isWorkerStarting = new AtomicBoolean();
+  private final String name;
+  private final Executor platformThreads;
+
+  CompletionExecutor(String name, int platformThreadsMax) {
+    this.name = name;
+    this.platformThreads =
+        new ThreadPoolExecutor(
+            0,
+            platformThreadsMax,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory());
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+    ensureWorker();
+  }
+
+  private void ensureWorker() {
+    if (tasks.isEmpty() || !isWorkerStarting.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      platformThreads.execute(() -> {
+        isWorkerStarting.set(false);
+        work();
+      });
+    } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+      // A virtual thread may never be scheduled, so it does not count as starting.
+      isWorkerStarting.set(false);
+      Thread.ofVirtual().name(name).start(this::work);
+    }
+  }
+
+  private void work() {
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      ensureWorker();
+      task.run();
+      Thread.interrupted();
+    }
+  }
+}
