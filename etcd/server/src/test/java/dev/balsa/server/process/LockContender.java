@@ -1,7 +1,7 @@
 package dev.balsa.server.process;
 
+import dev.balsa.Balsa;
 import dev.balsa.exception.LockLostException;
-import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.recipes.Hold;
 import dev.balsa.server.Server;
@@ -26,7 +26,7 @@ final class LockContender {
             .directory(Path.of("member-" + id));
     var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
     try (var server = Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.DEFAULT))) {
-      EmbeddedMember balsa = server.member();
+      Balsa balsa = server.member();
       if (args.length == 1) {
         balsa.election("scheduler").campaign("java-" + id);
         server.await();
@@ -37,7 +37,7 @@ final class LockContender {
     }
   }
 
-  private static void runLocked(EmbeddedMember balsa, ProcessBuilder command) throws Exception {
+  private static void runLocked(Balsa balsa, ProcessBuilder command) throws Exception {
     try (Hold hold = balsa.lock("nightly").acquire()) {
       hold.onLost(() -> System.out.println("onLost ran"));
       command.start().waitFor();
