@@ -13,6 +13,7 @@ module dev.balsa.kv {
       dev.balsa,
       dev.balsa.simulator;
   exports dev.balsa.kv.codec to
+      dev.balsa,
       dev.balsa.simulator;
   exports dev.balsa.kv.duties to
       dev.balsa,

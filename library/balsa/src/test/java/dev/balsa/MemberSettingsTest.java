@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.testing.Await;
@@ -87,7 +87,10 @@ class MemberSettingsTest {
       members.stop(follower);
       members.start(follower, withQuota(writer.memberSettings(), 2 * MIB));
       Await.until("the quota is lowered", () -> writer.store().view().quotaBytes() == 2 * MIB);
-      assertThatThrownBy(() -> map.put("b", value)).isInstanceOf(KvException.class);
+      assertThatThrownBy(() -> map.put("b", value))
+          .isInstanceOfSatisfying(
+              RejectedException.class,
+              e -> assertThat(e.reason()).isEqualTo(RejectedException.Reason.NO_SPACE));
 
       members.stop(follower);
       members.start(follower);
