@@ -29,7 +29,7 @@ public final class ThreeMembers implements AutoCloseable {
   }
 
   /** Starts three members, applying the same configuration changes to each. */
-  static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes) throws Exception {
+  public static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes) throws Exception {
     ThreeMembers members =
         new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
     for (int member = 1; member <= 3; member++) {
@@ -103,22 +103,22 @@ public final class ThreeMembers implements AutoCloseable {
     return root.resolve("member-" + member);
   }
 
-  EmbeddedMember start(int member) {
+  public EmbeddedMember start(int member) {
     return start(member, cluster.memberSettings());
   }
 
-  EmbeddedMember start(int member, MemberSettings settings) {
+  public EmbeddedMember start(int member, MemberSettings settings) {
     EmbeddedMember balsa = cluster.settings(settings).directory(directory(member)).start(member);
     running[member - 1] = balsa;
     return balsa;
   }
 
-  void stop(int member) {
+  public void stop(int member) {
     get(member).close();
     running[member - 1] = null;
   }
 
-  EmbeddedMember get(int member) {
+  public EmbeddedMember get(int member) {
     EmbeddedMember balsa = running[member - 1];
     if (balsa == null) {
       throw new IllegalStateException("member " + member + " is stopped");
@@ -137,7 +137,7 @@ public final class ThreeMembers implements AutoCloseable {
   }
 
   /** Waits for a leader that has applied all earlier entries, and returns its number. */
-  int leader() {
+  public int leader() {
     AtomicInteger leader = new AtomicInteger();
     Await.until(
         "a member leads",

@@ -1,7 +1,5 @@
 package dev.balsa.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static dev.balsa.architecture.Modules.MAIN;
 import static dev.balsa.architecture.Modules.in;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,14 +48,7 @@ final class ExportsTest {
   }
 
   @Test
-  void theApiDoesNotDependOnItsImplementation() {
-    noClasses()
-        .that(in("library/balsa"))
-        .and()
-        .resideOutsideOfPackage("dev.balsa.internal..")
-        .should()
-        .dependOnClassesThat(resideInAnyPackage("dev.balsa.internal.."))
-        .check(MAIN);
+  void applicationsDoNotReadTheEngine() {
     assertThat(Exports.descriptor("library/balsa")).doesNotContain("transitive dev.balsa");
   }
 

@@ -1,12 +1,12 @@
-package dev.balsa;
+package dev.balsa.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.balsa.Clusters;
+import dev.balsa.Member;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
-import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;

@@ -1,14 +1,12 @@
-package dev.balsa;
+package dev.balsa.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.ThreeMembers;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.recipes.DistributedMap;

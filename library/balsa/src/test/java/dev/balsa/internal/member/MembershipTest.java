@@ -1,11 +1,14 @@
-package dev.balsa;
+package dev.balsa.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.balsa.BalsaMember;
+import dev.balsa.Clusters;
+import dev.balsa.MemberBuilder;
 import dev.balsa.MemberStatus.Role;
+import dev.balsa.StableLeader;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.internal.member.EmbeddedMemberBuilder;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
