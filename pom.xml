@@ -633,6 +633,10 @@
             <version>3.12.0</version>
             <configuration>
               <doclint>all,-missing</doclint>
+              <!-- The plugin would also document the packages with qualified exports. -->
+              <sourceFileExcludes>
+                <sourceFileExclude>dev/balsa/internal/**</sourceFileExclude>
+              </sourceFileExcludes>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
             </configuration>

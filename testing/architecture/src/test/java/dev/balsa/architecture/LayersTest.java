@@ -50,7 +50,12 @@ final class LayersTest {
   void aLayerUsesOnlyTheLayersBeforeIt() {
     for (int i = 0; i + 1 < LAYERS.size(); i++) {
       String[] later = LAYERS.subList(i + 1, LAYERS.size()).toArray(String[]::new);
-      noClasses().that(in(LAYERS.get(i))).should().dependOnClassesThat(in(later)).check(MAIN);
+      noClasses()
+          .that(in(LAYERS.get(i)))
+          .should()
+          .dependOnClassesThat(in(later))
+          .allowEmptyShould(LAYERS.get(i).equals("etcd/api")) // generated, and not imported
+          .check(MAIN);
     }
   }
 
