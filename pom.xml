@@ -50,6 +50,7 @@
     <module>testing/simulator</module>
     <module>testing/testkit</module>
     <module>testing/faults</module>
+    <module>testing/contract</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>

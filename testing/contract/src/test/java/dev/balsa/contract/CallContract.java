@@ -1,0 +1,106 @@
+package dev.balsa.contract;
+
+import static dev.balsa.contract.Deployment.assertRejected;
+import static dev.balsa.contract.Deployment.newName;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.DistributedMachine;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.testing.Await;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The order of calls, their failures, and state machines. */
+interface CallContract extends Deployment {
+  @Test
+  default void asynchronousWritesToOneKeyApplyInCallOrder() {
+    DistributedCounter counter = first().counter(newName());
+    List<CompletableFuture<Long>> sums =
+        IntStream.range(0, 50).mapToObj(_ -> counter.addAsync(1)).toList();
+    assertThat(sums.stream().map(CompletableFuture::join)).isSorted().endsWith(50L);
+  }
+
+  @Test
+  default void asynchronousWritesToDifferentKeysAllApply() {
+    DistributedMap<Integer, Integer> map =
+        first().map(newName(), Codec.text(Integer.class), Codec.json(Integer.class));
+    List<Integer> keys = IntStream.range(0, 200).boxed().toList();
+    List<Integer> applied = new CopyOnWriteArrayList<>();
+    try (var _ = map.listen(change -> applied.add(MapContract.key(change)))) {
+      keys.stream().map(key -> map.putAsync(key, key)).toList().forEach(CompletableFuture::join);
+      Await.until("all writes are reported", () -> applied.size() >= keys.size());
+    }
+    if (has(Feature.ORDER_ACROSS_KEYS)) {
+      assertThat(applied).isEqualTo(keys);
+    } else {
+      assertThat(applied).containsExactlyInAnyOrderElementsOf(keys);
+    }
+  }
+
+  @Test
+  default void oversizedWriteIsRejectedWithCallersStackTrace() {
+    DistributedValue<byte[]> value = first().value(newName(), Codec.bytes());
+    for (int size : new int[] {1_600_000, 5_000_000}) {
+      assertRejected(Reason.TOO_LARGE, () -> value.set(new byte[size]));
+    }
+    assertThatThrownBy(() -> value.set(new byte[1_600_000]))
+        .hasStackTraceContaining("oversizedWriteIsRejectedWithCallersStackTrace");
+    assertThat(Await.failure(value.setAsync(new byte[1_600_000])))
+        .isInstanceOf(RejectedException.class);
+    assertThat(value.get()).isNull();
+    value.set(new byte[1_000_000]);
+    assertThat(value.get()).hasSize(1_000_000);
+  }
+
+  @Test
+  default void valueOfAnotherTypeFailsOnlyItsReader() {
+    String name = newName();
+    first().value(name, String.class).set("text");
+    assertThatThrownBy(() -> second().value(name, Order.class).get())
+        .isInstanceOf(CodecException.class);
+    assertThat(second().value(name, String.class).get()).isEqualTo("text");
+  }
+
+  @Test
+  default void asyncRunsBlockingCall() throws Exception {
+    DistributedCounter counter = first().counter(newName());
+    assertThat(Await.result(first().async(() -> counter.add(2)))).isEqualTo(2);
+  }
+
+  @Test
+  default void machineAppliesCommandsInOrderIfMembersEmbedIt() {
+    DistributedMachine<Long, Long> ledger = first().machine("Ledger", Long.class, Long.class);
+    if (!has(Feature.MACHINES)) {
+      assertRejected(Reason.UNSUPPORTED, () -> ledger.apply(1L));
+      return;
+    }
+    long start = ledger.apply(0L);
+    DistributedCounter between = first().counter(newName());
+    List<CompletableFuture<Long>> balances =
+        IntStream.range(0, 20)
+            .mapToObj(_ -> ledger.applyAsync(1L).thenCombine(between.addAsync(1), (sum, _) -> sum))
+            .toList();
+    assertThat(balances.stream().map(CompletableFuture::join)).isSorted().endsWith(start + 20);
+    assertThat(second().machine("Ledger", Long.class, Long.class).apply(5L)).isEqualTo(start + 25);
+  }
+
+  @Test
+  default void unknownMachineOrCommandFailsOnlyThatCall() {
+    assertRejected(
+        Reason.UNSUPPORTED, () -> first().machine("Other", Long.class, Long.class).apply(1L));
+    assertRejected(
+        Reason.UNSUPPORTED,
+        () -> first().machine("Ledger", Order.class, Long.class).apply(new Order("tea", 1)));
+    assertThat(first().counter(newName()).add(1)).isEqualTo(1);
+  }
+}
