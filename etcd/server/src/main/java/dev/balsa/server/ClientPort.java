@@ -5,6 +5,7 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
@@ -31,9 +32,12 @@ public final class ClientPort implements AutoCloseable {
       throw new IllegalArgumentException("the member must come from Balsa.builder().start()");
     }
     MemberSettings limits = embedded.memberSettings();
+    AuthSettings auth = AuthSettings.DEFAULT;
     ServerSettings settings =
-        ServerSettings.DEFAULT.withCapacityFor(
-            limits.store().commandBytesMax(), limits.node().timeouts().requestTimeoutMillis());
+        ServerSettings.DEFAULT
+            .with(new AuthSettings(null, auth.tokenTtlSeconds(), auth.bcryptCost(), true))
+            .withCapacityFor(
+                limits.store().commandBytesMax(), limits.node().timeouts().requestTimeoutMillis());
     // The default settings disable the event stream, so the hub need not observe the member.
     EventHub events = new EventHub(member.self().id(), command -> "");
     server = new ApiServer(ServedMember.of(embedded, events), settings, System::nanoTime);
@@ -59,7 +63,8 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /**
-   * Opens a port with mutual TLS. The PEM files are reloaded when they change.
+   * Opens a port with mutual TLS. The PEM files are reloaded when they change. With etcd's
+   * authentication enabled, a client without a password is the user that its certificate names.
    *
    * @param member a running member
    * @param address the address to listen on; port 0 selects a free port
