@@ -11,6 +11,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,17 +23,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the contracts on clients of three {@code balsa etcd} processes, and kills their leader. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BalsaServerTest extends ContractSuite {
   private @Nullable LocalCluster servers;
 
   @Override
-  List<Balsa> start(Path directory) throws Exception {
+  List<InetSocketAddress> start(Path directory) throws Exception {
     LocalCluster cluster = startServers(3, Launch.java(Main.class).with("etcd"), directory);
     servers = cluster;
-    return List.of(connect(endpoints(cluster)), connect(endpoints(cluster)));
+    return ports(cluster);
   }
 
   @Override
@@ -40,8 +45,8 @@ class BalsaServerTest extends ContractSuite {
     return feature != Feature.MACHINES;
   }
 
-  /** The other tests also pass on the two remaining members. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void killingLeaderFailsNoWriteAppliesEachOnceAndKeepsLocks() throws Exception {
     LocalCluster cluster = Objects.requireNonNull(servers);
     long leader = cluster.awaitLeader();
@@ -49,10 +54,7 @@ class BalsaServerTest extends ContractSuite {
     List<Hold> holds = new ArrayList<>();
     // This client starts at the leader, so it must resend its writes at another member.
     try (Balsa ofLeader =
-        Balsa.client(cluster.member(leader).endpoint())
-            .discoverEndpoints()
-            .requestTimeout(Await.TIMEOUT)
-            .connect()) {
+        client(List.of(cluster.member(leader).clientAddress())).discoverEndpoints().connect()) {
       List<Balsa> clients = List.of(ofLeader, first(), second());
       for (Balsa client : clients) {
         holds.add(client.lock(name + holds.size()).acquire());

@@ -1,15 +1,19 @@
 package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.assertRejected;
+import static dev.balsa.contract.Deployment.inBackground;
 import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.DistributedMachine;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.recipes.DistributedBarrier;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
@@ -17,6 +21,7 @@ import dev.balsa.testing.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,9 +71,23 @@ interface CallContract extends Deployment {
   default void valueOfAnotherTypeFailsOnlyItsReader() {
     String name = newName();
     first().value(name, String.class).set("text");
-    assertThatThrownBy(() -> second().value(name, Order.class).get())
+    assertThatThrownBy(() -> second().value(name, Purchase.class).get())
         .isInstanceOf(CodecException.class);
     assertThat(second().value(name, String.class).get()).isEqualTo("text");
+  }
+
+  @Test
+  default void closeFailsWaitersAndLaterCalls() {
+    Balsa balsa = newInstance();
+    DistributedCounter counter = balsa.counter(newName());
+    DistributedBarrier barrier = balsa.barrier(newName(), 2);
+    Future<Long> waiter = inBackground(barrier::await);
+    Await.until("the party waits", () -> barrier.waiting() == 1);
+    balsa.close();
+    assertThat(Await.failure(waiter)).isInstanceOf(RequestFailedException.class);
+    assertRejected(Reason.CLOSED, counter::get);
+    assertRejected(Reason.CLOSED, () -> counter.add(1));
+    assertThat(balsa.terminated()).succeedsWithin(Await.TIMEOUT);
   }
 
   @Test
@@ -100,7 +119,7 @@ interface CallContract extends Deployment {
         Reason.UNSUPPORTED, () -> first().machine("Other", Long.class, Long.class).apply(1L));
     assertRejected(
         Reason.UNSUPPORTED,
-        () -> first().machine("Ledger", Order.class, Long.class).apply(new Order("tea", 1)));
+        () -> first().machine("Ledger", Purchase.class, Long.class).apply(new Purchase("tea", 1)));
     assertThat(first().counter(newName()).add(1)).isEqualTo(1);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.server.ClientPort;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,12 +16,9 @@ class ClientPortTest extends ContractSuite {
   private List<BalsaMember> members = List.of();
 
   @Override
-  List<Balsa> start(Path directory) {
+  List<InetSocketAddress> start(Path directory) {
     members = startMembers(1, directory);
-    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    ClientPort port = closeLater(ClientPort.open(members.getFirst(), anyPort));
-    String endpoint = "127.0.0.1:" + port.address().getPort();
-    return List.of(connect(endpoint), connect(endpoint));
+    return List.of(openPort(members.getFirst()));
   }
 
   @Override

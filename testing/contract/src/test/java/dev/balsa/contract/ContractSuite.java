@@ -4,15 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.ClientBuilder;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
+import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -25,13 +34,20 @@ abstract class ContractSuite
     implements DataContract, MapContract, TransactionContract, LockContract, CallContract {
   private final List<AutoCloseable> resources = new ArrayList<>();
   private List<Balsa> instances = List.of();
+  private List<InetSocketAddress> ports = List.of();
 
-  /** Starts a cluster, and returns two instances that use it. */
-  abstract List<Balsa> start(Path directory) throws Exception;
+  /** Starts a cluster, and returns the addresses of its client ports. */
+  abstract List<InetSocketAddress> start(Path directory) throws Exception;
+
+  /** Returns two instances that use the cluster. */
+  List<Balsa> twoInstances() {
+    return List.of(newInstance(), newInstance());
+  }
 
   @BeforeAll
   final void startCluster(@TempDir Path directory) throws Exception {
-    instances = start(directory);
+    ports = start(directory);
+    instances = twoInstances();
     for (Balsa instance : instances) {
       assertThat(instance.waitUntilReady(Await.TIMEOUT)).isTrue();
     }
@@ -54,6 +70,19 @@ abstract class ContractSuite
     return instances.getLast();
   }
 
+  @Override
+  public Balsa newInstance() {
+    return closeLater(client(ports).connect());
+  }
+
+  @Override
+  public final void compact(long revision) {
+    try (var operator =
+        new EtcdClient(ports, ClientSettings.DEFAULT.withRequestTimeout(Await.TIMEOUT))) {
+      operator.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+  }
+
   /** Registers a resource to be closed after the last test. */
   final <T extends AutoCloseable> T closeLater(T resource) {
     resources.add(resource);
@@ -71,7 +100,7 @@ abstract class ContractSuite
               Balsa.builder()
                   .members(addresses)
                   .id(id)
-                  .directory(directory.resolve("member" + id))
+                  .directory(directory.resolve(UUID.randomUUID().toString()))
                   .requestTimeout(Await.TIMEOUT)
                   .machine(Ledger::new)
                   .start()));
@@ -79,16 +108,23 @@ abstract class ContractSuite
     return members;
   }
 
+  final InetSocketAddress openPort(BalsaMember member) {
+    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return closeLater(ClientPort.open(member, anyPort)).address();
+  }
+
   /** Starts a cluster of servers in child processes. */
   final LocalCluster startServers(int size, List<String> program, Path directory) throws Exception {
     return closeLater(LocalCluster.start(size, MemberCommand.etcd(program), directory));
   }
 
-  static String[] endpoints(LocalCluster cluster) {
-    return cluster.members().stream().map(LocalMember::endpoint).toArray(String[]::new);
+  static List<InetSocketAddress> ports(LocalCluster cluster) {
+    return cluster.members().stream().map(LocalMember::clientAddress).toList();
   }
 
-  final Balsa connect(String... endpoints) {
-    return closeLater(Balsa.client(endpoints).requestTimeout(Await.TIMEOUT).connect());
+  static ClientBuilder client(List<InetSocketAddress> ports) {
+    String[] endpoints =
+        ports.stream().map(port -> "127.0.0.1:" + port.getPort()).toArray(String[]::new);
+    return Balsa.client(endpoints).requestTimeout(Await.TIMEOUT);
   }
 }

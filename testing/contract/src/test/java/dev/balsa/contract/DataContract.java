@@ -23,10 +23,10 @@ interface DataContract extends Deployment {
   @Test
   default void value() {
     String name = newName();
-    Codec<List<Order>> codec = Codec.json(new TypeToken<List<Order>>() {});
-    DistributedValue<List<Order>> value = first().value(name, codec);
-    DistributedValue<List<Order>> other = second().value(name, codec);
-    List<Order> tea = List.of(new Order("tea", 1));
+    Codec<List<Purchase>> codec = Codec.json(new TypeToken<List<Purchase>>() {});
+    DistributedValue<List<Purchase>> value = first().value(name, codec);
+    DistributedValue<List<Purchase>> other = second().value(name, codec);
+    List<Purchase> tea = List.of(new Purchase("tea", 1));
     assertThat(value.get()).isNull();
     assertThat(value.compareAndSet(null, tea)).isTrue();
     assertThat(other.compareAndSet(null, List.of())).isFalse();

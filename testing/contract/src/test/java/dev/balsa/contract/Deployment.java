@@ -24,7 +24,7 @@ interface Deployment {
   Duration BRIEFLY = Duration.ofMillis(50);
 
   /** A value that is encoded as JSON. */
-  record Order(String item, int quantity) {}
+  record Purchase(String item, int quantity) {}
 
   /** The only ways in which deployments may differ while no member fails. */
   enum Feature {
@@ -39,6 +39,12 @@ interface Deployment {
   Balsa second();
 
   boolean has(Feature feature);
+
+  /** Returns a new instance, which the caller closes. It may use another cluster. */
+  Balsa newInstance();
+
+  /** Discards the history before a revision, as an operator does through etcd's API. */
+  void compact(long revision);
 
   /** Makes 10 calls on each of four threads, two per instance, and returns all results. */
   default <T> List<T> contend(Function<Balsa, T> call) throws ExecutionException {

@@ -1,23 +1,22 @@
 package dev.balsa.contract;
 
-import static dev.balsa.contract.Deployment.assertRejected;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.testing.Prerequisites;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the contracts on clients of etcd. */
 class EtcdTest extends ContractSuite {
-  private String[] endpoints = {};
+  private List<InetSocketAddress> servers = List.of();
 
   @Override
-  List<Balsa> start(Path directory) throws Exception {
-    List<String> etcd = List.of(Prerequisites.program("etcd").toString());
-    endpoints = endpoints(startServers(1, etcd, directory));
-    return List.of(connect(endpoints), connect(endpoints));
+  List<InetSocketAddress> start(Path directory) throws Exception {
+    servers = ports(startServers(1, List.of(Prerequisites.program("etcd").toString()), directory));
+    return servers;
   }
 
   @Override
@@ -26,13 +25,9 @@ class EtcdTest extends ContractSuite {
   }
 
   @Test
-  void clientThatRequiresExactlyOnceIsRejected() {
-    assertRejected(
-        Reason.UNSUPPORTED,
-        () -> {
-          try (Balsa strict = Balsa.client(endpoints).requireExactlyOnce().connect()) {
-            strict.counter(Deployment.newName()).add(1);
-          }
-        });
+  void clientThatRequiresExactlyOnceCannotConnect() {
+    assertThatThrownBy(client(servers).requireExactlyOnce()::connect)
+        .isInstanceOf(BalsaStartException.class)
+        .hasMessageContaining("the server is etcd");
   }
 }

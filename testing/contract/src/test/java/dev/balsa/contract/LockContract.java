@@ -35,14 +35,17 @@ interface LockContract extends Deployment {
     DistributedLock lock = first().lock(name);
     DistributedLock other = second().lock(name);
     assertThat(other.holder()).isEmpty();
-    try (Hold hold = lock.acquire()) {
+    lock.lock();
+    try {
       assertThat(lock.tryLock()).isTrue();
       lock.unlock();
-      assertThat(hold.isHeld()).isTrue();
+      assertThat(lock.isHeldByCurrentThread()).isTrue();
       assertThat(other.holder()).isPresent();
       assertThat(other.tryLock()).isFalse();
       assertThat(other.tryAcquire(BRIEFLY)).isNull();
       assertThatThrownBy(other::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    } finally {
+      lock.unlock();
     }
     assertThat(other.tryLock()).isTrue();
     other.unlock();

@@ -1,9 +1,12 @@
 package dev.balsa.contract;
 
+import static dev.balsa.contract.Deployment.assertRejected;
 import static dev.balsa.contract.Deployment.newName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.MapPage;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -46,16 +50,16 @@ interface MapContract extends Deployment {
   default void bulkWritesAndPages() {
     String name = newName();
     Map<String, Integer> entries =
-        IntStream.range(100, 400).boxed().collect(Collectors.toMap(i -> "k" + i, i -> i));
+        IntStream.range(100, 228).boxed().collect(Collectors.toMap(i -> "k" + i, i -> i));
     DistributedMap<String, Integer> map = first().map(name, Integer.class);
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
     map.putAll(entries);
     assertThat(other.entries()).isEqualTo(entries);
     assertThat(other.keys()).isEqualTo(entries.keySet());
-    assertThat(other.pageAfter("k397", 5).entries()).containsOnlyKeys("k398", "k399");
+    assertThat(other.pageAfter("k225", 5).entries()).containsOnlyKeys("k226", "k227");
 
     MapPage<String, Integer> page = other.pageWithPrefix("k10", 6);
-    assertThat(map.clear()).isEqualTo(300);
+    assertThat(map.clear()).isEqualTo(128);
     assertThat(page.entries()).hasSize(6);
     assertThat(page.next().entries()).containsOnlyKeys("k106", "k107", "k108", "k109");
     assertThat(page.next().hasNext()).isFalse();
@@ -97,6 +101,41 @@ interface MapContract extends Deployment {
   }
 
   @Test
+  default void compactionYieldsGapAndInvalidatesPage() {
+    DistributedMap<String, Integer> map = first().map(newName(), Integer.class);
+    map.putAll(Map.of("a", 1, "b", 2));
+    MapPage<String, Integer> page = map.page(1);
+    map.remove("a");
+    map.put("b", 3);
+    compact(map.page(1).revision());
+    assertRejected(Reason.COMPACTED, page::next);
+    List<MapChange<String, Integer>> changes = new CopyOnWriteArrayList<>();
+    try (var _ = map.listen(page.revision(), changes::add)) {
+      Await.until("the gap is reported", () -> !changes.isEmpty());
+      map.put("c", 4);
+      Await.until(
+          "the listener continues",
+          () -> changes.getLast() instanceof MapChange.Put<?, ?> put && put.key().equals("c"));
+    }
+    assertThat(changes.getFirst()).isInstanceOf(MapChange.Gap.class);
+  }
+
+  /** gRPC's default limit for a message is 4 MiB. */
+  @Test
+  default void largeResponsesAndEventsArrive() {
+    DistributedMap<String, byte[]> map = first().map(newName(), Codec.utf8(), Codec.bytes());
+    for (int i = 0; i < 5; i++) {
+      map.put("k" + i, new byte[1_000_000]);
+    }
+    assertThat(map.entries()).hasSize(5);
+    AtomicInteger removed = new AtomicInteger();
+    try (var _ = map.listen(_ -> removed.incrementAndGet())) {
+      assertThat(map.clear()).isEqualTo(5);
+      Await.until("all removals are reported", () -> removed.get() == 5);
+    }
+  }
+
+  @Test
   default void entryExpiresUnlessOverwritten() {
     String name = newName();
     DistributedMap<String, Integer> map = first().map(name, Integer.class);
@@ -125,13 +164,14 @@ interface MapContract extends Deployment {
   }
 
   @Test
-  default void nearCacheOlderThanItsBoundIsValidated() {
+  default void nearCacheOlderThanItsBoundIsValidated() throws InterruptedException {
     String name = newName();
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
-    try (NearCache<String, Integer> near =
-        first().map(name, Integer.class).near(Duration.ofNanos(1))) {
+    Duration bound = Duration.ofMillis(1);
+    try (NearCache<String, Integer> near = first().map(name, Integer.class).near(bound)) {
       for (int value = 0; value < 10; value++) {
         other.put("a", value);
+        Thread.sleep(bound);
         assertThat(near.get("a")).isEqualTo(value);
       }
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Transactions over several structures. */
@@ -73,6 +74,28 @@ interface TransactionContract extends Deployment {
         });
     assertThat(sizes).containsExactly(0L, 1L);
     assertThat(second().counter(name).get()).isEqualTo(1);
+  }
+
+  @Test
+  default void compactionRestartsTransaction() {
+    DistributedMap<String, Integer> map = first().map(newName(), Integer.class);
+    AtomicInteger attempts = new AtomicInteger();
+    Integer read =
+        first()
+            .transaction(tx -> {
+              map.within(tx).get("a");
+              if (attempts.incrementAndGet() == 1) {
+                CompletableFuture.runAsync(() -> {
+                      map.put("b", 1);
+                      compact(map.page(1).revision());
+                    })
+                    .join();
+              }
+              map.within(tx).put("c", 2);
+              return map.within(tx).get("b");
+            });
+    assertThat(read).isEqualTo(1);
+    assertThat(attempts).hasValue(2);
   }
 
   @Test
