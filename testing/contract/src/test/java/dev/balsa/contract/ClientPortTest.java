@@ -1,15 +1,34 @@
 package dev.balsa.contract;
 
+import static dev.balsa.contract.Deployment.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.auth.Permission;
+import dev.balsa.etcd.client.ClientSettings;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.AuthRoleAddRequest;
+import dev.balsa.etcd.rpc.AuthRoleGrantPermissionRequest;
+import dev.balsa.etcd.rpc.AuthUserAddRequest;
+import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
+import dev.balsa.exception.RejectedException.Reason;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.recipes.Delivery;
 import dev.balsa.server.ClientPort;
+import dev.balsa.testing.Await;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contracts on clients of an embedded member. */
 class ClientPortTest extends ContractSuite {
@@ -34,6 +53,59 @@ class ClientPortTest extends ContractSuite {
     String name = Deployment.newName();
     first().counter(name).add(3);
     assertThat(member.counter(name).get()).isEqualTo(3);
+  }
+
+  @Test
+  void userNeedsOnlyPermissionsOnItsOwnKeys(@TempDir Path directory) throws Exception {
+    InetSocketAddress port = openPort(startMembers(1, directory).getFirst());
+    enableAuthentication(
+        port, "/lease/", "/counter/a", "/queue/a/", "/taken/a/", "/lock/a/", "/machine/Ledger");
+    try (Balsa ann = client(List.of(port)).credentials("ann", "secret").connect()) {
+      assertThat(ann.counter("a").add(1)).isEqualTo(1);
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").get());
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.lock("b").acquire());
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.queue("b", Long.class).take());
+      assertRejected(
+          Reason.PERMISSION_DENIED, () -> ann.machine("Other", Long.class, Long.class).apply(1L));
+      assertThat(ann.machine("Ledger", Long.class, Long.class).apply(2L)).isEqualTo(2);
+      ann.queue("a", Long.class).put(3L);
+      try (var _ = ann.lock("a").acquire();
+          Delivery<Long> delivery = ann.queue("a", Long.class).receive()) {
+        assertThat(ann.lock("a").tryAcquire(BRIEFLY)).isNull();
+        assertThat(delivery.value()).isEqualTo(3);
+        delivery.done();
+      }
+    }
+  }
+
+  /** Adds the user ann, who may read and write the keys with the given prefixes. */
+  private static void enableAuthentication(InetSocketAddress port, String... prefixes) {
+    try (var operator =
+        new EtcdClient(port, ClientSettings.DEFAULT.withRequestTimeout(Await.TIMEOUT))) {
+      BiConsumer<String, Message.Builder> auth =
+          (method, request) ->
+              operator.call(
+                  Rpc.write("etcdserverpb.Auth/" + method, Empty.getDefaultInstance()),
+                  request.build());
+      for (String name : List.of("root", "ann")) {
+        auth.accept("UserAdd", AuthUserAddRequest.newBuilder().setName(name).setPassword("secret"));
+        auth.accept("RoleAdd", AuthRoleAddRequest.newBuilder().setName(name));
+        auth.accept(
+            "UserGrantRole", AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name));
+      }
+      for (String prefix : prefixes) {
+        Permission.Builder range =
+            Permission.newBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setKey(ByteString.copyFromUtf8(prefix))
+                .setRangeEnd(ByteString.copyFrom(KeyRange.prefixEnd(Bytes.utf8(prefix)).toArray()));
+        auth.accept(
+            "RoleGrantPermission",
+            AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(range));
+      }
+      auth.accept("AuthEnable", Empty.newBuilder());
+    }
   }
 
   @Test
