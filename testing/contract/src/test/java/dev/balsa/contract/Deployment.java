@@ -30,6 +30,8 @@ interface Deployment {
   enum Feature {
     /** Asynchronous writes apply in call order even if their keys differ. etcd lacks this. */
     ORDER_ACROSS_KEYS,
+    /** Transactions of 128 operations. On etcd, the comparison of the epoch key takes one. */
+    FULL_TRANSACTIONS,
     /** State machines, which the members must embed. */
     MACHINES
   }

@@ -13,6 +13,7 @@ import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.NearCache;
 import dev.balsa.testing.Await;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
@@ -50,20 +51,33 @@ interface MapContract extends Deployment {
   default void bulkWritesAndPages() {
     String name = newName();
     Map<String, Integer> entries =
-        IntStream.range(100, 228).boxed().collect(Collectors.toMap(i -> "k" + i, i -> i));
+        IntStream.range(100, 227).boxed().collect(Collectors.toMap(i -> "k" + i, i -> i));
     DistributedMap<String, Integer> map = first().map(name, Integer.class);
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
     map.putAll(entries);
     assertThat(other.entries()).isEqualTo(entries);
     assertThat(other.keys()).isEqualTo(entries.keySet());
-    assertThat(other.pageAfter("k225", 5).entries()).containsOnlyKeys("k226", "k227");
+    assertThat(other.pageAfter("k224", 5).entries()).containsOnlyKeys("k225", "k226");
 
     MapPage<String, Integer> page = other.pageWithPrefix("k10", 6);
-    assertThat(map.clear()).isEqualTo(128);
+    assertThat(map.clear()).isEqualTo(127);
     assertThat(page.entries()).hasSize(6);
     assertThat(page.next().entries()).containsOnlyKeys("k106", "k107", "k108", "k109");
     assertThat(page.next().hasNext()).isFalse();
     assertThat(other.size()).isZero();
+  }
+
+  @Test
+  default void putAllIsLimitedToOneTransaction() {
+    DistributedMap<String, Integer> map = first().map(newName(), Integer.class);
+    int limit = has(Feature.FULL_TRANSACTIONS) ? 128 : 127;
+    Map<String, Integer> entries = new HashMap<>();
+    IntStream.rangeClosed(0, limit).forEach(i -> entries.put("k" + i, i));
+    assertRejected(Reason.TOO_LARGE, () -> map.putAll(entries));
+    assertThat(map.size()).isZero();
+    entries.remove("k0");
+    map.putAll(entries);
+    assertThat(map.size()).isEqualTo(limit);
   }
 
   @Test
