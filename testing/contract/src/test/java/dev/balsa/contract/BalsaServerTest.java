@@ -11,6 +11,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the contracts on clients of three {@code balsa etcd} processes, and kills their leader. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SystemTest
 class BalsaServerTest extends ContractSuite {
   private @Nullable LocalCluster servers;
 

@@ -23,6 +23,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contracts on clients of an embedded member. */
+@SystemTest
 class ClientPortTest extends ContractSuite {
   private List<BalsaMember> members = List.of();
 

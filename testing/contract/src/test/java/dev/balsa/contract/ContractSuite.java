@@ -15,7 +15,6 @@ import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
-import dev.balsa.testing.SystemTest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every contract on one cluster, which a subclass starts. */
-@SystemTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ContractSuite
     implements DataContract, MapContract, TransactionContract, LockContract, CallContract {

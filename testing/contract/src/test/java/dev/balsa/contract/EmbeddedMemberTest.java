@@ -2,11 +2,13 @@ package dev.balsa.contract;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Runs the contracts on two embedded members. */
+@SystemTest
 class EmbeddedMemberTest extends ContractSuite {
   private List<BalsaMember> members = List.of();
   private Path directory = Path.of("");

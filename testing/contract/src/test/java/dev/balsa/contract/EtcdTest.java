@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the contracts on clients of etcd. */
+@SystemTest
 class EtcdTest extends ContractSuite {
   private List<InetSocketAddress> servers = List.of();
 

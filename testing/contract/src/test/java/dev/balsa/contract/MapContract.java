@@ -178,14 +178,15 @@ interface MapContract extends Deployment {
   }
 
   @Test
-  default void nearCacheOlderThanItsBoundIsValidated() throws InterruptedException {
+  default void nearCacheOlderThanItsBoundIsValidated() {
     String name = newName();
     DistributedMap<String, Integer> other = second().map(name, Integer.class);
     Duration bound = Duration.ofMillis(1);
     try (NearCache<String, Integer> near = first().map(name, Integer.class).near(bound)) {
       for (int value = 0; value < 10; value++) {
         other.put("a", value);
-        Thread.sleep(bound);
+        long written = System.nanoTime();
+        Await.until("the bound has passed", () -> System.nanoTime() - written > bound.toNanos());
         assertThat(near.get("a")).isEqualTo(value);
       }
     }
