@@ -1,12 +1,11 @@
 package dev.balsa.server.process;
 
 import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
+import dev.balsa.MemberBuilder;
 import dev.balsa.exception.LockLostException;
-import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.recipes.Hold;
-import dev.balsa.server.Server;
-import dev.balsa.server.ServerConfig;
-import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.ClientPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,18 +20,21 @@ final class LockContender {
 
   public static void main(String[] args) throws Exception {
     int id = Integer.parseInt(args[0]);
-    var cluster =
-        MemberConfig.at("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
+    MemberBuilder builder =
+        Balsa.builder()
+            .members("127.0.0.1:8001", "127.0.0.1:8002", "127.0.0.1:8003")
+            .id(id)
             .directory(Path.of("member-" + id));
     var clients = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2377 + 2 * id);
-    try (var server = Server.start(ServerConfig.of(cluster, id, clients, ServerSettings.DEFAULT))) {
-      Balsa balsa = server.member();
+    try (BalsaMember member = builder.start();
+        ClientPort port = ClientPort.open(member, clients)) {
+      System.err.println("serving clients on " + port.address());
       if (args.length == 1) {
-        balsa.election("scheduler").campaign("java-" + id);
-        server.await();
+        member.election("scheduler").campaign("java-" + id);
+        member.terminated().join();
       }
       for (int round = 0; round < Integer.parseInt(args[1]); round++) {
-        runLocked(balsa, new ProcessBuilder(List.of(args).subList(2, args.length)).inheritIO());
+        runLocked(member, new ProcessBuilder(List.of(args).subList(2, args.length)).inheritIO());
       }
     }
   }
