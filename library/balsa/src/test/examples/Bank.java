@@ -9,7 +9,13 @@ class Bank implements Machine<Bank.Command, Boolean, Map<String, Long>> {
 
   record Deposit(String account, long cents) implements Command {}
 
-  record Transfer(String from, String to, long cents) implements Command {}
+  record Transfer(String from, String to, long cents) implements Command {
+    Transfer { // a command that fails this check never enters the log
+      if (from == null || to == null || cents <= 0) {
+        throw new IllegalArgumentException("invalid transfer");
+      }
+    }
+  }
 
   private final Map<String, Long> accounts = new TreeMap<>();
 
@@ -41,11 +47,11 @@ class Bank implements Machine<Bank.Command, Boolean, Map<String, Long>> {
   }
 
   public static void main(String[] args) {
-    var members = Balsa.builder().members("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
-    var cluster = members.machine(Bank::new);
-    try (var one = cluster.directory(Path.of("data/1")).id(1).start();
-        var two = cluster.directory(Path.of("data/2")).id(2).start();
-        var three = cluster.directory(Path.of("data/3")).id(3).start()) {
+    var builder = Balsa.builder().machine(Bank::new);
+    builder.members("127.0.0.1:8000", "127.0.0.1:8001", "127.0.0.1:8002");
+    try (var one = builder.directory(Path.of("data/1")).id(1).start();
+        var two = builder.directory(Path.of("data/2")).id(2).start();
+        var three = builder.directory(Path.of("data/3")).id(3).start()) {
       one.machine(Bank.class).apply(new Deposit("ann", 500));
       boolean done = two.machine(Bank.class).apply(new Transfer("ann", "bob", 200));
       System.out.println(done + " " + three.machine(Bank.class).read(Bank::total));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
@@ -11,6 +12,7 @@ import dev.balsa.Machine;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.MachineException;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.telemetry.RequestObserver;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checks that an application's mistake fails one call, and leaves the cluster running. */
@@ -230,6 +233,25 @@ class MachineMistakesTest {
       assertThat(notes(member)).containsOnlyKeys("outer");
       assertThat(member.lock("l").tryLock()).isTrue();
     }
+  }
+
+  @Test
+  void blockingCallInObserverFails(TestCluster cluster) {
+    BalsaMember member = cluster.member(1);
+    List<Throwable> failures = new ArrayList<>();
+    member.observe(
+        operation ->
+            new RequestObserver.Observation() {
+              @Override
+              public void ended(@Nullable Throwable failure) {
+                failures.add(catchThrowable(() -> member.counter("c").get()));
+              }
+            });
+    assertThat(put(member, "a", 1L)).isEqualTo(1);
+    assertThat(failures)
+        .singleElement()
+        .asString()
+        .contains("a request observer must not make a blocking");
   }
 
   @Test

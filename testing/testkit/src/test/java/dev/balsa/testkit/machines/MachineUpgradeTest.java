@@ -217,6 +217,19 @@ class MachineUpgradeTest {
   }
 
   @Test
+  @BalsaTest
+  void commandsThatWaitForSchemasAreLimited(TestCluster cluster) {
+    upgrade(cluster, 3);
+    var raw = cluster.member(3).machine("Tally", byte[].class, Long.class);
+    byte[] mebibyte = new byte[1 << 20];
+    List<CompletableFuture<Long>> results =
+        IntStream.range(0, 64).mapToObj(i -> raw.applyAsync(mebibyte)).toList();
+    assertThatThrownBy(results.get(63)::join).hasMessageContaining("too many commands are waiting");
+    assertThatThrownBy(results.get(62)::join).hasMessageContaining("has not announced");
+    assertUnsupported(() -> raw.apply(mebibyte), "has not announced");
+  }
+
+  @Test
   void membersRestoreDeletedSchemas(TestCluster cluster) {
     upgrade(cluster, 2, 3);
     var everything = DeleteRangeRequest.prefix(Bytes.utf8("/machine/"));
