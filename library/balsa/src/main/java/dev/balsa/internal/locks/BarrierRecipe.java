@@ -121,28 +121,29 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
   private long leave(BarrierParties all, LeasedKey own) {
     Bytes key = BarrierState.key(prefix);
     KeyValue state = all.get(key);
-    while (true) {
-      long round = state == null ? 0 : BarrierState.of(state).roundOf(own.token());
-      if (round != 0) {
-        return round;
-      }
+    long round = all.roundOf(own);
+    while (round == 0) {
       Bytes expected = state == null ? Bytes.EMPTY : state.value();
       TxnRequest leave =
           new TxnRequest(
               List.of(Compare.ofValue(key, Compare.Relation.EQUAL, expected)),
               List.of(DeleteRangeRequest.of(own.key()), RecipeContext.touch(key)),
-              List.of(RangeRequest.of(key)));
+              List.of(RangeRequest.of(key), RangeRequest.of(own.key())));
       TxnResponse response = context.write(leave, TxnResponse.class).await();
       if (response.succeeded()) {
         own.onDeleted();
         return 0;
       }
       List<KeyValue> found = RecipeContext.range(response, 0).kvs();
-      if (found.isEmpty()) {
+      // Without the key, a later round says nothing about this party: an earlier attempt to leave,
+      // or the expiry of the lease, may have removed it first.
+      if (found.isEmpty() || RecipeContext.range(response, 1).kvs().isEmpty()) {
         return all.roundOf(own);
       }
       state = found.getFirst();
+      round = BarrierState.of(state).roundOf(own.token());
     }
+    return round;
   }
 
   @Override
