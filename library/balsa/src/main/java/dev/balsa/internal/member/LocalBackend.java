@@ -23,11 +23,13 @@ import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.node.NodeSettings;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.ClientSession;
 import dev.balsa.node.sessions.SessionCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +106,18 @@ public final class LocalBackend implements Backend {
   public CompletableFuture<Bytes> apply(String machine, Bytes command) {
     NonBlocking.check();
     return commands.submit(
-        new MachineCommand(machine, command), proposal -> observers.command(session, proposal));
+        new MachineCommand(machine, command),
+        proposal ->
+            observers.command(session, proposal).exceptionallyCompose(LocalBackend::unsupported));
+  }
+
+  /** The node refuses a command only if it cannot decode it, which a client sees as unsupported. */
+  private static CompletableFuture<Bytes> unsupported(Throwable thrown) {
+    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    return CompletableFuture.failedFuture(
+        failure instanceof NotDone refused && refused.reason() == NotDone.Reason.REFUSED
+            ? new NotDone(NotDone.Reason.OLDER_MEMBER, String.valueOf(refused.getMessage()))
+            : thrown);
   }
 
   CommandGate commands() {
