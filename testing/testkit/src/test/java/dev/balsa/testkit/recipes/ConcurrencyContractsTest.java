@@ -234,6 +234,8 @@ class ConcurrencyContractsTest {
     cluster.advance(ofSeconds(1));
     first.close();
     assertThat(third).succeedsWithin(ofSeconds(1));
+    // The next holder can learn of the unlock before its caller does.
+    cluster.advance(ofSeconds(1));
     assertThat(interrupted).containsExactly(true, true);
   }
 
