@@ -12,6 +12,7 @@ import dev.balsa.Machine;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.MachineException;
 import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import dev.balsa.telemetry.RequestObserver;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -243,7 +244,7 @@ class MachineMistakesTest {
         operation ->
             new RequestObserver.Observation() {
               @Override
-              public void ended(@Nullable Throwable failure) {
+              public void ended(@Nullable RequestFailedException failure) {
                 failures.add(catchThrowable(() -> member.counter("c").get()));
               }
             });
