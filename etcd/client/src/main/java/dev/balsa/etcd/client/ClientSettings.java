@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param extensions whether to request Balsa's extensions, which etcd ignores: learners serve every
  *     method, errors use Balsa's more precise messages, and serializable reads report their {@link
  *     Staleness}
- * @param singleConnection whether to use one endpoint at a time; see {@link EtcdClient}. The connect
- *     timeout then includes the TLS and HTTP/2 handshakes
+ * @param singleConnection whether to use one endpoint at a time; see {@link EtcdClient}. The
+ *     connect timeout then includes the TLS and HTTP/2 handshakes
  */
 public record ClientSettings(
     Duration connectTimeout,

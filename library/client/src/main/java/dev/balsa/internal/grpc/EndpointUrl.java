@@ -25,7 +25,8 @@ record EndpointUrl(String scheme, InetSocketAddress address) {
     }
     int port = Integer.parseInt(url.group(4));
     String host = url.group(2) == null ? url.group(3) : url.group(2);
-    if (port < 1 || port > 65_535 || (url.group(2) != null && !host.contains(":")) || !isHost(host)) {
+    boolean hasStrayBrackets = url.group(2) != null && !host.contains(":");
+    if (port < 1 || port > 65_535 || hasStrayBrackets || !isHost(host)) {
       return null;
     }
     return new EndpointUrl(

@@ -225,7 +225,8 @@ public final class GrpcClientBuilder implements ClientBuilder {
       SSLContext context = secure ? SSLContext.getDefault() : null;
       return context == null ? null : () -> context;
     } catch (CertificateFilesException | NoSuchAlgorithmException e) {
-      throw new BalsaStartException(Kind.INVALID_CERTIFICATES, String.valueOf(e.getMessage()), e);
+      throw new BalsaStartException(
+          Kind.INVALID_CERTIFICATES, String.valueOf(e.getMessage()), e);
     }
   }
 
