@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.ServiceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +123,15 @@ class FlagsTest {
     Flags flags = Flags.of(List.of("--data-dir=" + directory), Map.of());
     assertThatThrownBy(() -> ServerFlags.config(flags)).hasMessageContaining("import");
     assertThat(directory.toFile().list()).containsExactly("member");
+  }
+
+  @Test
+  void setsSessionLimits() throws IOException {
+    assertThat(FlagSettings.server(flags("--name=a")).services().sessions())
+        .isEqualTo(ServerSettings.DEFAULT.services().sessions());
+    Flags limited = flags("--max-sessions=7 --max-session-bytes=2MiB");
+    assertThat(FlagSettings.server(limited).services().sessions())
+        .isEqualTo(ServiceSettings.sessionLimits(7, 2 << 20));
   }
 
   @Test
