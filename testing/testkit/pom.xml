@@ -29,6 +29,12 @@
       <version>${version.junit}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava-testlib</artifactId>
+      <version>33.6.0-jre</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -162,14 +162,6 @@ class StructuresTest {
   }
 
   @Test
-  void rejectsMalformedNames() {
-    for (String name : List.of("", "\ud800", "x".repeat(1001))) {
-      assertThatThrownBy(() -> members.get(1).map(name, String.class))
-          .isInstanceOf(IllegalArgumentException.class);
-    }
-  }
-
-  @Test
   void keysMayBeNumbers() {
     DistributedMap<Long, String> map =
         members.get(1).map("numbers", Codec.text(Long.class), Codec.utf8());

@@ -386,4 +386,16 @@ class JsonCodecTest {
     assertThatThrownBy(() -> codec.decode("{".getBytes(UTF_8))).isInstanceOf(CodecException.class);
     assertThatThrownBy(() -> codec.encode(null)).isInstanceOf(CodecException.class);
   }
+
+  @Test
+  void typeTokenKeepsTypeArguments() {
+    record Item(int count) {}
+    Codec<List<Item>> codec = Codec.json(new TypeToken<List<Item>>() {});
+    assertThat(codec.decode(codec.encode(List.of(new Item(3))))).containsExactly(new Item(3));
+    assertThatThrownBy(JsonCodecTest::listCodec).hasMessageContaining("type variable");
+  }
+
+  private static <T> Codec<List<T>> listCodec() {
+    return Codec.json(new TypeToken<List<T>>() {});
+  }
 }

@@ -2,8 +2,11 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.data.IdBlocks;
 import dev.balsa.recipes.DistributedCounter;
@@ -13,7 +16,9 @@ import dev.balsa.recipes.DistributedMultimap;
 import dev.balsa.recipes.DistributedSet;
 import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
@@ -29,11 +34,67 @@ class StructuresTest {
     hits.set(Long.MAX_VALUE);
     assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> hits.add(1))
-        .withMessageContaining("not an integer");
+        .withMessageStartingWith("value is not an integer")
+        .withStackTraceContaining("counterAddsAndRejectsOverflow");
     hits.set(-1);
     assertThat(hits.addAsync(1).join()).isZero();
     assertThat(hits.compareAndSet(0, 5)).isTrue();
     assertThat(cluster.member(1).counter("new").compareAndSet(0, 7)).isTrue();
+  }
+
+  @Test
+  void kindsWithOneNameAreIndependentAndCanBeDeleted(TestCluster cluster) {
+    Balsa balsa = cluster.member(1);
+    String name = "order:42/ann@example.com";
+    balsa.value(name, String.class).set("text");
+    assertThat(balsa.counter(name).add(7)).isEqualTo(7);
+    assertThat(balsa.ids(name).next()).isEqualTo(1);
+    balsa.map(name, Long.class).put("a", 1L);
+    assertThat(balsa.set(name, String.class).add("a")).isTrue();
+    assertThat(balsa.multimap(name, String.class).put("a", "b")).isTrue();
+    balsa.deque(name, Long.class).addFirst(1L);
+
+    assertThat(balsa.value(name, String.class).delete()).isTrue();
+    assertThat(balsa.counter(name).delete()).isTrue();
+    assertThat(balsa.ids(name).delete()).isTrue();
+    assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
+    assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
+    assertThat(balsa.multimap(name, String.class).clear()).isEqualTo(1);
+    assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
+  }
+
+  @Test
+  void dequeGrowsAtBothEnds(TestCluster cluster) {
+    DistributedDeque<Integer> deque = cluster.member(1).deque("d", Integer.class);
+    deque.addFirst(2);
+    deque.addLast(3);
+    deque.addFirst(1);
+    deque.addFirst(0);
+    assertThat(deque.all()).containsExactly(0, 1, 2, 3);
+    assertThat(List.of(deque.pollLast(), deque.pollLast(), deque.pollFirst()))
+        .containsExactly(3, 2, 0);
+  }
+
+  @Test
+  void rejectsNullEvenIfCodecAcceptsIt(TestCluster cluster) {
+    Balsa balsa = cluster.member(1);
+    Codec<String> lenient = Codec.of(text -> new byte[0], bytes -> "");
+    DistributedMap<String, String> map = balsa.map("m", lenient, lenient);
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> balsa.counter(null),
+            () -> balsa.value("v", (Codec<String>) null),
+            () -> balsa.value("v", lenient).compareAndSet("", null),
+            () -> balsa.deque("d", lenient).addFirst(null),
+            () -> balsa.multimap("m", lenient, lenient).put("a", null),
+            () -> map.get(null),
+            () -> map.put("a", null),
+            () -> map.put("a", "b", null),
+            () -> map.remove("a", null),
+            () -> map.replace("a", null, "b"),
+            () -> map.listen(null),
+            () -> map.within(null));
+    calls.forEach(call -> assertThatNullPointerException().isThrownBy(call));
   }
 
   @Test

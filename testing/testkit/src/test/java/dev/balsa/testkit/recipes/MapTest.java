@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.MapPage;
 import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,45 @@ class MapTest {
     assertThat(heard).hasSize(2).hasOnlyElementsOfType(MapChange.Remove.class);
     assertThatThrownBy(() -> map.put("a", 1, Duration.ZERO))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void putIfAbsentKeepsTimeToLiveOfExistingEntry(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, cluster.leader());
+    assertThat(map.putIfAbsent("a", 1, ofSeconds(2))).isNull();
+    assertThat(map.putIfAbsent("a", 2, ofMinutes(1))).isEqualTo(1);
+    cluster.advance(ofSeconds(5));
+    assertThat(map.containsKey("a")).isFalse();
+  }
+
+  @Test
+  void pagesShareOneRevisionToListenFrom(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, 1);
+    map.putAll(Map.of("a", 0, "eu/a", 1, "eu/b", 2, "eu/c", 3, "us/a", 4));
+    MapPage<String, Integer> first = map.pageWithPrefix("eu/", 2);
+    map.remove("eu/c");
+    MapPage<String, Integer> second = first.next();
+    assertThat(first.entries()).containsExactly(Map.entry("eu/a", 1), Map.entry("eu/b", 2));
+    assertThat(second.entries()).containsExactly(Map.entry("eu/c", 3));
+    assertThat(second.hasNext()).isFalse();
+    assertThat(map.pageAfter("eu/b", 9).entries()).containsOnlyKeys("us/a");
+    map.listen(second.revision(), heard::add);
+    cluster.advance(ofSeconds(1));
+    assertThat(heard).containsExactly(new MapChange.Remove<>(3, "eu/c", 3));
+  }
+
+  @Test
+  void putAllIsAtomicAndViewIteratesOverSeveralPages(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, 1);
+    Map<String, Integer> entries = new TreeMap<>();
+    IntStream.range(0, 129).forEach(i -> entries.put("k" + i, i));
+    assertThatThrownBy(() -> map.putAll(entries)).isInstanceOf(RejectedException.class);
+    assertThat(map.size()).isZero();
+    entries.remove("k0");
+    map.putAll(entries);
+    assertThat(map.asMap().values()).containsExactlyElementsOf(entries.values());
+    assertThat(map.remove("k1", 2)).isFalse();
+    assertThat(map.remove("k1", 1)).isTrue();
   }
 
   @Test
