@@ -86,64 +86,135 @@ public interface Balsa extends AutoCloseable {
   }
 
   /**
-   * The value of a name, as JSON; see {@link Codec#json}.
+   * Returns a value that is stored as {@linkplain Codec#json(Class) JSON}.
    *
-   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; also the key the value lives under
+   * @param <T> the type of the value
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param type the class of the value
+   * @return the value
+   * @throws IllegalArgumentException if the name is invalid or the type is not supported
    */
   <T> DistributedValue<T> value(String name, Class<T> type);
 
-  /** As {@link #value(String, Class)}, with another codec. */
+  /**
+   * Returns a value that uses the given codec.
+   *
+   * @param <T> the type of the value
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param codec the codec of the value
+   * @return the value
+   * @throws IllegalArgumentException if the name is invalid
+   */
   <T> DistributedValue<T> value(String name, Codec<T> codec);
 
   /**
-   * The map of a name, with text as keys and JSON as values; see {@link Codec#json}.
+   * Returns a map with string keys that stores its values as {@linkplain Codec#json(Class) JSON}.
    *
-   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; with {@code /} at its end it is the prefix
-   *     of the keys
+   * @param <V> the type of the values
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param type the class of the values
+   * @return the map
+   * @throws IllegalArgumentException if the name is invalid or the type is not supported
    */
   <V> DistributedMap<String, V> map(String name, Class<V> type);
 
   /**
-   * As {@link #map(String, Class)}, with other codecs; see {@link Codec#text} for keys that are
-   * numbers.
+   * Returns a map that uses the given codecs.
+   *
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param keys the codec of the keys
+   * @param values the codec of the values
+   * @return the map
+   * @throws IllegalArgumentException if the name is invalid
    */
   <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values);
 
   /**
-   * The list of a name, with JSON as elements; see {@link Codec#json}.
+   * Returns a deque that stores its elements as {@linkplain Codec#json(Class) JSON}.
    *
-   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; with {@code :} at its end it is the prefix
-   *     of the keys
+   * @param <T> the type of the elements
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param type the class of the elements
+   * @return the deque
+   * @throws IllegalArgumentException if the name is invalid or the type is not supported
    */
   <T> DistributedDeque<T> deque(String name, Class<T> type);
 
-  /** As {@link #deque(String, Class)}, with another codec. */
+  /**
+   * Returns a deque that uses the given codec.
+   *
+   * @param <T> the type of the elements
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param codec the codec of the elements
+   * @return the deque
+   * @throws IllegalArgumentException if the name is invalid
+   */
   <T> DistributedDeque<T> deque(String name, Codec<T> codec);
 
   /**
-   * The counter of a name, which begins at 0.
+   * Returns a counter, which starts at 0.
    *
-   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; also the key the counter lives under
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @return the counter
+   * @throws IllegalArgumentException if the name is invalid
    */
   DistributedCounter counter(String name);
 
   /**
-   * The source of unique numbers of a name.
+   * Returns a generator of IDs that are unique among all generators of this name.
    *
-   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ -}; also the key it lives under
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @return a new generator, which the caller should keep
+   * @throws IllegalArgumentException if the name is invalid
    */
   IdGenerator ids(String name);
 
-  /** The set of a name, with elements as text; see {@link Codec#text} and {@link #map}. */
+  /**
+   * Returns a set that stores its elements as {@linkplain Codec#text text}.
+   *
+   * @param <T> the type of the elements
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param type the class of the elements
+   * @return the set
+   * @throws IllegalArgumentException if the name is invalid or the type is not supported
+   */
   <T> DistributedSet<T> set(String name, Class<T> type);
 
-  /** As {@link #set(String, Class)}, with another codec. */
+  /**
+   * Returns a set that uses the given codec.
+   *
+   * @param <T> the type of the elements
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param codec the codec of the elements
+   * @return the set
+   * @throws IllegalArgumentException if the name is invalid
+   */
   <T> DistributedSet<T> set(String name, Codec<T> codec);
 
-  /** The multimap of a name, with text as keys and values; see {@link Codec#text}. */
+  /**
+   * Returns a multimap with string keys that stores its values as {@linkplain Codec#text text}.
+   *
+   * @param <V> the type of the values
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param type the class of the values
+   * @return the multimap
+   * @throws IllegalArgumentException if the name is invalid or the type is not supported
+   */
   <V> DistributedMultimap<String, V> multimap(String name, Class<V> type);
 
-  /** As {@link #multimap(String, Class)}, with other codecs. */
+  /**
+   * Returns a multimap that uses the given codecs.
+   *
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @param name 1 to 1,000 characters of well-formed Unicode text
+   * @param keys the codec of the keys
+   * @param values the codec of the values
+   * @return the multimap
+   * @throws IllegalArgumentException if the name is invalid
+   */
   <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values);
 
   /**
@@ -223,17 +294,22 @@ public interface Balsa extends AutoCloseable {
   <T> DistributedQueue<T> queue(String name, Codec<T> codec);
 
   /**
-   * Reads and writes several structures as one step: all of it happens, or nothing. The body works
-   * on one state of the cluster. If something that it has read changes before its writes take
-   * effect, it runs again, for as long as the request timeout; so it must have no other effects.
-   * Methods of recipes that can wait throw {@link IllegalStateException} in it.
+   * Runs a serializable transaction. The body reads one revision of the cluster and sees its own
+   * writes, which are committed atomically when it returns. If it throws, nothing is written.
    *
-   * <p>A transaction reads and writes at most 128 keys each; {@link
-   * dev.balsa.kv.StoreLimits#txnOpsMax()} changes that.
+   * <p>The body runs again if a key that it read has changed, so it must have no other effects. In
+   * the body, calls on this instance that write outside the transaction, wait, or start a task or
+   * another transaction throw {@link IllegalStateException}.
    *
-   * @param body gets the transaction, for the method {@code in} of each structure
-   * @return the result of the body
-   * @throws RequestFailedException as {@link DistributedValue}
+   * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 on a
+   * client.
+   *
+   * @param <R> the type of the result
+   * @param body receives the transaction, for the {@code within} method of each data structure
+   * @return the result of the attempt that committed
+   * @throws dev.balsa.exception.RejectedException if nothing was written, for example because
+   *     conflicts lasted until the request timeout
+   * @throws dev.balsa.exception.UnknownOutcomeException if the transaction may have committed
    */
   <R extends @Nullable Object> R transaction(Function<Transaction, R> body);
 

@@ -196,6 +196,7 @@ public abstract class BalsaInstance implements Balsa {
 
   @Override
   public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
+    requests.rejectWriteInTransaction();
     return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
   }
 }

@@ -1,8 +1,10 @@
 package dev.balsa.testkit;
 
 import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
+import com.google.common.collect.testing.QueueTestSuiteBuilder;
 import com.google.common.collect.testing.SetTestSuiteBuilder;
 import com.google.common.collect.testing.TestStringMapGenerator;
+import com.google.common.collect.testing.TestStringQueueGenerator;
 import com.google.common.collect.testing.TestStringSetGenerator;
 import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
@@ -11,6 +13,7 @@ import dev.balsa.testing.SystemTest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import junit.framework.TestCase;
 import junit.framework.TestSuite;
@@ -89,6 +92,27 @@ class CollectionViewsTest {
     return adapt(
         SetTestSuiteBuilder.using(generator)
             .named("asSet")
+            .withFeatures(
+                CollectionFeature.GENERAL_PURPOSE,
+                CollectionFeature.KNOWN_ORDER,
+                CollectionSize.ANY)
+            .createTestSuite());
+  }
+
+  @TestFactory
+  DynamicNode asBlockingQueue() {
+    var generator =
+        new TestStringQueueGenerator() {
+          @Override
+          protected Queue<String> create(String[] elements) {
+            var queue = cluster.member(1).queue(newName(), String.class).asBlockingQueue();
+            Collections.addAll(queue, elements);
+            return queue;
+          }
+        };
+    return adapt(
+        QueueTestSuiteBuilder.using(generator)
+            .named("asBlockingQueue")
             .withFeatures(
                 CollectionFeature.GENERAL_PURPOSE,
                 CollectionFeature.KNOWN_ORDER,

@@ -47,8 +47,8 @@ public final class IdBlocks implements IdGenerator {
   }
 
   private void fetch(Block used) {
-    try (ContentionBackoff.Permit turn = requests.turn(key)) {
-      turn.begins(0);
+    ContentionBackoff.Permit turn = requests.turn(key);
+    try (turn) {
       if (block.get().end() != used.end()) {
         return;
       }

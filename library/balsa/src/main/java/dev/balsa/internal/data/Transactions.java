@@ -1,6 +1,7 @@
 package dev.balsa.internal.data;
 
 import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.requests.ContentionBackoff;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.recipes.Transaction;
@@ -17,8 +18,9 @@ public record Transactions(Requests requests) {
 
   public <R extends @Nullable Object> R run(Function<Transaction, R> body) {
     long deadlineNanos = requests.deadlineNanos();
+    ContentionBackoff.Permit call = requests.backoff().withoutTurn();
     for (int lost = 0; ; lost++) {
-      TransactionRequests buffer = new TransactionRequests(requests);
+      TransactionRequests buffer = new TransactionRequests(requests, call);
       TransactionAttempt attempt = new TransactionAttempt(buffer);
       try {
         R result = requests.runInTransaction(() -> body.apply(attempt));

@@ -159,22 +159,24 @@ public record KeyHandle<T>(StoreRequests requests, Bytes key, Codec<T> codec) {
 
   private TxnResponse attempt(
       ContentionBackoff.Permit turn, @Nullable KeyValue pair, RequestOp change) {
-    turn.begins(pair == null ? 0 : pair.modRevision());
     TxnRequest request = ifUnchanged(pair, change);
-    List<RequestOp> otherwise = new ArrayList<>(turn.onConflict(key));
+    List<RequestOp> otherwise = new ArrayList<>(turn.onConflict(pair, key));
     otherwise.addAll(request.failure());
     TxnResponse response =
         requests
             .write(
                 new TxnRequest(request.compare(), request.success(), otherwise), TxnResponse.class)
             .await();
-    turn.ended(response.succeeded(), response.revision());
+    if (!response.succeeded()) {
+      turn.lost();
+    } else if (change instanceof PutRequest put && requests instanceof Requests) {
+      turn.won(pair, put);
+    }
     return response;
   }
 
   private TxnRequest ifUnchanged(@Nullable KeyValue pair, RequestOp change) {
-    Compare condition =
-        pair == null ? Compare.absent(key) : Compare.unchanged(key, pair.modRevision());
+    Compare condition = pair == null ? Compare.absent(key) : ContentionBackoff.sameValue(pair);
     return new TxnRequest(List.of(condition), List.of(change), List.of(RangeRequest.of(key)));
   }
 

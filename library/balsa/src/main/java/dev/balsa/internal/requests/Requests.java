@@ -148,6 +148,10 @@ public final class Requests implements StoreRequests {
     return turns.acquire(key);
   }
 
+  public ContentionBackoff backoff() {
+    return turns;
+  }
+
   @Override
   public Requests cluster() {
     return this;

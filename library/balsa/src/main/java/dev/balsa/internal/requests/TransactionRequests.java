@@ -51,6 +51,7 @@ public final class TransactionRequests implements StoreRequests {
   private static final long UNCOMMITTED = 1L << 62;
 
   private final Requests cluster;
+  private final ContentionBackoff.Permit call;
   private final Thread owner = Thread.currentThread();
   private final Set<Compare> conditions = new LinkedHashSet<>();
 
@@ -66,12 +67,14 @@ public final class TransactionRequests implements StoreRequests {
   /** The revision of all reads, or 0 before the first. */
   private long revision;
 
+  private @Nullable KeyValue firstPair;
   private long putCount;
   private boolean isCompacted;
   private boolean isOver;
 
-  public TransactionRequests(Requests cluster) {
+  public TransactionRequests(Requests cluster, ContentionBackoff.Permit call) {
     this.cluster = cluster;
+    this.call = call;
   }
 
   @Override
@@ -241,13 +244,19 @@ public final class TransactionRequests implements StoreRequests {
   private RangeResponse fetch(RangeRequest range) {
     RangeResponse response = fetched.get(range);
     if (response == null) {
+      if (revision == 0) {
+        cluster.backoff().awaitPause(range.key());
+      }
       try {
         response = cluster.range(range.at(revision)).await();
       } catch (RejectedException rejected) {
         isCompacted |= rejected.reason() == RejectedException.Reason.COMPACTED;
         throw rejected;
       }
-      revision = revision == 0 ? response.revision() : revision;
+      if (revision == 0) {
+        revision = response.revision();
+        firstPair = range.rangeEnd().isEmpty() ? KeyHandle.first(response) : null;
+      }
       fetched.put(range, response);
     }
     return response;
@@ -288,11 +297,7 @@ public final class TransactionRequests implements StoreRequests {
                 ? PutRequest.of(key, pair.get().value()).withLease(pair.get().lease())
                 : DeleteRangeRequest.of(key)));
     try {
-      return writes.isEmpty()
-          || cluster
-              .write(new TxnRequest(List.copyOf(conditions), writes, List.of()), TxnResponse.class)
-              .await()
-              .succeeded();
+      return writes.isEmpty() || send(writes);
     } catch (RejectedException rejected) {
       // A TTL elapsed while the body was running. The retry gets a new lease.
       Failures.throwUnless(rejected, KvError.LEASE_NOT_FOUND);
@@ -300,9 +305,31 @@ public final class TransactionRequests implements StoreRequests {
     }
   }
 
+  /** Sends the commit, and takes part in the backoff if the first key read is also replaced. */
+  private boolean send(List<RequestOp> writes) {
+    KeyValue old = firstPair;
+    KeyValue next = old == null ? null : written.getOrDefault(old.key(), Optional.empty()).orElse(null);
+    // The touch is nested, so it counts against the limit of operations.
+    boolean hasRoom = Math.max(conditions.size(), writes.size()) < cluster.backend().txnOpsMax();
+    List<RequestOp> otherwise = List.of();
+    if (old != null && next != null && hasRoom) {
+      conditions.remove(Compare.unchanged(old.key(), old.modRevision()));
+      conditions.add(ContentionBackoff.sameValue(old));
+      otherwise = call.onConflict(old, old.key());
+    }
+    var request = new TxnRequest(List.copyOf(conditions), writes, otherwise);
+    TxnResponse response = cluster.write(request, TxnResponse.class).await();
+    if (!response.succeeded()) {
+      call.lost();
+    } else if (next != null) {
+      call.won(old, PutRequest.of(next.key(), next.value()));
+    }
+    return response.succeeded();
+  }
+
   @Override
   public ContentionBackoff.Permit turn(Bytes key) {
-    return ContentionBackoff.uncontended(cluster.threads());
+    return cluster.backoff().withoutTurn();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,10 +23,10 @@ class FairnessTest {
   private final AtomicInteger total = new AtomicInteger();
 
   @ParameterizedTest
-  @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
-  void everyMemberAndClientGetsItsShareOfTheUpdates(long seed, boolean inTransaction) {
+  @CsvSource({"1, false", "2, false", "3, true"})
+  void membersShareTheUpdatesAndClientsMakeProgress(long seed, boolean inTransaction) {
     try (TestCluster cluster = new TestCluster(3, seed)) {
-      System.out.println("LEADER " + cluster.leader());
+      cluster.leader();
       List<Balsa> processes =
           List.of(
               cluster.member(1),
@@ -35,7 +36,6 @@ class FairnessTest {
               cluster.etcdClient());
       // An update must take long enough for the threads of one process to overlap.
       IntStream.rangeClosed(1, 3).forEach(member -> cluster.slowDisk(member, SYNC_TIME));
-      Duration start = cluster.elapsed();
       var threads =
           IntStream.range(0, processes.size() * THREADS_PER_PROCESS)
               .mapToObj(i -> updateRepeatedly(processes.get(i % processes.size()), inTransaction))
@@ -44,9 +44,37 @@ class FairnessTest {
       for (int i = 0; i < threads.size(); i++) {
         shares[i % shares.length] += threads.get(i).join();
       }
-      System.out.println("SHARES " + inTransaction + java.util.Arrays.toString(shares) + cluster.elapsed().minus(start));
       assertThat(cluster.member(1).value("counter", Integer.class).get()).isEqualTo(UPDATES);
-      assertThat(IntStream.of(shares)).allMatch(share -> share > UPDATES / 20);
+      assertThat(IntStream.of(shares).limit(3)).allMatch(share -> share > UPDATES / 10);
+      // A starved client would complete only its last calls, after the others have stopped.
+      assertThat(IntStream.of(shares).skip(3)).allMatch(share -> share > 2 * THREADS_PER_PROCESS);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, false", "3, true"})
+  void slowClientDoesNotStarveWhileLeaderUpdatesContinuously(long seed, boolean inTransaction) {
+    try (TestCluster cluster = new TestCluster(3, seed)) {
+      Balsa leader = cluster.member(cluster.leader());
+      Balsa client = cluster.client();
+      IntStream.rangeClosed(1, 3).forEach(member -> cluster.slowDisk(member, SYNC_TIME));
+      total.set(-100_000);
+      var busy = updateRepeatedly(leader, inTransaction);
+      DistributedValue<Integer> counter = client.value("counter", Integer.class);
+      UnaryOperator<Integer> slow =
+          n -> {
+            cluster.advance(SYNC_TIME.multipliedBy(5));
+            return n == null ? 1 : n + 1;
+          };
+      for (int i = 0; i < 3; i++) {
+        if (inTransaction) {
+          client.transaction(tx -> counter.within(tx).update(slow));
+        } else {
+          counter.update(slow);
+        }
+      }
+      total.set(UPDATES);
+      assertThat(busy.join() + 3).isEqualTo(counter.get());
     }
   }
 

@@ -142,8 +142,8 @@ class RecipeMutantsTest {
               "at most once"),
           new Bug(
               "absent keys are not compared",
-              LIBRARY + "requests/TransactionRequests",
-              "conditions.add(Compare.absent(read.key()));",
+              LIBRARY + "internal/requests/TransactionRequests",
+              "conditions.add(Compare.absent(request.key()));",
               "",
               "DataSeedsTest.transactions",
               "sequence numbers are unique"),
@@ -156,14 +156,14 @@ class RecipeMutantsTest {
               "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
-              LIBRARY + "requests/ChangeCursor",
+              LIBRARY + "internal/member/LocalWatch",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
               "a listener receives the history"),
           new Bug(
               "decoded values are cached by key only",
-              LIBRARY + "requests/DecodedValues",
+              LIBRARY + "internal/requests/DecodedValues",
               "&& known.revision() == pair.modRevision()",
               "",
               "DataSeedsTest.nearCache",
