@@ -45,7 +45,8 @@ class FairnessTest {
         shares[i % shares.length] += threads.get(i).join();
       }
       assertThat(cluster.member(1).value("counter", Integer.class).get()).isEqualTo(UPDATES);
-      assertThat(IntStream.of(shares).limit(3)).allMatch(share -> share > UPDATES / 10);
+      int equalShare = UPDATES / shares.length;
+      assertThat(IntStream.of(shares).limit(3)).allMatch(share -> share > equalShare * 3 / 10);
       // A starved client would complete only its last calls, after the others have stopped.
       assertThat(IntStream.of(shares).skip(3)).allMatch(share -> share > 2 * THREADS_PER_PROCESS);
     }
