@@ -10,7 +10,8 @@ module dev.balsa.log {
       dev.balsa.kv,
       dev.balsa.net,
       dev.balsa.node,
-      dev.balsa.simulator;
+      dev.balsa.simulator,
+      dev.balsa.testkit;
   exports dev.balsa.log.backup to
       dev.balsa;
   exports dev.balsa.log.directory to
