@@ -392,10 +392,7 @@ class JsonCodecTest {
     record Item(int count) {}
     Codec<List<Item>> codec = Codec.json(new TypeToken<List<Item>>() {});
     assertThat(codec.decode(codec.encode(List.of(new Item(3))))).containsExactly(new Item(3));
-    assertThatThrownBy(JsonCodecTest::listCodec).hasMessageContaining("type variable");
-  }
-
-  private static <T> Codec<List<T>> listCodec() {
-    return Codec.json(new TypeToken<List<T>>() {});
+    assertThatThrownBy(() -> Codec.json(TypeToken.of(List.class.getTypeParameters()[0])))
+        .hasMessageContaining("type variable");
   }
 }
