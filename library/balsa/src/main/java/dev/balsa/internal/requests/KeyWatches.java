@@ -3,11 +3,8 @@ package dev.balsa.internal.requests;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.watch.WatchHub;
 import dev.balsa.kv.watch.WatchLimits;
-import dev.balsa.kv.watch.WatchRequest;
-import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
 import java.util.LinkedHashMap;
@@ -24,33 +21,6 @@ public final class KeyWatches {
   /** Unlimited, because only the embedding application creates these watchers. */
   private static final WatchLimits LIMITS = WatchLimits.DEFAULT.withWatcherBytesMax(Long.MAX_VALUE);
 
-  /** Runs an action after each change to a key range, until it is closed. */
-  public final class Watch implements AutoCloseable {
-    private final KeyRange keys;
-    private final Runnable action;
-    private final WatchStream stream;
-
-    private Watch(KeyRange keys, Runnable action) {
-      this.keys = keys;
-      this.action = action;
-      this.stream = open(this::on, action);
-    }
-
-    private void on(WatchResponse response) {
-      if (response instanceof WatchResponse.Compacted) {
-        stream.create(WatchRequest.of(keys, 0));
-      }
-      if (!(response instanceof WatchResponse.Created)) {
-        action.run();
-      }
-    }
-
-    @Override
-    public void close() {
-      end(stream);
-    }
-  }
-
   private final Store store;
   private final Map<WatchStream, Runnable> closeActions = new LinkedHashMap<>();
   private @Nullable WatchHub hub;
@@ -64,18 +34,6 @@ public final class KeyWatches {
   /** Returns the current local state. A caller that watches before reading misses no change. */
   public StoreView view() {
     return store.view();
-  }
-
-  /**
-   * Starts watching a key range.
-   *
-   * @param action runs after a change, possibly spuriously, and when the member stops; must not
-   *     block
-   */
-  public synchronized Watch watch(KeyRange keys, Runnable action) {
-    Watch watch = new Watch(keys, action);
-    watch.stream.create(WatchRequest.of(keys, 0));
-    return watch;
   }
 
   public synchronized WatchStream open(WatchSink sink, Runnable onClose) {
