@@ -90,7 +90,8 @@ class DirectoryGoneTest {
       assertThatThrownBy(() -> Await.result(member.terminated()))
           .cause()
           .isInstanceOfSatisfying(
-              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_MISSING))
+              BalsaStartException.class,
+              e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_MISSING))
           .hasMessageContaining("The data directory of member 1 is missing");
     }
   }

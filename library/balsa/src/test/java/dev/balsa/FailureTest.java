@@ -170,7 +170,8 @@ class FailureTest {
           .withThrowableThat()
           .havingCause()
           .isInstanceOfSatisfying(
-              BalsaStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IDENTITY_MISMATCH));
+              BalsaStartException.class,
+              e -> assertThat(e.kind()).isEqualTo(Kind.IDENTITY_MISMATCH));
     }
     cluster.start(1).close();
   }

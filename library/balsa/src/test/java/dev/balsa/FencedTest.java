@@ -95,7 +95,8 @@ class FencedTest {
       Await.until(
           "the follower has acknowledged the write",
           () ->
-              leader.raftNode().status().followers().stream().allMatch(each -> each.matchIndex() >= written));
+              leader.raftNode().status().followers().stream()
+                  .allMatch(each -> each.matchIndex() >= written));
       members.get(follower - 1).close();
       try (EmbeddedMember old = cluster.directory(copy).start(follower)) {
         assertThatThrownBy(() -> Await.result(old.terminated()))

@@ -29,7 +29,8 @@ class HandOverTest {
       restart(members, first, slow);
 
       members.stop(members.leader());
-      assertThat(members.all()).anyMatch(member -> member.status().role() == MemberStatus.Role.LEADER);
+      assertThat(members.all())
+          .anyMatch(member -> member.status().role() == MemberStatus.Role.LEADER);
     }
   }
 

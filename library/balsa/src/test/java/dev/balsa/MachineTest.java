@@ -192,7 +192,8 @@ class MachineTest {
   /** Takes a snapshot, and waits until it is durable. */
   private static void takeSnapshot(EmbeddedMember balsa) throws Exception {
     long index = Await.result(balsa.raftNode().takeSnapshot());
-    Await.until("the snapshot is durable", () -> balsa.raftNode().status().snapshotIndex() >= index);
+    Await.until(
+        "the snapshot is durable", () -> balsa.raftNode().status().snapshotIndex() >= index);
   }
 
   private static void noteRestored(NodeEvent event, Queue<Long> restored) {

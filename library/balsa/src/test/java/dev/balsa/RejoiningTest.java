@@ -334,7 +334,8 @@ class RejoiningTest {
         assertThat(MemberId.isSuccessor(knocking.identity().memberId())).isTrue();
       }
       for (EmbeddedMember each : List.of(one, two, three)) {
-        assertThat(each.raftNode().status().members().configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(each.raftNode().status().members().configuration().voters())
+            .containsExactly(1L, 2L, 3L);
       }
       one.map("m", String.class).put("a", "1");
     }

@@ -209,10 +209,8 @@ class StructuresTest {
     for (EmbeddedMember balsa : members.all()) {
       DistributedDeque<String> list = balsa.deque("many", String.class);
       for (int i = 0; i < 10; i++) {
-        takers.add(
-            balsa.async(list::pollFirst).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
-        takers.add(
-            balsa.async(list::pollLast).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
+        takers.add(balsa.async(list::pollFirst).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
+        takers.add(balsa.async(list::pollLast).thenAccept(x -> assertThat(taken.add(x)).isTrue()));
       }
     }
     CompletableFuture.allOf(takers.toArray(CompletableFuture[]::new)).get();

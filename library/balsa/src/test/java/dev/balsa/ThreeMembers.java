@@ -29,7 +29,8 @@ public final class ThreeMembers implements AutoCloseable {
   }
 
   /** Starts three members, applying the same configuration changes to each. */
-  public static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes) throws Exception {
+  public static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes)
+      throws Exception {
     ThreeMembers members =
         new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
     for (int member = 1; member <= 3; member++) {

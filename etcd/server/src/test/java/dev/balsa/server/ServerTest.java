@@ -73,7 +73,8 @@ class ServerTest {
           .cause()
           .isInstanceOfSatisfying(
               BalsaStartException.class,
-              gone -> assertThat(gone.kind()).isEqualTo(BalsaStartException.Kind.DIRECTORY_MISSING));
+              gone ->
+                  assertThat(gone.kind()).isEqualTo(BalsaStartException.Kind.DIRECTORY_MISSING));
       assertThat(steps).hasSize(6).endsWith("stopping", "stopped");
     } finally {
       started.forEach(Server::close);

@@ -38,8 +38,8 @@ public final class BalsaStartException extends BalsaException {
     /** The data directory cannot be created, read or written. */
     DIRECTORY_UNUSABLE,
     /**
-     * The member would accept unauthenticated connections from other hosts, or a client with TLS has
-     * an {@code http} endpoint.
+     * The member would accept unauthenticated connections from other hosts, or a client with TLS
+     * has an {@code http} endpoint.
      */
     TLS_REQUIRED,
     /** The certificate, key or CA file is missing or invalid. */

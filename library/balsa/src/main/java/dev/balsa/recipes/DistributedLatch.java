@@ -15,8 +15,8 @@ import java.time.Duration;
  * boolean isComplete = loaded.await(Duration.ofMinutes(5));
  * }
  *
- * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for waiting}.
- * Methods throw {@link RequestFailedException} if a request fails.
+ * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
+ * waiting}. Methods throw {@link RequestFailedException} if a request fails.
  */
 public interface DistributedLatch {
   /**

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides mutual exclusion across all members and clients of a cluster, including those that use
- * etcd's lock recipe. The lock is fair: it is granted in the order in which the cluster received the
- * requests.
+ * etcd's lock recipe. The lock is fair: it is granted in the order in which the cluster received
+ * the requests.
  *
  * {@snippet :
  * DistributedLock lock = balsa.lock("export");
@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * <p>The methods of {@link Lock} are reentrant and bind the lock to the calling thread. Reentering a
- * lock that has been lost throws {@link LockLostException}. In contrast, {@link #acquire} returns a
- * {@link Hold}, which belongs to no thread and is not reentrant.
+ * <p>The methods of {@link Lock} are reentrant and bind the lock to the calling thread. Reentering
+ * a lock that has been lost throws {@link LockLostException}. In contrast, {@link #acquire} returns
+ * a {@link Hold}, which belongs to no thread and is not reentrant.
  *
  * <h2 id="waiting">Waiting</h2>
  *
  * <p>These rules apply to all recipes. A call without a timeout keeps waiting while the cluster is
- * unavailable. A timeout limits the wait for other holders, and a zero or negative one does not wait
- * for them. A request in progress still gets its request timeout, and the call throws {@link
+ * unavailable. A timeout limits the wait for other holders, and a zero or negative one does not
+ * wait for them. A request in progress still gets its request timeout, and the call throws {@link
  * RequestFailedException} if the cluster does not respond. So does every call when its member or
  * client stops. A call that ends without a hold never acquires it later. Methods that wait throw
  * {@link IllegalStateException} in the body of a transaction.

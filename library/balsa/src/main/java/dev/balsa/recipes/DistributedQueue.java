@@ -34,8 +34,8 @@ public interface DistributedQueue<T> {
   void put(T element);
 
   /**
-   * Removes the first available element, waiting as long as necessary. Delivery is at most once: the
-   * element is gone if this process dies, cannot decode it, or gets an {@link
+   * Removes the first available element, waiting as long as necessary. Delivery is at most once:
+   * the element is gone if this process dies, cannot decode it, or gets an {@link
    * UnknownOutcomeException}. An interrupt never loses an element.
    *
    * @return the element
@@ -74,8 +74,8 @@ public interface DistributedQueue<T> {
   long size();
 
   /**
-   * Deletes all elements atomically, after which the queue stores nothing. Open deliveries are lost.
-   * Waiting consumers keep waiting for new elements.
+   * Deletes all elements atomically, after which the queue stores nothing. Open deliveries are
+   * lost. Waiting consumers keep waiting for new elements.
    */
   void delete();
 

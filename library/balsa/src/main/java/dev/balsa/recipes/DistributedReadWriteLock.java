@@ -14,9 +14,9 @@ import java.util.concurrent.locks.ReadWriteLock;
  * schema.readLock().unlock();
  * }
  *
- * <p>A thread that has locked the write lock can also lock the read lock; both then share one {@link
- * Hold}. Upgrading is not possible: if a thread holds only the read lock, the write lock's {@code
- * tryLock} methods return false immediately, and its {@code lock} methods throw {@link
+ * <p>A thread that has locked the write lock can also lock the read lock; both then share one
+ * {@link Hold}. Upgrading is not possible: if a thread holds only the read lock, the write lock's
+ * {@code tryLock} methods return false immediately, and its {@code lock} methods throw {@link
  * IllegalStateException} instead of deadlocking. Holds from {@link DistributedLock#acquire} belong
  * to no thread, so these rules do not apply to them.
  *

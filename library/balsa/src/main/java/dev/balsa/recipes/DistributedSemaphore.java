@@ -6,9 +6,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of concurrent holders across a cluster. The semaphore is fair, so small requests
- * do not overtake a large one. Permits are {@linkplain Hold holds}: those of a process that dies are
- * released when its lease expires.
+ * Limits the number of concurrent holders across a cluster. The semaphore is fair, so small
+ * requests do not overtake a large one. Permits are {@linkplain Hold holds}: those of a process
+ * that dies are released when its lease expires.
  *
  * {@snippet :
  * DistributedSemaphore exports = balsa.semaphore("exports", 3);
@@ -63,8 +63,8 @@ public interface DistributedSemaphore {
 
   /**
    * Deletes the semaphore if it exists. Waiters throw {@link RejectedException}. Holders keep their
-   * permits, which count against a new semaphore with the same name. A later acquisition creates the
-   * semaphore again.
+   * permits, which count against a new semaphore with the same name. A later acquisition creates
+   * the semaphore again.
    */
   void delete();
 }

@@ -42,17 +42,17 @@ public interface LeaderElection extends AutoCloseable {
 
   /**
    * Registers a listener that is called whenever this candidate becomes the leader, and also if it
-   * already is. One thread makes all calls in order: for each token, first {@code onLeader} and then
-   * {@code onFollower}. Exceptions are logged.
+   * already is. One thread makes all calls in order: for each token, first {@code onLeader} and
+   * then {@code onFollower}. Exceptions are logged.
    *
    * @param listener receives the {@linkplain Hold#token fencing token}
    */
   void onLeader(LongConsumer listener);
 
   /**
-   * Registers a listener that is called whenever this candidate stops being the leader. After a lost
-   * lease, another candidate may already lead. Register it before campaigning, so that it misses no
-   * call.
+   * Registers a listener that is called whenever this candidate stops being the leader. After a
+   * lost lease, another candidate may already lead. Register it before campaigning, so that it
+   * misses no call.
    *
    * @param listener receives the token of the term that has ended
    */

@@ -151,8 +151,7 @@ class JsonCodecTest {
     assertThatThrownBy(() -> read(Order.class, "7")).hasMessageContaining("at $, line 1 column 1");
     assertThatThrownBy(() -> read(BigDecimal.class, "1E+9999999999"))
         .isInstanceOf(CodecException.class);
-    assertThatThrownBy(
-            () -> Codec.json(String.class).decode(new byte[] {'"', (byte) 0xff, '"'}))
+    assertThatThrownBy(() -> Codec.json(String.class).decode(new byte[] {'"', (byte) 0xff, '"'}))
         .isInstanceOf(CodecException.class);
   }
 

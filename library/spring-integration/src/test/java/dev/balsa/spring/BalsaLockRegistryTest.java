@@ -100,10 +100,12 @@ class BalsaLockRegistryTest {
     assertThat(cluster.member(1).async(lock::tryLock).join()).isFalse();
     assertThat(cluster.member(1).async(sameMember.obtain("export")::tryLock).join()).isFalse();
     var unlock =
-        cluster.member(1).async(() -> {
-          lock.unlock();
-          return true;
-        });
+        cluster
+            .member(1)
+            .async(() -> {
+              lock.unlock();
+              return true;
+            });
     assertThatThrownBy(unlock::join).hasCauseInstanceOf(IllegalMonitorStateException.class);
     assertThat(isFree("export")).isFalse();
   }
@@ -130,10 +132,12 @@ class BalsaLockRegistryTest {
     first.obtain("export").lock();
     var thread = new AtomicReference<Thread>();
     CompletableFuture<String> waiter =
-        cluster.member(3).async(() -> {
-          thread.set(Thread.currentThread());
-          return new BalsaLockRegistry(cluster.member(3)).executeLocked("export", () -> "ran");
-        });
+        cluster
+            .member(3)
+            .async(() -> {
+              thread.set(Thread.currentThread());
+              return new BalsaLockRegistry(cluster.member(3)).executeLocked("export", () -> "ran");
+            });
     cluster.advance(SECOND);
 
     thread.get().interrupt();

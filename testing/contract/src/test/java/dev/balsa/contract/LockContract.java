@@ -198,8 +198,8 @@ interface LockContract extends Deployment {
   default void contendedQueueDeliversEachElementOnce() throws Exception {
     String name = newName();
     Future<List<String>> taken =
-        inBackground(() ->
-            contend(balsa -> balsa.async(balsa.queue(name, String.class)::take).join()));
+        inBackground(
+            () -> contend(balsa -> balsa.async(balsa.queue(name, String.class)::take).join()));
     List<String> added =
         contend(balsa -> {
           String element = newName();

@@ -85,10 +85,11 @@ interface TransactionContract extends Deployment {
             .transaction(tx -> {
               map.within(tx).get("a");
               if (attempts.incrementAndGet() == 1) {
-                CompletableFuture.runAsync(() -> {
-                      map.put("b", 1);
-                      compact(map.page(1).revision());
-                    })
+                CompletableFuture.runAsync(
+                        () -> {
+                          map.put("b", 1);
+                          compact(map.page(1).revision());
+                        })
                     .join();
               }
               map.within(tx).put("c", 2);

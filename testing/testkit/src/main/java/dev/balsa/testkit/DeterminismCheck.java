@@ -92,7 +92,8 @@ final class DeterminismCheck {
         each != null && check.isApplicationClass(each);
         each = each.getSuperclass()) {
       for (Method method : check.read(each).keySet()) {
-        if (Set.of("apply", "save", "load", "migrate", "<init>", "<clinit>").contains(method.name())) {
+        if (Set.of("apply", "save", "load", "migrate", "<init>", "<clinit>")
+            .contains(method.name())) {
           check.open.add(method);
         }
       }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Connects a simulated client to one member at a time.
  *
  * <p>Calls have independent delays, so they overtake each other. With a fault rate, a message may
- * also be lost, be delayed beyond its timeout, or reset the connection. A request that is on its way
- * still arrives after the client has given up, as it can through a proxy. A proxy may also repeat a
- * call, so the calls of a session are sometimes duplicated.
+ * also be lost, be delayed beyond its timeout, or reset the connection. A request that is on its
+ * way still arrives after the client has given up, as it can through a proxy. A proxy may also
+ * repeat a call, so the calls of a session are sometimes duplicated.
  */
 final class SimulatedTransport implements Transport {
   private static final long MILLI = 1_000_000;

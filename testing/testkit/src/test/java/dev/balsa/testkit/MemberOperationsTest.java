@@ -98,11 +98,12 @@ class MemberOperationsTest {
       BalsaMember only = small.member(small.leader());
       assertThat(only.status().problems()).isEmpty();
 
-      assertThatThrownBy(() -> {
-            for (int i = 0; i < 1000; i++) {
-              only.map("filler", String.class).put("key-" + i, "x".repeat(200));
-            }
-          })
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 1000; i++) {
+                  only.map("filler", String.class).put("key-" + i, "x".repeat(200));
+                }
+              })
           .isInstanceOf(RequestFailedException.class);
 
       assertThat(only.status().problems()).singleElement().asString().contains("quota of 32768");

@@ -30,8 +30,8 @@ import java.util.stream.LongStream;
 
 /**
  * Runs one seed. Nine application threads on three members, a client and a client in etcd mode
- * repeat a step. Clocks drift, the clients' messages are lost and delayed, and processes are killed,
- * paused and partitioned, often for longer than their lease.
+ * repeat a step. Clocks drift, the clients' messages are lost and delayed, and processes are
+ * killed, paused and partitioned, often for longer than their lease.
  */
 public final class RecipeRun implements AutoCloseable {
   /** The factory method name for {@code MethodSource}. */
@@ -83,9 +83,7 @@ public final class RecipeRun implements AutoCloseable {
       }
     }
 
-    /**
-     * Simulates work. Faults prefer a working host, and the work lasts until the fault is over.
-     */
+    /** Simulates work. Faults prefer a working host, and the work lasts until the fault is over. */
     public void work() {
       worker = host;
       do {

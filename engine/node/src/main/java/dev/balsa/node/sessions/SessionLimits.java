@@ -6,8 +6,8 @@ import dev.balsa.core.Check;
  * The limits of sessions. They are stored in the log by the command that opens a session, so that
  * members with different settings still return the same results.
  *
- * @param sessionsMax the maximum number of open sessions. Beyond it, a remote session is
- *     rejected, and any other replaces the least recently used; 1 to 100,000; the default is 1,000
+ * @param sessionsMax the maximum number of open sessions. Beyond it, a remote session is rejected,
+ *     and any other replaces the least recently used; 1 to 100,000; the default is 1,000
  * @param resultsMax the maximum number of unacknowledged results per session, which also limits how
  *     far a client can run ahead of its oldest outstanding command; 1 to 65,536; the default is
  *     4,096

@@ -61,7 +61,8 @@ public final class Sessions implements StateMachine {
         switch (SessionCommand.decode(entry.payload())) {
           case SessionCommand.Plain plain -> applied(entry, plain.command());
           case SessionCommand.Open open -> open(entry, open).encode();
-          case SessionCommand.Close close -> ifOpen(tableOf(close.session()).close(close.session()));
+          case SessionCommand.Close close ->
+              ifOpen(tableOf(close.session()).close(close.session()));
           case SessionCommand.KeepAlive(long session, long below, long elapsedMillis) ->
               ifOpen(tableOf(session).use(entry.index(), session, below, elapsedMillis) != null);
           case SessionCommand.Numbered numbered -> once(entry, numbered);

@@ -50,13 +50,15 @@ class SingleConnectionTest {
   void staysWithOneRandomEndpoint() throws IOException {
     ScriptedServer one = server(OK);
     ScriptedServer other = server(OK);
-    Await.until("each endpoint has been chosen", () -> {
-      EtcdClient client = client(one.address(), other.address());
-      client.call(Rpc.PUT, PUT);
-      client.call(Rpc.PUT, PUT);
-      assertThat(one.calls.size()).isEven();
-      return !one.calls.isEmpty() && !other.calls.isEmpty();
-    });
+    Await.until(
+        "each endpoint has been chosen",
+        () -> {
+          EtcdClient client = client(one.address(), other.address());
+          client.call(Rpc.PUT, PUT);
+          client.call(Rpc.PUT, PUT);
+          assertThat(one.calls.size()).isEven();
+          return !one.calls.isEmpty() && !other.calls.isEmpty();
+        });
   }
 
   @Test

@@ -77,7 +77,15 @@ public record ServiceSettings(
 
   ServiceSettings with(Events newEvents) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, newEvents, sessions);
+        learnersMax,
+        gateway,
+        origins,
+        latencyHistograms,
+        watches,
+        auth,
+        hosts,
+        newEvents,
+        sessions);
   }
 
   /** Returns a copy with the given session limits. */

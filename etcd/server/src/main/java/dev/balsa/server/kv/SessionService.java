@@ -30,8 +30,8 @@ import dev.balsa.server.rpc.StoreAccess;
 import java.security.SecureRandom;
 
 /**
- * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are built
- * on the event loop, so that the commands of one connection enter the log in order.
+ * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are
+ * built on the event loop, so that the commands of one connection enter the log in order.
  */
 public final class SessionService {
   private final ServedMember member;

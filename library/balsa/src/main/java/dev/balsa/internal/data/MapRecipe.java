@@ -225,7 +225,8 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
       this.revision = range.revision() == 0 ? response.revision() : range.revision();
       this.rest =
           response.more()
-              ? RangeRequest.range(KeyLayout.after(response.kvs().getLast().key()), range.rangeEnd())
+              ? RangeRequest.range(
+                      KeyLayout.after(response.kvs().getLast().key()), range.rangeEnd())
                   .withLimit(range.limit())
                   .at(revision)
               : null;

@@ -132,9 +132,8 @@ final class KeyCreation implements AutoCloseable {
       // Once the future is done, the put is applied before any later write or not at all.
       var deletion = context.write(DeleteRangeRequest.of(attempt.key), DeleteRangeResponse.class);
       var unused =
-          attempt.response.whenComplete(
-              (response, failure) ->
-                  Retries.inBackground(context.threads(), attempt.lease::isValid, deletion::await));
+          attempt.response.whenComplete((response, failure) ->
+              Retries.inBackground(context.threads(), attempt.lease::isValid, deletion::await));
     }
   }
 }

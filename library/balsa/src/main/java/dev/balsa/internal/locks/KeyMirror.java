@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * holders of an instance. Subclasses maintain their state change by change and wake only the
  * waiters that can proceed, so the work per change does not depend on the number of waiters.
  *
- * <p>Thread-safe. The backend may hold its own lock while it calls the listener, so this class never
- * opens or closes a watch, or reports a loss, while holding its monitor.
+ * <p>Thread-safe. The backend may hold its own lock while it calls the listener, so this class
+ * never opens or closes a watch, or reports a loss, while holding its monitor.
  */
 class KeyMirror implements AutoCloseable {
   private enum State {

@@ -92,7 +92,8 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
             List.of(Compare.absent(key)),
             List.of(put(Math.max(0, initialCount - 1)), read),
             List.of(RecipeContext.touch(key), read));
-    TxnResponse response = context.requests().write(countDown, TxnResponse.class).awaitUninterruptibly();
+    TxnResponse response =
+        context.requests().write(countDown, TxnResponse.class).awaitUninterruptibly();
     return countOf(RecipeContext.range(response, 1).kvs().getFirst());
   }
 
@@ -119,7 +120,8 @@ public record LatchRecipe(RecipeContext context, Bytes key, long initialCount)
       return countOf(pair) == 0;
     }
     Signal changed = new Signal();
-    Openings openings = context.share(new Id(key), Openings.class, () -> new Openings(context, key));
+    Openings openings =
+        context.share(new Id(key), Openings.class, () -> new Openings(context, key));
     try (openings) {
       openings.addObserver(changed);
       openings.offer(start.revision(), start);

@@ -230,7 +230,8 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
       Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
       return true;
     } finally {
-      // Must come last, or a closing instance could revoke the lease before the deletion is applied.
+      // Must come last, or a closing instance could revoke the lease before the deletion is
+      // applied.
       lease.removeHolder(this);
     }
   }

@@ -61,7 +61,12 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
     // A comparison of values fails for an empty range, so it cannot replace the first condition.
     Compare hasOnlyReaders =
         new Compare(
-            prefix, end, Compare.Relation.LESS, Compare.Target.VALUE, 0, Bytes.utf8(WaitQueue.WRITE));
+            prefix,
+            end,
+            Compare.Relation.LESS,
+            Compare.Target.VALUE,
+            0,
+            Bytes.utf8(WaitQueue.WRITE));
     return new TxnRequest(
         List.of(isEmpty),
         create,

@@ -74,13 +74,12 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
     CompletableFuture<Response> response = context.requests().backend().write(take);
     KeyValue element;
     try {
-      element = element((RangeResponse) lease.use(context.requests().result(() -> response)::await));
+      element =
+          element((RangeResponse) lease.use(context.requests().result(() -> response)::await));
     } catch (UnknownOutcomeException unknown) {
       var unused =
-          response.whenComplete(
-              (result, failure) ->
-                  Retries.inBackground(
-                      context.threads(), lease::isValid, () -> unmark(take.holder())));
+          response.whenComplete((result, failure) ->
+              Retries.inBackground(context.threads(), lease::isValid, () -> unmark(take.holder())));
       throw unknown;
     }
     if (element == null) {
@@ -118,7 +117,8 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
       try {
         // Without idle consumers to overtake, concurrent callers need not wait for each other.
         boolean mayTry = deadline.hasExpired() || !context.idleConsumers().containsKey(prefix);
-        R result = mayTry && count(new ReadMode.AtLeast(0), deadline).count() > 0 ? attempt.run() : null;
+        R result =
+            mayTry && count(new ReadMode.AtLeast(0), deadline).count() > 0 ? attempt.run() : null;
         if (result == null && !deadline.hasExpired()) {
           result = awaitIdle(attempt, deadline);
         }
@@ -139,7 +139,8 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
         context
             .idleConsumers()
             .compute(
-                prefix, (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
+                prefix,
+                (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
     try {
       long seen = -1;
       while (!deadline.hasExpired()) {
@@ -159,7 +160,9 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
       }
       return null;
     } finally {
-      if (context.idleConsumers().compute(prefix, (same, known) -> idle.remove(changed) ? idle : null)
+      if (context
+              .idleConsumers()
+              .compute(prefix, (same, known) -> idle.remove(changed) ? idle : null)
           == null) {
         idle.close();
       }
@@ -168,6 +171,7 @@ public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPref
 
   /** Counts the elements, which saves a write and a lease if there are none. */
   private RangeResponse count(ReadMode mode, Deadline deadline) throws InterruptedException {
-    return Retries.until(deadline, () -> context.read(mode, RangeRequest.prefix(prefix).counting()));
+    return Retries.until(
+        deadline, () -> context.read(mode, RangeRequest.prefix(prefix).counting()));
   }
 }

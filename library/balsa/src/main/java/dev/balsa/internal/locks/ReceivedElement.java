@@ -39,7 +39,11 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
 
   /** Creates the delivery of an element that a request has just marked, and watches its marker. */
   static <T> ReceivedElement<T> watch(
-      RecipeContext context, GrantedLease lease, TakeRequest take, KeyValue element, Codec<T> codec) {
+      RecipeContext context,
+      GrantedLease lease,
+      TakeRequest take,
+      KeyValue element,
+      Codec<T> codec) {
     long revision = element.modRevision();
     Bytes key = take.marker(element.key());
     KeyValue marker = new KeyValue(key, take.holder(), revision, revision, 1, lease.id());
@@ -73,7 +77,8 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
   public void redeliverAfter(Duration delay) {
     if (delay.isNegative() || delay.getSeconds() >= LeaseGrantRequest.TTL_SECONDS_MAX) {
       throw new IllegalArgumentException(
-          "delay must be between 0 and %d s: %s".formatted(LeaseGrantRequest.TTL_SECONDS_MAX, delay));
+          "delay must be between 0 and %d s: %s"
+              .formatted(LeaseGrantRequest.TTL_SECONDS_MAX, delay));
     }
     requireHeld();
     if (delay.isZero()) {

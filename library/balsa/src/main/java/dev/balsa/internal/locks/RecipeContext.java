@@ -61,7 +61,8 @@ public final class RecipeContext {
   /** Returns the exception for the waiters of a deleted recipe. */
   static RejectedException deleted(Bytes prefix) {
     return new RejectedException(
-        RejectedException.Reason.FAILED_PRECONDITION, name(prefix) + " was deleted during the wait");
+        RejectedException.Reason.FAILED_PRECONDITION,
+        name(prefix) + " was deleted during the wait");
   }
 
   /** Returns the response to one of a transaction's reads, with the transaction's revision. */

@@ -65,8 +65,8 @@ public final class Retries {
   }
 
   /**
-   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the instance
-   * stops.
+   * Retries requests on a dedicated thread until they succeed, are no longer needed, or the
+   * instance stops.
    */
   static void inBackground(
       ApplicationThreads threads, BooleanSupplier isNeeded, Runnable requests) {

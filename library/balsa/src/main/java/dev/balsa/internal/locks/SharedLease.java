@@ -46,8 +46,8 @@ public final class SharedLease {
   /**
    * Creates the lease without sending a request.
    *
-   * @param prefix the prefix of a key that records each lease, so that a restarted member can revoke
-   *     it; null for a client, which writes no such key
+   * @param prefix the prefix of a key that records each lease, so that a restarted member can
+   *     revoke it; null for a client, which writes no such key
    */
   public SharedLease(Requests requests, @Nullable Bytes prefix, int ttlSeconds) {
     this.requests = requests;
@@ -227,7 +227,8 @@ public final class SharedLease {
     }
     CompletableFuture<Boolean> hidden = new CompletableFuture<>();
     var deletion =
-        requests.writeIdempotent(DeleteRangeRequest.of(key(prefix, lease.id())), DeleteRangeResponse.class);
+        requests.writeIdempotent(
+            DeleteRangeRequest.of(key(prefix, lease.id())), DeleteRangeResponse.class);
     Retries.inBackground(
         threads,
         lease::isValid,

@@ -144,12 +144,15 @@ final class CommandSchemas {
             && Stream.of(type.getDeclaredConstructors())
                 .noneMatch(each -> each.getParameterCount() == 0))
         || annotations(type).stream()
-            .anyMatch(each -> isBean || !(each instanceof JsonProperty || each instanceof JsonIgnore));
+            .anyMatch(
+                each -> isBean || !(each instanceof JsonProperty || each instanceof JsonIgnore));
   }
 
   private static List<Annotation> annotations(Class<?> type) {
     List<AnnotatedElement> elements = new ArrayList<>();
-    for (Class<?> each = type; each != null && !isPlatformClass(each); each = each.getSuperclass()) {
+    for (Class<?> each = type;
+        each != null && !isPlatformClass(each);
+        each = each.getSuperclass()) {
       elements.add(each);
       elements.addAll(List.of(each.getInterfaces()));
       elements.addAll(List.of(each.getDeclaredFields()));

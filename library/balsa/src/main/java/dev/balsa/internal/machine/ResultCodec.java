@@ -34,7 +34,11 @@ public final class ResultCodec<R> {
   private static final Codec<byte[]> TAGGED =
       Codec.of(
           bytes ->
-              new ByteWriter(1 + bytes.length).octet('=').raw(Bytes.wrap(bytes)).written().toArray(),
+              new ByteWriter(1 + bytes.length)
+                  .octet('=')
+                  .raw(Bytes.wrap(bytes))
+                  .written()
+                  .toArray(),
           bytes -> Arrays.copyOfRange(bytes, 1, bytes.length));
 
   private final String machine;

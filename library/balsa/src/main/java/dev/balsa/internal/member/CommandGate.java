@@ -255,9 +255,8 @@ final class CommandGate {
         var unused =
             sender
                 .apply(command.encode())
-                .handle(
-                    (result, failure) ->
-                        failure == null ? complete(result) : completeExceptionally(failure));
+                .handle((result, failure) ->
+                    failure == null ? complete(result) : completeExceptionally(failure));
       }
     }
 

@@ -17,8 +17,8 @@ import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.HostPort;
+import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.PeerStore;
@@ -73,7 +73,8 @@ public record MemberAssembly(
     try {
       cluster.network().security().check(bind, "peers");
     } catch (InsecureListenException e) {
-      throw new BalsaStartException(Kind.TLS_REQUIRED, "Member " + member + " " + e.getMessage(), e);
+      throw new BalsaStartException(
+          Kind.TLS_REQUIRED, "Member " + member + " " + e.getMessage(), e);
     }
     try (Rollback rollback = new Rollback()) {
       OpenedDirectory opened = OpenedDirectory.of(cluster, member);
@@ -124,7 +125,9 @@ public record MemberAssembly(
             Kind.INVALID_CERTIFICATES, "Member " + member + " cannot start: " + what, e);
       }
       Kind kind =
-          e.getCause() instanceof AddressInUseException ? Kind.ADDRESS_IN_USE : Kind.ADDRESS_UNUSABLE;
+          e.getCause() instanceof AddressInUseException
+              ? Kind.ADDRESS_IN_USE
+              : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
     }
   }

@@ -50,7 +50,9 @@ public final class MemberList {
     missing.removeAll(listed);
     if (!asBefore && !known.isEmpty() && (!added.isEmpty() || (!changed && !missing.isEmpty()))) {
       throw new BalsaStartException(
-          Kind.MEMBERSHIP_MISMATCH, text(cluster, member, listed, configurations, added, missing), null);
+          Kind.MEMBERSHIP_MISMATCH,
+          text(cluster, member, listed, configurations, added, missing),
+          null);
     }
     try {
       opened.directory().startedWith(list);

@@ -69,7 +69,8 @@ record StatefulSet(String serviceDomain, int port, int initialMembers) {
           "pod %s cannot join: at most %d pods can follow the initial members; use a client instead"
               .formatted(hostName, Configuration.LEARNERS_MAX));
     }
-    return new Pod(id, each -> new Member(each, name + "-" + (each - 1) + "." + serviceDomain, port));
+    return new Pod(
+        id, each -> new Member(each, name + "-" + (each - 1) + "." + serviceDomain, port));
   }
 
   MemberConfig config(MemberConfig base, Pod pod) {

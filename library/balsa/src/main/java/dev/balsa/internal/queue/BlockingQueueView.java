@@ -202,7 +202,8 @@ final class BlockingQueueView<T> extends AbstractQueue<T> implements BlockingQue
     Bytes key = element.key();
     List<Compare> isAvailable =
         List.of(
-            Compare.of(key, Compare.Target.CREATE, Compare.Relation.EQUAL, element.createRevision()),
+            Compare.of(
+                key, Compare.Target.CREATE, Compare.Relation.EQUAL, element.createRevision()),
             Compare.absent(consumer.marker(key)));
     return requests
         .write(

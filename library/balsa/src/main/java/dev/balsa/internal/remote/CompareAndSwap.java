@@ -113,7 +113,8 @@ sealed interface CompareAndSwap {
         throw new KvException(KvError.SEQUENCE_EXHAUSTED);
       }
       Bytes key = PutSequentialRequest.key(prefix, number);
-      // The key only has to be the last one, so a consumer that takes its predecessor is no conflict.
+      // The key only has to be the last one, so a consumer that takes its predecessor is no
+      // conflict.
       return new Swap(
           txn(List.of(createdBy(key, end(), 0)), PutRequest.of(key, request.value())),
           written -> new PutSequentialResponse(written.revision(), key));

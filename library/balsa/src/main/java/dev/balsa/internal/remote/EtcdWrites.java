@@ -27,9 +27,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Such a write could still be delayed in the network or in a server, and take effect after later
  * ones. To prevent that, each write is a transaction that compares the revision of the client's
- * <em>epoch key</em>, and the client rewrites that key after an unknown outcome. The key has a lease
- * so that it does not outlive the client. That lease is never renewed: when it expires, the next
- * write fails its comparison, and is sent again in a new epoch.
+ * <em>epoch key</em>, and the client rewrites that key after an unknown outcome. The key has a
+ * lease so that it does not outlive the client. That lease is never renewed: when it expires, the
+ * next write fails its comparison, and is sent again in a new epoch.
  */
 final class EtcdWrites implements Writes {
   private static final int EPOCH_TTL_SECONDS = 300;

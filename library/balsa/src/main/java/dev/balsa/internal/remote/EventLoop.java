@@ -71,12 +71,11 @@ final class EventLoop {
   <T> void when(
       CompletableFuture<T> future, Consumer<T> onResult, Consumer<RuntimeException> onFailure) {
     var unused =
-        future.whenComplete(
-            (result, failure) ->
-                execute(
-                    failure == null
-                        ? () -> onResult.accept(result)
-                        : () -> onFailure.accept(cause(failure))));
+        future.whenComplete((result, failure) ->
+            execute(
+                failure == null
+                    ? () -> onResult.accept(result)
+                    : () -> onFailure.accept(cause(failure))));
   }
 
   /** Completes one future with the outcome of another, within a task. */

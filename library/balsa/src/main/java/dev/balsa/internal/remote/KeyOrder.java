@@ -68,8 +68,8 @@ final class KeyOrder {
     return Stream.concat(
         keys.values().stream(),
         lastOfRange.entrySet().stream()
-            .filter(
-                other -> other.getKey().contains(range.from()) || range.contains(other.getKey().from()))
+            .filter(other ->
+                other.getKey().contains(range.from()) || range.contains(other.getKey().from()))
             .map(Map.Entry::getValue));
   }
 

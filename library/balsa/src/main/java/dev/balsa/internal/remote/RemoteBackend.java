@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * The backend of a client. Thread-safe.
  *
  * <p>The first write selects the protocol: {@link SessionWrites} if the server has the {@code
- * balsa.Session} service, and otherwise {@link EtcdWrites}. Reads, leases and watches use etcd's API
- * in both cases.
+ * balsa.Session} service, and otherwise {@link EtcdWrites}. Reads, leases and watches use etcd's
+ * API in both cases.
  */
 public final class RemoteBackend implements Backend {
   /** The maximum number of pending requests. Lease renewals do not count. */

@@ -97,7 +97,8 @@ final class RemoteWatches {
     }
     isVerifying = true;
     long expected = reachedRevision;
-    RangeRequest read = RangeRequest.of(readable.from().isEmpty() ? KeyRange.NO_END : readable.from());
+    RangeRequest read =
+        RangeRequest.of(readable.from().isEmpty() ? KeyRange.NO_END : readable.from());
     loop.when(
         connection.retry(
             (transport, millis) -> transport.call(read.counting(), millis),
@@ -183,7 +184,11 @@ final class RemoteWatches {
       fragments.clear();
       // A compaction can remove the previous value after the watcher has been accepted.
       long incomplete =
-          changes.stream().filter(RemoteWatches::lacksPrevious).mapToLong(Change::revision).max().orElse(0);
+          changes.stream()
+              .filter(RemoteWatches::lacksPrevious)
+              .mapToLong(Change::revision)
+              .max()
+              .orElse(0);
       if (incomplete > delivered) {
         skipTo(incomplete);
       }
@@ -298,7 +303,8 @@ final class RemoteWatches {
 
     @Override
     public void onProgress(long watchId, long revision) {
-      ifCurrent(() -> with(watchId, watch -> watch.delivered = Math.max(watch.delivered, revision)));
+      ifCurrent(
+          () -> with(watchId, watch -> watch.delivered = Math.max(watch.delivered, revision)));
     }
 
     @Override

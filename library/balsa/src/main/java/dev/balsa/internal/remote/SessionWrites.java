@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * Sends writes to Balsa through a {@link ClientSession}, which resends them until each is applied
  * exactly once and in call order.
  *
- * <p>The session's log commands are translated to calls of {@code balsa.Session}, because the server
- * builds the log entries itself. It also chooses the limits and measures the time.
+ * <p>The session's log commands are translated to calls of {@code balsa.Session}, because the
+ * server builds the log entries itself. It also chooses the limits and measures the time.
  */
 final class SessionWrites implements Writes {
   private final Connection connection;
@@ -104,13 +104,12 @@ final class SessionWrites implements Writes {
           case SessionCommand.Close close -> closeCurrent();
           default -> throw new IllegalArgumentException("not a command of a client session");
         };
-    return result.handle(
-        (response, failure) -> {
-          if (failure != null) {
-            throw forSession(EventLoop.cause(failure));
-          }
-          return response.encode();
-        });
+    return result.handle((response, failure) -> {
+      if (failure != null) {
+        throw forSession(EventLoop.cause(failure));
+      }
+      return response.encode();
+    });
   }
 
   private CompletableFuture<SessionResult> open() {

@@ -51,7 +51,8 @@ public interface Transport extends AutoCloseable {
   /**
    * Calls {@code balsa.Session/KeepAlive}.
    *
-   * @return {@link SessionResult.Done}, or {@link SessionResult.Rejected} if the session has expired
+   * @return {@link SessionResult.Done}, or {@link SessionResult.Rejected} if the session has
+   *     expired
    */
   CompletableFuture<SessionResult> keepSessionAlive(
       Session session, long acknowledgedBelow, int timeoutMillis);

@@ -192,7 +192,8 @@ public final class ContentionBackoff {
         sleepNanos = new SplittableRandom(nowNanos).nextLong(pauseNanos + 1);
       }
       slot(put.key()).win =
-          new Win(put.key(), version + 1, put.value().hashCode(), pauseNanos, nowNanos + sleepNanos);
+          new Win(
+              put.key(), version + 1, put.value().hashCode(), pauseNanos, nowNanos + sleepNanos);
     }
 
     @Override

@@ -308,7 +308,8 @@ public final class TransactionRequests implements StoreRequests {
   /** Sends the commit, and takes part in the backoff if the first key read is also replaced. */
   private boolean send(List<RequestOp> writes) {
     KeyValue old = firstPair;
-    KeyValue next = old == null ? null : written.getOrDefault(old.key(), Optional.empty()).orElse(null);
+    KeyValue next =
+        old == null ? null : written.getOrDefault(old.key(), Optional.empty()).orElse(null);
     // The touch is nested, so it counts against the limit of operations.
     boolean hasRoom = Math.max(conditions.size(), writes.size()) < cluster.backend().txnOpsMax();
     List<RequestOp> otherwise = List.of();

@@ -34,7 +34,11 @@ final class CompletionExecutor implements Executor {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory());
+            Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .factory());
   }
 
   @Override

@@ -44,7 +44,8 @@ class StatefulSetTest {
     MemberConfig config = set.config(MemberConfig.at("localhost:1"), pod);
 
     assertThat(pod.id()).isEqualTo(2);
-    assertThat(config.member(3).address()).isEqualTo("order-v2-2.peers.shop.svc.cluster.local:2380");
+    assertThat(config.member(3).address())
+        .isEqualTo("order-v2-2.peers.shop.svc.cluster.local:2380");
     assertThat(config.network().listen()).isEqualTo("0.0.0.0:2380");
     assertThat(config.part().joins()).isFalse();
     assertThat(set.config(config, set.pod("orders-3")).part().joins()).isTrue();

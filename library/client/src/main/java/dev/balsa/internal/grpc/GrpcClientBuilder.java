@@ -216,7 +216,9 @@ public final class GrpcClientBuilder implements ClientBuilder {
     boolean secure = tls != null || endpoints.stream().anyMatch(url -> !url.allows(false));
     if (!endpoints.stream().allMatch(url -> url.allows(secure))) {
       throw new BalsaStartException(
-          Kind.TLS_REQUIRED, "TLS is enabled, but an endpoint begins with http://; use https://", null);
+          Kind.TLS_REQUIRED,
+          "TLS is enabled, but an endpoint begins with http://; use https://",
+          null);
     }
     try {
       if (tls != null) {
@@ -225,8 +227,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
       SSLContext context = secure ? SSLContext.getDefault() : null;
       return context == null ? null : () -> context;
     } catch (CertificateFilesException | NoSuchAlgorithmException e) {
-      throw new BalsaStartException(
-          Kind.INVALID_CERTIFICATES, String.valueOf(e.getMessage()), e);
+      throw new BalsaStartException(Kind.INVALID_CERTIFICATES, String.valueOf(e.getMessage()), e);
     }
   }
 

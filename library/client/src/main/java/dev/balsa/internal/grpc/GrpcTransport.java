@@ -63,25 +63,41 @@ final class GrpcTransport implements Transport {
   public CompletableFuture<Response> call(Request request, int timeoutMillis) {
     return switch (request) {
       case RangeRequest range ->
-          send(Rpc.RANGE, EtcdRequests.range(range), timeoutMillis, response -> {
-            checkCluster(response.getHeader());
-            return EtcdResponses.range(response);
-          });
+          send(
+              Rpc.RANGE,
+              EtcdRequests.range(range),
+              timeoutMillis,
+              response -> {
+                checkCluster(response.getHeader());
+                return EtcdResponses.range(response);
+              });
       case PutRequest put ->
-          send(Rpc.PUT, EtcdRequests.put(put), timeoutMillis, response -> {
-            checkCluster(response.getHeader());
-            return EtcdResponses.put(response);
-          });
+          send(
+              Rpc.PUT,
+              EtcdRequests.put(put),
+              timeoutMillis,
+              response -> {
+                checkCluster(response.getHeader());
+                return EtcdResponses.put(response);
+              });
       case DeleteRangeRequest delete ->
-          send(Rpc.DELETE_RANGE, EtcdRequests.deleteRange(delete), timeoutMillis, response -> {
-            checkCluster(response.getHeader());
-            return EtcdResponses.deleteRange(response);
-          });
+          send(
+              Rpc.DELETE_RANGE,
+              EtcdRequests.deleteRange(delete),
+              timeoutMillis,
+              response -> {
+                checkCluster(response.getHeader());
+                return EtcdResponses.deleteRange(response);
+              });
       case TxnRequest txn ->
-          send(Rpc.TXN, EtcdRequests.txn(txn), timeoutMillis, response -> {
-            checkCluster(response.getHeader());
-            return EtcdResponses.txn(response);
-          });
+          send(
+              Rpc.TXN,
+              EtcdRequests.txn(txn),
+              timeoutMillis,
+              response -> {
+                checkCluster(response.getHeader());
+                return EtcdResponses.txn(response);
+              });
       case LeaseGrantRequest grant -> grantLease(grant, timeoutMillis);
       case LeaseRevokeRequest revoke ->
           send(
@@ -123,10 +139,14 @@ final class GrpcTransport implements Transport {
   @Override
   public CompletableFuture<Long> renewLease(long lease, int timeoutMillis) {
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    return send(Rpc.LEASE_KEEP_ALIVE, request, timeoutMillis, response -> {
-      checkCluster(response.getHeader());
-      return Math.max(0, response.getTTL());
-    });
+    return send(
+        Rpc.LEASE_KEEP_ALIVE,
+        request,
+        timeoutMillis,
+        response -> {
+          checkCluster(response.getHeader());
+          return Math.max(0, response.getTTL());
+        });
   }
 
   @Override

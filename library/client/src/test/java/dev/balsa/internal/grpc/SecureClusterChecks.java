@@ -259,11 +259,10 @@ abstract class SecureClusterChecks {
   }
 
   ClientBuilder builder(String certificate) {
-    return
-        Balsa.client("https://127.0.0.1:" + port)
-            .tls(file(certificate + ".crt"), file(certificate + ".key"), file("ca.crt"))
-            .requestTimeout(Await.TIMEOUT)
-            .leaseTtl(Await.TIMEOUT);
+    return Balsa.client("https://127.0.0.1:" + port)
+        .tls(file(certificate + ".crt"), file(certificate + ".key"), file("ca.crt"))
+        .requestTimeout(Await.TIMEOUT)
+        .leaseTtl(Await.TIMEOUT);
   }
 
   private Transport open(ClientBuilder builder) {

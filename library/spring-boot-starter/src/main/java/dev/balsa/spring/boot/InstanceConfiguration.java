@@ -81,12 +81,12 @@ class InstanceConfiguration {
       try {
         BalsaMember member = builder.members(address).id(1).directory(directory).start();
         BalsaAutoConfiguration.LOGGER.log(
-                WARNING,
-                "Started a single local Balsa member for tests and development at "
-                    + address
-                    + ". It shares no locks or data with other instances, and deletes "
-                    + directory
-                    + " at shutdown. In production, set balsa.members or balsa.endpoints.");
+            WARNING,
+            "Started a single local Balsa member for tests and development at "
+                + address
+                + ". It shares no locks or data with other instances, and deletes "
+                + directory
+                + " at shutdown. In production, set balsa.members or balsa.endpoints.");
         return member;
       } catch (BalsaStartException failed) {
         // Another process can take the port between the probe and the start.

@@ -109,9 +109,9 @@ class IntegrationsConfiguration {
       shutdown.add(() -> {
         if (!provider.awaitUnlocked(properties.shutdownTimeout())) {
           BalsaAutoConfiguration.LOGGER.log(
-                  WARNING,
-                  "A ShedLock task is still running after balsa.shutdown-timeout."
-                      + " Its lock remains held until lockAtMostFor has elapsed.");
+              WARNING,
+              "A ShedLock task is still running after balsa.shutdown-timeout."
+                  + " Its lock remains held until lockAtMostFor has elapsed.");
         }
       });
       return provider;

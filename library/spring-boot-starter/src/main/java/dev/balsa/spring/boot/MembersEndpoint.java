@@ -17,8 +17,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 /** Lists the members, and adds and removes them if the endpoint's access is unrestricted. */
 @Endpoint(id = "balsa", defaultAccess = Access.READ_ONLY)
 final class MembersEndpoint {
-  record Cluster(
-      String name, long self, @Nullable Long leader, long term, List<Peer> members)
+  record Cluster(String name, long self, @Nullable Long leader, long term, List<Peer> members)
       implements OperationResponseBody {}
 
   record Peer(long id, String address, boolean voter) {}

@@ -36,8 +36,7 @@ final class Shutdown implements BeanFactoryPostProcessor, DisposableBean {
       } catch (InterruptedException interrupted) {
         wasInterrupted = true;
       } catch (Exception failure) {
-        BalsaAutoConfiguration.LOGGER.log(
-            WARNING, "Balsa did not shut down cleanly", failure);
+        BalsaAutoConfiguration.LOGGER.log(WARNING, "Balsa did not shut down cleanly", failure);
       }
     }
     if (wasInterrupted) {

@@ -71,7 +71,8 @@ class BalsaAutoConfigurationTest {
             assertThat(context).hasSingleBean(BalsaLockRegistry.class);
             assertThat(context).doesNotHaveBean(MembersEndpoint.class);
             assertThat(output).contains("single local Balsa member for tests and development");
-            data.set(Path.of(output.getAll().replaceAll("(?s).*deletes (.*?) at shutdown.*", "$1")));
+            data.set(
+                Path.of(output.getAll().replaceAll("(?s).*deletes (.*?) at shutdown.*", "$1")));
             assertThat(data.get()).isNotEmptyDirectory();
           });
     } finally {
@@ -95,7 +96,9 @@ class BalsaAutoConfigurationTest {
           .run(context -> {
             assertThat(context).getBean(Balsa.class).isSameAs(own);
             assertThat(context).getBean(LockProvider.class).isSameAs(provider);
-            assertThat(context).getBean(LockRegistry.class).isInstanceOf(PassThruLockRegistry.class);
+            assertThat(context)
+                .getBean(LockRegistry.class)
+                .isInstanceOf(PassThruLockRegistry.class);
             assertThat(context).getBean("balsaHealthIndicator").isEqualTo("own");
             assertThat(context).doesNotHaveBean(BalsaAvailability.class).hasBean("balsaMetrics");
           });
@@ -168,7 +171,8 @@ class BalsaAutoConfigurationTest {
 
   /** Returns the status and the details. The types differ between Spring Boot 3.5 and 4. */
   private static String health(ApplicationContext context) {
-    Object health = ReflectionTestUtils.invokeMethod(context.getBean("balsaHealthIndicator"), "health");
+    Object health =
+        ReflectionTestUtils.invokeMethod(context.getBean("balsaHealthIndicator"), "health");
     return String.valueOf(health);
   }
 

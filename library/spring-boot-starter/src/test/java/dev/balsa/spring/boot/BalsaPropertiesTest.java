@@ -117,7 +117,8 @@ class BalsaPropertiesTest {
         .withPropertyValues(prefixed(properties))
         .run(context -> {
           assertThat(context).hasFailed();
-          FailureAnalysis analysis = new StartFailureAnalyzer().analyze(context.getStartupFailure());
+          FailureAnalysis analysis =
+              new StartFailureAnalyzer().analyze(context.getStartupFailure());
           assertThat(analysis.getDescription() + analysis.getAction()).contains(text);
         });
   }
@@ -128,9 +129,7 @@ class BalsaPropertiesTest {
         BalsaProperties.class.getProtectionDomain().getCodeSource().getLocation().toString();
     JsonNode metadata;
     try (InputStream in =
-        URI.create(classes + "META-INF/spring-configuration-metadata.json")
-            .toURL()
-            .openStream()) {
+        URI.create(classes + "META-INF/spring-configuration-metadata.json").toURL().openStream()) {
       metadata = new JsonMapper().readTree(new String(in.readAllBytes(), UTF_8));
     }
 

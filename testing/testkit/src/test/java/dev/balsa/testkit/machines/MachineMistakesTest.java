@@ -178,7 +178,8 @@ class MachineMistakesTest {
           throw new StackOverflowError("planted");
         });
     try (TestCluster cluster =
-        new TestCluster(1, 1, b -> b.machine(() -> new Notes(() -> {}, () -> onSave.get().run())))) {
+        new TestCluster(
+            1, 1, b -> b.machine(() -> new Notes(() -> {}, () -> onSave.get().run())))) {
       BalsaMember member = cluster.member(1);
       put(member, "a", 1L);
       assertThat(Snapshots.take(cluster, 1)).isFalse();
@@ -201,7 +202,8 @@ class MachineMistakesTest {
   void balsaCallsOnApplierFailImmediatelyWithoutEffect() {
     AtomicReference<Runnable> action = new AtomicReference<>();
     try (TestCluster cluster =
-        new TestCluster(1, 1, b -> b.machine(() -> new Notes(() -> action.get().run(), () -> {})))) {
+        new TestCluster(
+            1, 1, b -> b.machine(() -> new Notes(() -> action.get().run(), () -> {})))) {
       BalsaMember member = cluster.member(1);
       Balsa client = cluster.client();
       client.counter("c").get();
@@ -240,14 +242,13 @@ class MachineMistakesTest {
   void blockingCallInObserverFails(TestCluster cluster) {
     BalsaMember member = cluster.member(1);
     List<Throwable> failures = new ArrayList<>();
-    member.observe(
-        operation ->
-            new RequestObserver.Observation() {
-              @Override
-              public void ended(@Nullable RequestFailedException failure) {
-                failures.add(catchThrowable(() -> member.counter("c").get()));
-              }
-            });
+    member.observe(operation ->
+        new RequestObserver.Observation() {
+          @Override
+          public void ended(@Nullable RequestFailedException failure) {
+            failures.add(catchThrowable(() -> member.counter("c").get()));
+          }
+        });
     assertThat(put(member, "a", 1L)).isEqualTo(1);
     assertThat(failures)
         .singleElement()

@@ -80,8 +80,7 @@ class MachineUpgradeTest {
 
     @Override
     public Long apply(Command command) {
-      sum =
-          command instanceof Add add ? sum + add.amount() * (add.unit() == Unit.ONE ? 1 : 12) : 0;
+      sum = command instanceof Add add ? sum + add.amount() * (add.unit() == Unit.ONE ? 1 : 12) : 0;
       return sum;
     }
 
@@ -261,10 +260,11 @@ class MachineUpgradeTest {
     upgrade(cluster, 1);
     tally(cluster.member(1)).apply(PLAIN);
     assertThat(Snapshots.take(cluster, 1)).isTrue();
-    assertThatThrownBy(() -> {
-          cluster.restart(1, builder -> builder.machine(V1::new));
-          cluster.advance(Duration.ofSeconds(1));
-        })
+    assertThatThrownBy(
+            () -> {
+              cluster.restart(1, builder -> builder.machine(V1::new));
+              cluster.advance(Duration.ofSeconds(1));
+            })
         .hasMessageContaining("this application has state version 1; upgrade it");
   }
 }

@@ -109,7 +109,8 @@ class ClientSeedsTest {
               int client = run.random.nextInt(run.clients.size());
               Bytes key = Bytes.utf8("k" + client + run.random.nextInt(2));
               var put = PutRequest.of(key, Bytes.utf8("" + writes.size()));
-              writes.add(new Write(key, writes.size(), run.clients.get(client).backend().write(put)));
+              writes.add(
+                  new Write(key, writes.size(), run.clients.get(client).backend().write(put)));
             }
             run.cluster.advance(ofMillis(run.random.nextInt(600)));
           }
@@ -126,7 +127,8 @@ class ClientSeedsTest {
           .as("a write is applied at most once")
           .doesNotHaveDuplicates()
           .hasSizeGreaterThan(50);
-      for (List<Write> ofKey : applied.stream().collect(Collectors.groupingBy(Write::key)).values()) {
+      for (List<Write> ofKey :
+          applied.stream().collect(Collectors.groupingBy(Write::key)).values()) {
         assertThat(ofKey.stream().map(Write::number))
             .as("no write takes effect after a later one")
             .isSorted();
@@ -223,7 +225,8 @@ class ClientSeedsTest {
       for (int i = 0; i < 3 * run.clients.size(); i++) {
         Watcher watcher = new Watcher(run.random);
         RemoteBackend backend = run.clients.get(i / 3).backend();
-        watchers.put(watcher, backend.watch(RangeRequest.prefix(Bytes.utf8("k")).keys(), 0, watcher));
+        watchers.put(
+            watcher, backend.watch(RangeRequest.prefix(Bytes.utf8("k")).keys(), 0, watcher));
       }
       Runnable resumeAll =
           () ->

@@ -105,7 +105,8 @@ class ClientTest {
             new AddRequest(KEY, 1),
             PutRequest.of(PutSequentialRequest.key(queue, PutSequentialRequest.NUMBER_MAX), KEY),
             new PutSequentialRequest(queue, KEY),
-            new TxnRequest(List.of(Compare.absent(KEY)), List.of(), List.of(DeleteRangeRequest.of(KEY)))));
+            new TxnRequest(
+                List.of(Compare.absent(KEY)), List.of(), List.of(DeleteRangeRequest.of(KEY)))));
 
     RangeRequest all = RangeRequest.range(KEY, KeyRange.NO_END);
     for (Request request : requests) {
@@ -189,7 +190,8 @@ class ClientTest {
   @Test
   void etcdRejectsMachineCommands() {
     RemoteBalsa client = client(true);
-    assertRejected(client, client.backend().apply("bank", KEY), RejectedException.Reason.UNSUPPORTED);
+    assertRejected(
+        client, client.backend().apply("bank", KEY), RejectedException.Reason.UNSUPPORTED);
   }
 
   @ParameterizedTest
@@ -203,7 +205,8 @@ class ClientTest {
       cluster.advance(ofSeconds(3));
       long revision = write(writer, new AddRequest(KEY, 1)).as(AddResponse.class).revision();
 
-      assertThat(await(client, client.backend().read(read, new ReadMode.AtLeast(revision))).revision())
+      assertThat(
+              await(client, client.backend().read(read, new ReadMode.AtLeast(revision))).revision())
           .isEqualTo(revision);
       cluster.heal();
     }
@@ -246,7 +249,8 @@ class ClientTest {
     }
 
     assertThat(pending).noneMatch(CompletableFuture::isDone);
-    assertRejected(client, client.backend().apply("bank", KEY), RejectedException.Reason.OVERLOADED);
+    assertRejected(
+        client, client.backend().apply("bank", KEY), RejectedException.Reason.OVERLOADED);
     assertRejected(client, pending.getLast(), RejectedException.Reason.UNAVAILABLE);
     cluster.heal();
     assertThat(write(client, new AddRequest(KEY, 1))).isInstanceOf(AddResponse.class);

@@ -209,7 +209,8 @@ class ConcurrencyContractsTest {
     one.queue("q", String.class).put("a");
     for (int micros = 0; micros < 20_000; micros += 1000) {
       List<CompletableFuture<Hold>> calls =
-          List.of(one.async(one.lock("l")::acquire), one.async(one.queue("q", String.class)::receive));
+          List.of(
+              one.async(one.lock("l")::acquire), one.async(one.queue("q", String.class)::receive));
       cluster.advance(Duration.ofNanos(1000L * micros));
       calls.stream().filter(call -> !call.cancel(true)).forEach(call -> call.join().close());
       assertThat(keys()).containsExactly("/queue/q/0000000000000001");
@@ -405,7 +406,8 @@ class ConcurrencyContractsTest {
     assertThat(queue.peek()).isEqualTo("d");
     assertThat(List.of(queue.remove("c"), queue.remove("e"))).containsExactly(false, true);
     List<String> drained = new ArrayList<>();
-    assertThat(List.of(queue.drainTo(drained, -1), queue.drainTo(drained, 1), queue.drainTo(drained)))
+    assertThat(
+            List.of(queue.drainTo(drained, -1), queue.drainTo(drained, 1), queue.drainTo(drained)))
         .containsExactly(0, 1, 2);
     assertThat(drained).containsExactly("d", "f", "g");
     assertThatThrownBy(() -> queue.drainTo(queue)).isInstanceOf(IllegalArgumentException.class);

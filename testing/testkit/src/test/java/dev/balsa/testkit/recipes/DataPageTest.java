@@ -32,8 +32,7 @@ class DataPageTest {
     String page = Files.readString(Path.of("../../docs/library/data.md"));
     assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
         .hasSize(3)
-        .allSatisfy(example ->
-            assertThat(source).containsIgnoringWhitespaces(example.group(1)));
+        .allSatisfy(example -> assertThat(source).containsIgnoringWhitespaces(example.group(1)));
   }
 
   @Test

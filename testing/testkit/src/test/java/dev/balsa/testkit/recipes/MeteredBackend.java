@@ -91,7 +91,9 @@ final class MeteredBackend {
   private long scannedKeys(Object request) {
     return switch (request) {
       case TxnRequest txn ->
-          txn.compare().stream().mapToLong(each -> store.view().count(each.key(), each.rangeEnd())).sum()
+          txn.compare().stream()
+                  .mapToLong(each -> store.view().count(each.key(), each.rangeEnd()))
+                  .sum()
               + Stream.concat(txn.success().stream(), txn.failure().stream())
                   .mapToLong(this::scannedKeys)
                   .sum();

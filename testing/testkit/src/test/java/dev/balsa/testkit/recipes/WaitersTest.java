@@ -25,10 +25,10 @@ import dev.balsa.recipes.DistributedLock;
 import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
 import dev.balsa.recipes.LeaderElection;
+import dev.balsa.testing.Effort;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import dev.balsa.testkit.recipes.MeteredBackend.Work;
-import dev.balsa.testing.Effort;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -97,7 +97,10 @@ class WaitersTest {
     Instance instance = instances.getFirst();
     DistributedLock lock = lock(instance.context);
     List<Callable<Boolean>> ways =
-        List.of(Executors.callable(lock::lock, true), lock::tryLock, () -> lock.tryLock(1, TimeUnit.DAYS));
+        List.of(
+            Executors.callable(lock::lock, true),
+            lock::tryLock,
+            () -> lock.tryLock(1, TimeUnit.DAYS));
     for (Callable<Boolean> way : ways) {
       work.clear();
       assertThat(way.call()).isTrue();
