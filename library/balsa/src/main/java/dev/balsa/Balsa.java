@@ -301,8 +301,8 @@ public interface Balsa extends AutoCloseable {
    * the body, calls on this instance that write outside the transaction, wait, or start a task or
    * another transaction throw {@link IllegalStateException}.
    *
-   * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 on a
-   * client.
+   * <p>By default, a transaction that writes can read 128 keys and write 128 keys, or 127 with
+   * etcd.
    *
    * @param <R> the type of the result
    * @param body receives the transaction, for the {@code within} method of each data structure
@@ -364,7 +364,7 @@ public interface Balsa extends AutoCloseable {
    * Waits until the cluster serves requests, that is, until a majority has elected a leader. A
    * witness waits until it knows a leader.
    *
-   * @param timeout the maximum time to wait
+   * @param timeout the maximum time to wait; zero or less means one second, the time for one check
    * @return true if the cluster is ready; false if the timeout expired or this instance has stopped
    * @throws InterruptedException if the thread is interrupted while waiting
    */

@@ -44,6 +44,7 @@ import dev.balsa.recipes.DistributedValue;
 import dev.balsa.recipes.IdGenerator;
 import dev.balsa.recipes.LeaderElection;
 import dev.balsa.recipes.Transaction;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the recipes of a member or a client on top of its backend. */
 public abstract class BalsaInstance implements Balsa {
+  /** How long {@link #waitUntilReady} waits if its timeout leaves no time for a response. */
+  private static final Duration READY_CHECK_MAX = Duration.ofSeconds(1);
+
   protected final Requests requests;
   protected final RecipeContext recipes;
 
@@ -188,6 +192,14 @@ public abstract class BalsaInstance implements Balsa {
     return MachineRecipe.of(
         requests, name, commandType.type(), resultType.type(), this::machineFailure);
   }
+
+  @Override
+  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    return awaitReady(timeout.isPositive() ? timeout : READY_CHECK_MAX);
+  }
+
+  /** Implements {@link #waitUntilReady} for a positive timeout. */
+  protected abstract boolean awaitReady(Duration timeout) throws InterruptedException;
 
   /** Returns the exception that a state machine in this process threw at a log index, or null. */
   protected @Nullable Throwable machineFailure(long index) {

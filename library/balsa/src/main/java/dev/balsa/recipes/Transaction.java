@@ -4,7 +4,8 @@ import dev.balsa.exception.LockLostException;
 
 /**
  * An atomic group of reads and writes on several data structures. Pass it to the {@code within}
- * method of each structure.
+ * method of each structure, which throws {@link IllegalArgumentException} if the structure is from
+ * another {@code Balsa} instance.
  *
  * {@snippet :
  * DistributedCounter checking = balsa.counter("checking");

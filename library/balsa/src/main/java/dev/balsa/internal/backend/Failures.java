@@ -29,14 +29,24 @@ public final class Failures {
     return switch (failure) {
       case RequestException.NotDone e -> new RejectedException(reason(e.reason()), message, e);
       case RequestException.Unknown e -> new UnknownOutcomeException(message, e);
-      case KvException e ->
-          new RejectedException(
-              reason(e.error()), message.replaceFirst("^(etcdserver|balsa): (mvcc: )?", ""), e);
+      case KvException e -> new RejectedException(reason(e.error()), describe(e), e);
       case RejectedException e -> new RejectedException(e.reason(), message, root(e));
       case UnknownOutcomeException e -> new UnknownOutcomeException(message, root(e));
       case RuntimeException e -> e;
       case Error e -> throw e;
       default -> new IllegalStateException(failure);
+    };
+  }
+
+  /** The store uses etcd's messages, which do not name the limits. */
+  private static String describe(KvException failure) {
+    return switch (failure.error()) {
+      case TOO_LARGE -> "request is too large; by default, its keys and values may total 1.5 MiB";
+      case TOO_MANY_OPS ->
+          "too many keys in one transaction or putAll; by default, it can read 128 keys and write"
+              + " 128 keys (127 with etcd), and size() or clear() reads every key";
+      default ->
+          String.valueOf(failure.getMessage()).replaceFirst("^(etcdserver|balsa): (mvcc: )?", "");
     };
   }
 

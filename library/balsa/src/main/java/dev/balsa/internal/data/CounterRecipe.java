@@ -61,6 +61,6 @@ public final class CounterRecipe implements DistributedCounter {
 
   @Override
   public DistributedCounter within(Transaction transaction) {
-    return new CounterRecipe(TransactionAttempt.requests(transaction), handle.key());
+    return new CounterRecipe(TransactionAttempt.requests(transaction, requests), handle.key());
   }
 }

@@ -194,7 +194,7 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
 
   @Override
   public DistributedDeque<T> within(Transaction transaction) {
-    return new DequeRecipe<>(TransactionAttempt.requests(transaction), prefix, codec);
+    return new DequeRecipe<>(TransactionAttempt.requests(transaction, requests), prefix, codec);
   }
 
   private List<T> elements(RangeResponse found) {

@@ -302,7 +302,8 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   @Override
   public MapRecipe<K, V> within(Transaction transaction) {
-    return new MapRecipe<>(TransactionAttempt.requests(transaction), prefix, keys, values);
+    return new MapRecipe<>(
+        TransactionAttempt.requests(transaction, requests), prefix, keys, values);
   }
 
   @Override

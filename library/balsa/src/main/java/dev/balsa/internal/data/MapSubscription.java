@@ -121,7 +121,7 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
   private MapChange<K, V> decoded(Change change) {
     try {
       return decoder.apply(change);
-    } catch (RuntimeException unreadable) {
+    } catch (Throwable unreadable) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "cannot decode a change; reporting a gap to the listener: " + unreadable.getMessage());

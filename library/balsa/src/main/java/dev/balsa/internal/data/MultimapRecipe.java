@@ -69,7 +69,8 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
 
   @Override
   public DistributedMultimap<K, V> within(Transaction transaction) {
-    return new MultimapRecipe<>(TransactionAttempt.requests(transaction), prefix, keys, values);
+    return new MultimapRecipe<>(
+        TransactionAttempt.requests(transaction, requests), prefix, keys, values);
   }
 
   private KeyHandle<byte[]> handle(K key, V value) {

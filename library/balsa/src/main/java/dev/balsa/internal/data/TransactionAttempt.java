@@ -1,7 +1,9 @@
 package dev.balsa.internal.data;
 
+import dev.balsa.exception.LockLostException;
 import dev.balsa.internal.locks.LeasedKey;
 import dev.balsa.internal.locks.ReceivedElement;
+import dev.balsa.internal.requests.StoreRequests;
 import dev.balsa.internal.requests.TransactionRequests;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.recipes.Hold;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Transaction}. */
 public final class TransactionAttempt implements Transaction {
@@ -19,16 +22,28 @@ public final class TransactionAttempt implements Transaction {
   private final List<LeasedKey> required = new ArrayList<>();
   private final Set<LeasedKey> deliveries = new LinkedHashSet<>();
 
+  /** The failure of a required hold. It prevents the commit even if the body has caught it. */
+  private @Nullable LockLostException loss;
+
   public TransactionAttempt(TransactionRequests requests) {
     this.requests = requests;
   }
 
-  /** Returns the requests of a transaction that the application has passed in. */
-  public static TransactionRequests requests(Transaction transaction) {
-    if (Objects.requireNonNull(transaction, "transaction") instanceof TransactionAttempt attempt) {
-      return attempt.requests;
+  /**
+   * Returns the requests of a transaction that the application has passed to a structure.
+   *
+   * @param structure the requests that the structure has used so far
+   */
+  public static TransactionRequests requests(Transaction transaction, StoreRequests structure) {
+    Objects.requireNonNull(transaction, "transaction");
+    if (!(transaction instanceof TransactionAttempt attempt)) {
+      throw new IllegalArgumentException("transaction was not created by Balsa: " + transaction);
     }
-    throw new IllegalArgumentException("transaction was not created by Balsa: " + transaction);
+    if (!attempt.requests.cluster().equals(structure.cluster())) {
+      throw new IllegalArgumentException(
+          "the transaction belongs to another Balsa instance; get the structure from that instance");
+    }
+    return attempt.requests;
   }
 
   @Override
@@ -36,7 +51,7 @@ public final class TransactionAttempt implements Transaction {
     if (!(Objects.requireNonNull(hold, "hold") instanceof LeasedKey key)) {
       throw new IllegalArgumentException("hold was not created by Balsa: " + hold);
     }
-    key.requireIn(requests);
+    recordLoss(() -> key.requireIn(requests));
     required.add(key);
   }
 
@@ -46,14 +61,26 @@ public final class TransactionAttempt implements Transaction {
       throw new IllegalArgumentException("delivery was not created by Balsa: " + delivery);
     }
     if (!deliveries.contains(element)) {
-      element.doneIn(requests);
+      recordLoss(() -> element.doneIn(requests));
       deliveries.add(element);
       required.add(element);
     }
   }
 
+  private void recordLoss(Runnable requirement) {
+    try {
+      requirement.run();
+    } catch (LockLostException lost) {
+      loss = lost;
+      throw lost;
+    }
+  }
+
   /** Commits atomically and returns whether the commit succeeded. */
   boolean commit() {
+    if (loss != null && requests.hasWrites()) {
+      throw loss;
+    }
     BooleanSupplier commit = requests::commit;
     for (LeasedKey delivery : deliveries) {
       BooleanSupplier inner = commit;

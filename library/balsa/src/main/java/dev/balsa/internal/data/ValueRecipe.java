@@ -70,6 +70,9 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
   @Override
   public DistributedValue<T> within(Transaction transaction) {
     return new ValueRecipe<>(
-        new KeyHandle<>(TransactionAttempt.requests(transaction), handle.key(), handle.codec()));
+        new KeyHandle<>(
+            TransactionAttempt.requests(transaction, handle.requests()),
+            handle.key(),
+            handle.codec()));
   }
 }

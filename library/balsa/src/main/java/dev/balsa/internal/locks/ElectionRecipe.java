@@ -39,6 +39,9 @@ public final class ElectionRecipe implements LeaderElection {
   private volatile boolean isClosed;
   private volatile boolean isLeftToExpire;
 
+  /** The failure that closed this participant, or null. */
+  private volatile @Nullable Exception closeCause;
+
   /** Whether the callback thread runs. Only a candidate that has led needs one. */
   private boolean hasCallbackThread;
 
@@ -56,6 +59,7 @@ public final class ElectionRecipe implements LeaderElection {
   @Override
   public synchronized LeaderElection campaign(String value) {
     Objects.requireNonNull(value, "value");
+    context.requests().rejectWriteInTransaction();
     if (isCampaigning) {
       throw new IllegalStateException("already campaigning in " + this);
     }
@@ -66,7 +70,7 @@ public final class ElectionRecipe implements LeaderElection {
 
   private synchronized void start(Runnable task) {
     if (isClosed) {
-      throw new IllegalStateException(this + " is closed");
+      throw closed();
     }
     context.lease().requireOpen();
     context.elections().add(this);
@@ -91,8 +95,13 @@ public final class ElectionRecipe implements LeaderElection {
 
   @Override
   public long waitUntilLeader() throws InterruptedException {
-    return waitUntilLeader(ChronoUnit.FOREVER.getDuration())
-        .orElseThrow(() -> new IllegalStateException(this + " is closed"));
+    return waitUntilLeader(ChronoUnit.FOREVER.getDuration()).orElseThrow(this::closed);
+  }
+
+  private IllegalStateException closed() {
+    Exception cause = closeCause;
+    return new IllegalStateException(
+        this + " is closed" + (cause == null ? "" : ": " + cause.getMessage()), cause);
   }
 
   @Override
@@ -179,6 +188,7 @@ public final class ElectionRecipe implements LeaderElection {
   private void closeAfter(Exception failure) {
     if (!isClosed) {
       LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
+      closeCause = failure;
       close();
     }
   }
@@ -249,10 +259,12 @@ public final class ElectionRecipe implements LeaderElection {
   private void report(Consumer<Optional<String>> listener, @Nullable KeyValue leader) {
     try {
       listener.accept(Optional.ofNullable(leader).map(pair -> pair.value().utf8()));
-    } catch (RuntimeException thrown) {
+    } catch (Throwable thrown) {
       LOGGER.log(
           System.Logger.Level.WARNING, "a listener of " + this + " threw an exception", thrown);
     }
+    // Clear any interrupt set by the listener, which would close the election.
+    Thread.interrupted();
   }
 
   @Override

@@ -164,6 +164,7 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public final Hold onLost(Runnable action) {
+    Objects.requireNonNull(action, "action");
     whenLost(() ->
         context
             .threads()

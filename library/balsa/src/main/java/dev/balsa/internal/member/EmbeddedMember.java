@@ -226,7 +226,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
-  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+  protected boolean awaitReady(Duration timeout) throws InterruptedException {
     ApplicationThreads threads = member.threads();
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;

@@ -33,7 +33,7 @@ public final class RemoteBalsa extends BalsaInstance {
   }
 
   @Override
-  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+  protected boolean awaitReady(Duration timeout) throws InterruptedException {
     Deadline deadline = Deadline.after(backend.threads(), timeout);
     while (!deadline.hasExpired()) {
       CompletableFuture<Boolean> ready = backend.checkReady();

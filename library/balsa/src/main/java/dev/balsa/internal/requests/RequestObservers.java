@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +58,7 @@ public final class RequestObservers implements NodeObserver {
 
   /** Adds an observer for subsequent requests. */
   public void add(RequestObserver observer) {
-    observers.add(observer);
+    observers.add(Objects.requireNonNull(observer, "observer"));
   }
 
   /** Starts an observed read. */

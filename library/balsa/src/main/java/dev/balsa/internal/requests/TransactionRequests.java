@@ -282,6 +282,10 @@ public final class TransactionRequests implements StoreRequests {
     return isCompacted;
   }
 
+  public boolean hasWrites() {
+    return !written.isEmpty();
+  }
+
   /** Rejects all further reads and writes. */
   public void end() {
     isOver = true;

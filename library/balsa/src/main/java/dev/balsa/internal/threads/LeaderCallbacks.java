@@ -4,6 +4,7 @@ import dev.balsa.log.AsyncLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +117,7 @@ public final class LeaderCallbacks {
 
   /** Registers a callback for gaining leadership. It is also called if already the leader. */
   public void onLeader(LongConsumer listener) {
+    Objects.requireNonNull(listener, "listener");
     lock.lock();
     try {
       leaderListeners.add(new LeaderListener(listener));
@@ -127,6 +129,7 @@ public final class LeaderCallbacks {
 
   /** Registers a callback for losing leadership. */
   public void onFollower(LongConsumer listener) {
+    Objects.requireNonNull(listener, "listener");
     lock.lock();
     try {
       followerListeners.add(listener);
@@ -282,7 +285,7 @@ public final class LeaderCallbacks {
     } catch (Throwable thrown) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "a leadership callback threw an exception in term " + term + "; the member keeps running",
+          "a leadership callback threw an exception for the term or token " + term + "; continuing",
           thrown);
     }
   }

@@ -23,7 +23,7 @@ final class CallFailures {
   }
 
   private static RuntimeException convertCall(ClientException failure) {
-    String message = String.valueOf(failure.getMessage());
+    String message = String.valueOf(failure.getMessage()).replaceFirst("^balsa: ", "");
     if (exceedsMessageSize(failure)) {
       return new KvException(KvError.TOO_LARGE);
     }

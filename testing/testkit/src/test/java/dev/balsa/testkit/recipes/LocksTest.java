@@ -88,6 +88,7 @@ class LocksTest {
   @Test
   void recipesCannotBlockInTransaction(TestCluster cluster) throws Exception {
     BalsaMember member = cluster.member(1);
+    var candidate = member.election("e").campaign();
     List<ThrowingCallable> waits =
         List.of(
             member.lock("l")::acquire,
@@ -95,7 +96,7 @@ class LocksTest {
             () -> member.semaphore("s", 1).acquire(1),
             () -> member.latch("l", 0).await(Duration.ZERO),
             () -> member.barrier("b", 1).await(Duration.ZERO),
-            () -> member.election("e").campaign().waitUntilLeader(Duration.ZERO),
+            () -> candidate.waitUntilLeader(Duration.ZERO),
             () -> member.queue("q", Long.class).poll(Duration.ZERO));
     for (ThrowingCallable wait : waits) {
       member.transaction(tx -> assertThatThrownBy(wait).hasMessageContaining("cannot wait"));
