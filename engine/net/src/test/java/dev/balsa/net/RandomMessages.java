@@ -71,13 +71,13 @@ public final class RandomMessages {
       case 17 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),
-              PeerMessage.ForwardedChange.Kind.values()[random.nextInt(4)],
+              List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(4)),
               member(),
               "höst:" + size());
       case 18 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),
-              PeerMessage.ForwardedChangeResponse.Outcome.values()[random.nextInt(4)],
+              List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),
               bool() ? "" : "reason " + count());
       default -> throw new IllegalArgumentException("kind " + kind);
     };

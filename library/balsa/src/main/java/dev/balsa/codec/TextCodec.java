@@ -84,7 +84,9 @@ final class TextCodec {
   private static byte[] encodeUtf8(String text) {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      return Arrays.copyOf(encoded.array(), encoded.remaining());
+      byte[] bytes = new byte[encoded.remaining()];
+      encoded.get(bytes);
+      return bytes;
     } catch (CharacterCodingException e) {
       throw new CodecException("cannot encode text as UTF-8: it contains an unpaired surrogate", e);
     }

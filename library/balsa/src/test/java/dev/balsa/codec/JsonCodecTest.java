@@ -388,9 +388,9 @@ class JsonCodecTest {
 
   @Test
   void typeTokenKeepsTypeArguments() {
-    record Item(int count) {}
-    Codec<List<Item>> codec = Codec.json(new TypeToken<List<Item>>() {});
-    assertThat(codec.decode(codec.encode(List.of(new Item(3))))).containsExactly(new Item(3));
+    record Line(int count) {}
+    Codec<List<Line>> codec = Codec.json(new TypeToken<List<Line>>() {});
+    assertThat(codec.decode(codec.encode(List.of(new Line(3))))).containsExactly(new Line(3));
     assertThatThrownBy(() -> Codec.json(TypeToken.of(List.class.getTypeParameters()[0])))
         .hasMessageContaining("type variable");
   }

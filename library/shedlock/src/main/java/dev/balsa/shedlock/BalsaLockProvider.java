@@ -51,6 +51,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * throw {@link RequestFailedException} if the cluster does not respond; ShedLock then does not run
  * the task. This class is thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // The sets compare futures by identity.
 public final class BalsaLockProvider implements ExtensibleLockProvider {
   private static final Duration TTL_MIN = Duration.ofMillis(1);
 

@@ -124,7 +124,7 @@ class BalsaLockProviderTest {
     assertThat(isFree()).isFalse();
     lock.unlock();
 
-    lock(client, MINUTE, ZERO).orElseThrow().extend(ofMillis(100), ZERO).orElseThrow();
+    assertThat(lock(client, MINUTE, ZERO).orElseThrow().extend(ofMillis(100), ZERO)).isPresent();
 
     assertExpiresAfter(ofMillis(100));
   }

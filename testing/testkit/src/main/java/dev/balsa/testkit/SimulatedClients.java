@@ -17,7 +17,7 @@ final class SimulatedClients {
   private final MemberSettings settings;
   private final SplittableRandom random;
   private final Map<Long, SimulatedServer> servers = new TreeMap<>();
-  private final Map<Balsa, SimulatedClient> clients = new IdentityHashMap<>();
+  private final IdentityHashMap<Balsa, SimulatedClient> clients = new IdentityHashMap<>();
   private double faultRate;
 
   SimulatedClients(ThreadScheduler scheduler, MemberSettings settings, long seed) {

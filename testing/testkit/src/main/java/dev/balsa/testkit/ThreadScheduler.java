@@ -346,7 +346,7 @@ final class ThreadScheduler {
   void ended(SimulatedProcess member) {
     List<ApplicationThread> ended;
     synchronized (this) {
-      ended = waiting.stream().filter(each -> each.member == member).toList();
+      ended = waiting.stream().filter(each -> member.equals(each.member)).toList();
     }
     ended.forEach(this::wake);
   }

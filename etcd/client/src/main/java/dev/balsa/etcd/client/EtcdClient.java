@@ -277,16 +277,18 @@ public final class EtcdClient implements AutoCloseable {
   CompletableFuture<?> renewToken(@Nullable String rejected, @Nullable Duration timeout) {
     var own = new CompletableFuture<AuthenticateResponse>();
     CompletableFuture<AuthenticateResponse> shared;
+    boolean isOwner;
     synchronized (this) {
       if (!Objects.equals(rejected, metadata.get(Headers.TOKEN))) {
         return CompletableFuture.completedFuture(null);
       }
-      if (renewal.isDone()) {
+      isOwner = renewal.isDone();
+      if (isOwner) {
         renewal = own;
       }
       shared = renewal;
     }
-    if (shared.equals(own)) {
+    if (isOwner) {
       authenticate(timeout)
           .start()
           .whenComplete((response, failure) -> {

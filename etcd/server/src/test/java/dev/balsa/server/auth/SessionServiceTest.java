@@ -168,7 +168,7 @@ class SessionServiceTest {
     AtomicBoolean revoked = new AtomicBoolean();
     served.local.beforeProposal(command -> {
       if (!revoked.getAndSet(true)) {
-        var unused =
+        var _ =
             served.local.propose(new AuthRequest.RoleRevokePermission("ann", A, Bytes.utf8("b")));
       }
     });

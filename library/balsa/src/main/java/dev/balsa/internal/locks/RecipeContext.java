@@ -38,7 +38,7 @@ public final class RecipeContext {
   private final Map<Bytes, IdleConsumers> idleConsumers = new ConcurrentHashMap<>();
   private final Set<ElectionRecipe> elections = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Map<Record, KeyMirror> mirrors = new HashMap<>();
-  private final Map<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
+  private final IdentityHashMap<KeyMirror, Record> mirrorIds = new IdentityHashMap<>();
 
   /**
    * Creates a context that stops when the backend does.

@@ -20,6 +20,7 @@ public final class MachineTypes {
    * @throws IllegalArgumentException if the class does not declare its type arguments, one of them
    *     has no codec, or its name or state version is invalid
    */
+  @SuppressWarnings("ReferenceEquality") // Two new machines may be equal, but not identical.
   public static <C, R, S> MachineType<C, R, S> of(Supplier<? extends Machine<C, R, S>> factory) {
     Machine<C, R, S> first = Objects.requireNonNull(factory.get(), "the factory returned null");
     Type[] types = arguments(first.getClass());

@@ -142,7 +142,7 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   @Override
   public MemberBuilder leaseTtl(Duration ttl) {
     int seconds = millis("leaseTtl", ttl, 2_000, 600_000) / 1000;
-    if (ttl.getNano() != 0) {
+    if (ttl.toNanosPart() != 0) {
       throw new IllegalArgumentException(
           "leaseTtl is " + ttl.toMillis() + " ms; it must be a whole number of seconds");
     }

@@ -63,19 +63,7 @@ public record MemberAssembly(
   public static MemberAssembly start(MemberConfig cluster, long member, NodeObserver... first) {
     Member self = cluster.member(member);
     InetSocketAddress bind = bind(cluster, self);
-    if (bind.isUnresolved()) {
-      throw new BalsaStartException(
-          Kind.ADDRESS_UNUSABLE,
-          "Member %s cannot listen on %s:%s: cannot resolve the host name"
-              .formatted(member, bind.getHostString(), bind.getPort()),
-          null);
-    }
-    try {
-      cluster.network().security().check(bind, "peers");
-    } catch (InsecureListenException e) {
-      throw new BalsaStartException(
-          Kind.TLS_REQUIRED, "Member " + member + " " + e.getMessage(), e);
-    }
+    checkAddress(cluster, member, bind);
     try (Rollback rollback = new Rollback()) {
       OpenedDirectory opened = OpenedDirectory.of(cluster, member);
       DataDirectory directory = opened.directory();
@@ -129,6 +117,22 @@ public record MemberAssembly(
               ? Kind.ADDRESS_IN_USE
               : Kind.ADDRESS_UNUSABLE;
       throw new BalsaStartException(kind, "Member " + member + " cannot listen: " + what, e);
+    }
+  }
+
+  private static void checkAddress(MemberConfig cluster, long member, InetSocketAddress bind) {
+    if (bind.isUnresolved()) {
+      throw new BalsaStartException(
+          Kind.ADDRESS_UNUSABLE,
+          "Member %s cannot listen on %s:%s: cannot resolve the host name"
+              .formatted(member, bind.getHostString(), bind.getPort()),
+          null);
+    }
+    try {
+      cluster.network().security().check(bind, "peers");
+    } catch (InsecureListenException e) {
+      throw new BalsaStartException(
+          Kind.TLS_REQUIRED, "Member " + member + " " + e.getMessage(), e);
     }
   }
 

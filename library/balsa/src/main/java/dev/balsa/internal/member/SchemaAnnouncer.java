@@ -9,6 +9,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.log.directory.MemberId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,7 @@ final class SchemaAnnouncer {
     Bytes key = KeyLayout.machine(type.name(), MemberId.number(member.identity().memberId()));
     boolean isWitness = member.node().status().witness();
     Bytes schema = isWitness ? EVERYTHING : type.schema().encoded();
-    if (announced.contains(type.name()) && (isWitness || schema.equals(stored(member, key)))) {
+    if (announced.contains(type.name()) && (isWitness || Objects.equals(schema, stored(member, key)))) {
       return;
     }
     CompletableFuture<?> write = backend.writeWithoutResult(PutRequest.of(key, schema));

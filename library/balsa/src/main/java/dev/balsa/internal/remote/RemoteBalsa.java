@@ -68,7 +68,7 @@ public final class RemoteBalsa extends BalsaInstance {
 
   @Override
   public CompletableFuture<@Nullable Void> terminated() {
-    return backend.threads().after(terminated, nothing -> nothing);
+    return backend.threads().<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
   }
 
   @Override

@@ -67,7 +67,7 @@ class StatefulSetTest {
     String page = Files.readString(Sources.root().resolve("docs/library/kubernetes.md"));
     String service = find(page, "(?s)(kind: Service\n.*?)\n---");
     String pods = find(page, "(?s)(kind: StatefulSet\n.*?)```");
-    String[] call = find(page, "\\.statefulSet\\(\"(.*)\\)").split("\"?, ");
+    String[] call = find(page, "\\.statefulSet\\(\"(.*)\\)").split("\"?, ", -1);
     var documented = new StatefulSet(call[0], Integer.parseInt(call[1]), Integer.parseInt(call[2]));
     String name = find(pods, "name: (\\S+)");
 

@@ -112,7 +112,7 @@ public final class GrpcClientBuilder implements ClientBuilder {
 
   @Override
   public ClientBuilder leaseTtl(Duration ttl) {
-    if (!isBetween(ttl, Duration.ofSeconds(2), Duration.ofHours(1)) || ttl.getNano() != 0) {
+    if (!isBetween(ttl, Duration.ofSeconds(2), Duration.ofHours(1)) || ttl.toNanosPart() != 0) {
       throw new IllegalArgumentException(
           "leaseTtl is " + ttl + "; it must be whole seconds, from 2 seconds to 1 hour");
     }

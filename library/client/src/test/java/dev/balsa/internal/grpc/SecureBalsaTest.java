@@ -15,6 +15,7 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class SecureBalsaTest extends SecureClusterChecks {
   private static ServerConfig.Listener listener(int port, TlsFiles files) {
     return new ServerConfig.Listener(
         ServerConfig.Serves.EVERYTHING,
-        new InetSocketAddress("127.0.0.1", port),
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
         new Security.Tls(files));
   }
 

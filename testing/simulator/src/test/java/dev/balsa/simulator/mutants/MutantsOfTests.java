@@ -16,7 +16,7 @@ final class MutantsOfTests {
   private static final String LOG = "engine/log/src/main/java/dev/balsa/log/";
   private static final String NODE = "engine/node/src/main/java/dev/balsa/node/";
   private static final String NET = "engine/net/src/main/java/dev/balsa/net/";
-  private static final String STRUCTURES = "library/balsa/src/main/java/dev/balsa/";
+  private static final String STRUCTURES = "library/balsa/src/main/java/dev/balsa/internal/";
 
   /**
    * A mutant and the test that detects it.
@@ -124,28 +124,18 @@ final class MutantsOfTests {
           new Tested(
               usual(
                   "U9",
-                  "removeLast removes an element that is no longer last",
-                  STRUCTURES + "ReplicatedList.java",
-                  "if (order == SortOrder.DESCEND) {",
-                  "if (order == null) {"),
+                  "pollLast removes an element that is no longer last",
+                  STRUCTURES + "data/DequeRecipe.java",
+                  "Compare.unchanged(end.key(), end.modRevision()), isEnd)",
+                  "Compare.unchanged(end.key(), end.modRevision()))"),
               "library/balsa/src/test/java/dev/balsa/ConflictsTest.java",
-              "removeLastTakesConcurrentlyAppendedElement"),
+              "pollLastTakesConcurrentlyAppendedElement"),
           new Tested(
               usual(
                   "U10",
                   "compareAndSet fails after a conflict that preserved the expected value",
                   STRUCTURES + "requests/KeyHandle.java",
-                  """
-                  pair = pair(response);
-                          checkTime(deadlineNanos);
-                        }
-                        return false;\
-                  """,
-                  """
-                  return false;
-                        }
-                        return false;\
-                  """),
+                  "        pair = pair(response);\n        requests", "        if (pair != null) {\nreturn false;\n}\n        requests"),
               "library/balsa/src/test/java/dev/balsa/ConflictsTest.java",
               "compareAndSetRetriesWhileValueMatches"),
           new Tested(
@@ -176,7 +166,7 @@ final class MutantsOfTests {
                   "U13",
                   "transaction commits although a key that it read as absent now exists",
                   STRUCTURES + "requests/TransactionRequests.java",
-                  "conditions.add(Compare.absent(read.key()));",
+                  "conditions.add(Compare.absent(request.key()));",
                   "conditions.remove(null);"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresTest.java",
               "transactionRetriesIfAbsentKeyWasCreated"),
@@ -193,7 +183,7 @@ final class MutantsOfTests {
               usual(
                   "U15",
                   "two members generate the same ID at a block boundary",
-                  STRUCTURES + "IdGenerator.java",
+                  STRUCTURES + "data/IdBlocks.java",
                   "new AtomicLong(end - BLOCK)",
                   "new AtomicLong(end - BLOCK - 1)"),
               "testing/testkit/src/test/java/dev/balsa/testkit/StructuresUnderFaultsTest.java",

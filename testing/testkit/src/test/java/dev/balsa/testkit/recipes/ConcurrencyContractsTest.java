@@ -37,7 +37,11 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The contracts of {@code java.util.concurrent}, on members and on both kinds of client. */
+/**
+ * The contracts of {@code java.util.concurrent}, on members and on both kinds of client.
+ *
+ * <p>This class is long because it applies the same rules to every recipe.
+ */
 @BalsaTest
 @ParameterizedClass
 @EnumSource(ConcurrencyContractsTest.Access.class)

@@ -190,7 +190,7 @@ class LockFaultsTest {
 
   /** Creates a cluster whose leases outlast the test's outages, so expiry cannot cause cleanup. */
   static TestCluster withLongLeases() {
-    return new TestCluster(3, 1, builder -> builder.leaseTtl(ofSeconds(600)));
+    return new TestCluster(3, 1, builder -> builder.leaseTtl(Duration.ofMinutes(10)));
   }
 
   @Test
