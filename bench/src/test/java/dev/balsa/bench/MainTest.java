@@ -85,6 +85,9 @@ class MainTest {
             .forEach(match -> commands.add(match.group(1).strip()));
       }
     }
+    // The script starts this one itself, because it is built outside the reactor.
+    assertThat(Sources.root().resolve("bin/bench")).content().contains("' curator '*)");
+    commands.removeIf("curator"::equals);
     assertThat(commands)
         .hasSizeGreaterThan(10)
         .allSatisfy(

@@ -37,6 +37,8 @@ class CommandsInTextsTest {
   /** Options of other programs. */
   private static final Set<String> FOREIGN =
       Set.of(
+          "--add-exports",
+          "--add-modules",
           "--peer-client-cert-file",
           "--processes",
           "--release",

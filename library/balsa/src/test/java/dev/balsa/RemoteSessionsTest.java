@@ -8,7 +8,6 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.member.RemoteSessions;
-import dev.balsa.internal.member.RemoteSessions;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
@@ -52,9 +51,9 @@ class RemoteSessionsTest {
   private static final Request ADD = new AddRequest(KEY, 1);
   private static final Rejected EXPIRED = new Rejected(Reason.EXPIRED);
   private static final Rejected FULL = new Rejected(Reason.TOO_MANY_SESSIONS);
-  private static final Id A = new Id(Bytes.utf8("a"), "ann");
-  private static final Id B = new Id(Bytes.utf8("b"), "ann");
-  private static final Id C = new Id(Bytes.utf8("c"), "ann");
+  private static final RemoteSessions.Id A = new RemoteSessions.Id(Bytes.utf8("a"), "ann");
+  private static final RemoteSessions.Id B = new RemoteSessions.Id(Bytes.utf8("b"), "ann");
+  private static final RemoteSessions.Id C = new RemoteSessions.Id(Bytes.utf8("c"), "ann");
 
   private final Store store = new Store();
   private final Sessions sessions = new Sessions(store);
@@ -78,7 +77,7 @@ class RemoteSessionsTest {
     return SessionResult.decode(applyEncoded(entry));
   }
 
-  private Bytes write(Id id, long number, Request request) {
+  private Bytes write(RemoteSessions.Id id, long number, Request request) {
     return member.write(id, number, 1, request, Caller.ANONYMOUS);
   }
 
@@ -102,7 +101,7 @@ class RemoteSessionsTest {
   void sessionRequiresItsSecretAndItsUser() {
     apply(member.open(A));
     apply(write(A, 1, ADD));
-    for (Id other : List.of(B, new Id(A.secret(), "bob"), new Id(Bytes.utf8("aa"), "nn"))) {
+    for (RemoteSessions.Id other : List.of(B, new RemoteSessions.Id(A.secret(), "bob"), new RemoteSessions.Id(Bytes.utf8("aa"), "nn"))) {
       assertThat(apply(write(other, 1, ADD))).isEqualTo(EXPIRED);
       assertThat(apply(member.keepAlive(other, 100))).isEqualTo(EXPIRED);
       assertThat(apply(member.close(other))).isEqualTo(EXPIRED);
