@@ -101,7 +101,11 @@ class RemoteSessionsTest {
   void sessionRequiresItsSecretAndItsUser() {
     apply(member.open(A));
     apply(write(A, 1, ADD));
-    for (RemoteSessions.Id other : List.of(B, new RemoteSessions.Id(A.secret(), "bob"), new RemoteSessions.Id(Bytes.utf8("aa"), "nn"))) {
+    for (RemoteSessions.Id other :
+        List.of(
+            B,
+            new RemoteSessions.Id(A.secret(), "bob"),
+            new RemoteSessions.Id(Bytes.utf8("aa"), "nn"))) {
       assertThat(apply(write(other, 1, ADD))).isEqualTo(EXPIRED);
       assertThat(apply(member.keepAlive(other, 100))).isEqualTo(EXPIRED);
       assertThat(apply(member.close(other))).isEqualTo(EXPIRED);

@@ -2,6 +2,7 @@ package dev.balsa.contract;
 
 import static dev.balsa.contract.Deployment.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
@@ -18,14 +19,19 @@ import dev.balsa.etcd.rpc.AuthRoleAddRequest;
 import dev.balsa.etcd.rpc.AuthRoleGrantPermissionRequest;
 import dev.balsa.etcd.rpc.AuthUserAddRequest;
 import dev.balsa.etcd.rpc.AuthUserGrantRoleRequest;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.recipes.Delivery;
 import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -107,6 +113,49 @@ class ClientPortTest extends ContractSuite {
             AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(range));
       }
       auth.accept("AuthEnable", Empty.newBuilder());
+    }
+  }
+
+  @Test
+  void insecurePortListensOnAnyAddress() {
+    try (var port = ClientPort.openInsecurePlaintext(members.getFirst(), new InetSocketAddress(0));
+        Balsa client = client(List.of(port.address())).connect()) {
+      assertThat(port.address().getAddress().isAnyLocalAddress()).isTrue();
+      assertThat(client.counter(Deployment.newName()).add(1)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void tlsPortRequiresCertificateAndTakesUserFromIt(@TempDir Path directory) throws Exception {
+    Instant now = Instant.now();
+    var authority = SelfSignedCa.create("test", now.minusSeconds(3600), now.plusSeconds(3600));
+    Path ca = directory.resolve("ca.crt");
+    authority.write(ca);
+    for (String name : List.of("port", "ann")) {
+      authority.issue(name, "", List.of("127.0.0.1")).write(directory, name);
+    }
+    BalsaMember member = startMembers(1, directory).getFirst();
+    enableAuthentication(openPort(member), "/lease/", "/machine/Ledger");
+    Path certificate = directory.resolve("port.crt");
+    var anyPort = new InetSocketAddress(0);
+    assertThatExceptionOfType(UncheckedIOException.class)
+        .isThrownBy(() ->
+            ClientPort.openTls(member, anyPort, certificate, directory.resolve("missing.key"), ca));
+
+    try (var port =
+            ClientPort.openTls(member, anyPort, certificate, directory.resolve("port.key"), ca);
+        Balsa ann =
+            client(List.of(port.address()))
+                .tls(directory.resolve("ann.crt"), directory.resolve("ann.key"), ca)
+                .connect()) {
+      assertThat(ann.machine("Ledger", Long.class, Long.class).apply(2L)).isEqualTo(2);
+      assertRejected(Reason.PERMISSION_DENIED, () -> ann.counter("b").add(1));
+      var withoutCertificate =
+          client(List.of(port.address()))
+              .tls(ca)
+              .credentials("root", "secret")
+              .requestTimeout(Duration.ofSeconds(1));
+      assertThatExceptionOfType(BalsaStartException.class).isThrownBy(withoutCertificate::connect);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.text;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.machine.SchemaAnnouncement;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AuthRequest;
@@ -128,7 +129,9 @@ public final class CommandText {
 
   private static void describe(Bytes command, Map<String, String> fields) {
     MachineCommand own = MachineCommand.decode(command);
-    if (own == null) {
+    if (SchemaAnnouncement.decode(command) instanceof SchemaAnnouncement(var of, var schema)) {
+      fields.put("/machine/" + of.machine() + "/" + of.member(), value(schema));
+    } else if (own == null) {
       describe(Commands.decode(command).request(), fields);
     } else {
       fields.put("/machine/" + own.machine(), value(own.command()));

@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.machine.RunningMachine.SavedState;
+import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
@@ -17,6 +18,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,14 +32,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CombinedMachine implements StateMachine {
   /*
-   * A snapshot starts with the states of the machines that have applied a command: "machines", the
-   * format version, the count, and each machine's name, state version, length and bytes. Numbers
-   * are 4 bytes long. The store's snapshot follows. If no machine has been used, the header is
-   * omitted, so older application versions can still read the snapshot. Format 1 has no state
-   * versions.
+   * A snapshot starts with "machines" and the format version. Then come the machines that have
+   * applied a command: their count, and each one's name, state version, length and bytes. Then come
+   * the announced schemas: their count, and each one's machine, member, length and bytes. A member
+   * is 8 bytes long, other numbers 4. The store's snapshot follows. If there are neither states nor
+   * schemas, the snapshot is only that of the store.
    */
   private static final Bytes MARK = Bytes.utf8("machines");
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
+  private static final Comparator<Subject> SUBJECT_ORDER =
+      Comparator.comparing(Subject::machine).thenComparingLong(Subject::member);
 
   /** The number of recent exceptions that are retained as causes for their callers. */
   private static final int FAILURES_MAX = 256;
@@ -48,6 +52,7 @@ public final class CombinedMachine implements StateMachine {
   private final Map<String, MachineType<?, ?, ?>> types = new TreeMap<>();
   private final ConcurrentNavigableMap<Long, Throwable> failures = new ConcurrentSkipListMap<>();
   private Map<String, RunningMachine<?, ?, ?>> machines;
+  private volatile Map<Subject, Bytes> schemas = new ConcurrentSkipListMap<>(SUBJECT_ORDER);
   private volatile @Nullable String snapshotProblem;
 
   public CombinedMachine(Store store, List<MachineType<?, ?, ?>> types) {
@@ -80,6 +85,11 @@ public final class CombinedMachine implements StateMachine {
     return types.get(name);
   }
 
+  /** Returns the last schema that a member announced, or null. May be called from any thread. */
+  public @Nullable Bytes schema(Subject subject) {
+    return schemas.get(subject);
+  }
+
   /**
    * Returns the exception that the command at a log index threw, or null if it is no longer
    * retained. May be called from any thread.
@@ -98,6 +108,11 @@ public final class CombinedMachine implements StateMachine {
 
   @Override
   public Bytes apply(Entry entry) {
+    SchemaAnnouncement announced = SchemaAnnouncement.decode(entry.payload());
+    if (announced != null) {
+      schemas.put(announced.subject(), announced.schema());
+      return Bytes.EMPTY;
+    }
     MachineCommand command = MachineCommand.decode(entry.payload());
     if (command == null) {
       return store.apply(entry);
@@ -126,6 +141,9 @@ public final class CombinedMachine implements StateMachine {
   public @Nullable String rejection(Bytes bytes) {
     MachineCommand command;
     try {
+      if (SchemaAnnouncement.decode(bytes) != null) {
+        return null;
+      }
       command = MachineCommand.decode(bytes);
     } catch (MalformedBytesException malformed) {
       return malformed.getMessage();
@@ -170,24 +188,40 @@ public final class CombinedMachine implements StateMachine {
       }
     }
     snapshotProblem = null;
-    return saved.isEmpty()
+    List<Map.Entry<Subject, Bytes>> announced = List.copyOf(schemas.entrySet());
+    return saved.isEmpty() && announced.isEmpty()
         ? view
         : out -> {
-          DataOutputStream head = new DataOutputStream(out);
-          head.write(MARK.toArray());
-          head.writeInt(FORMAT);
-          head.writeInt(saved.size());
-          for (Map.Entry<String, SavedState> each : saved.entrySet()) {
-            SavedState state = each.getValue();
-            head.writeUTF(each.getKey());
-            head.writeInt(state.version());
-            head.writeInt(state.bytes().length());
-            head.write(
-                state.bytes().sharedArray(), state.bytes().sharedOffset(), state.bytes().length());
-          }
-          head.flush();
+          writeHeader(new DataOutputStream(out), saved, announced);
           view.writeTo(out);
         };
+  }
+
+  private static void writeHeader(
+      DataOutputStream out,
+      Map<String, SavedState> saved,
+      List<Map.Entry<Subject, Bytes>> announced)
+      throws IOException {
+    out.write(MARK.toArray());
+    out.writeInt(FORMAT);
+    out.writeInt(saved.size());
+    for (Map.Entry<String, SavedState> each : saved.entrySet()) {
+      out.writeUTF(each.getKey());
+      out.writeInt(each.getValue().version());
+      write(out, each.getValue().bytes());
+    }
+    out.writeInt(announced.size());
+    for (Map.Entry<Subject, Bytes> each : announced) {
+      out.writeUTF(each.getKey().machine());
+      out.writeLong(each.getKey().member());
+      write(out, each.getValue());
+    }
+    out.flush();
+  }
+
+  private static void write(DataOutputStream out, Bytes bytes) throws IOException {
+    out.writeInt(bytes.length());
+    out.write(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
   }
 
   @Override
@@ -198,27 +232,34 @@ public final class CombinedMachine implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     Map<String, RunningMachine<?, ?, ?>> restored = begin();
+    Map<Subject, Bytes> announced = new ConcurrentSkipListMap<>(SUBJECT_ORDER);
     byte[] head = snapshot.readNBytes(MARK.length());
     if (Bytes.wrap(head).equals(MARK)) {
-      load(new DataInputStream(snapshot), restored);
+      DataInputStream in = new DataInputStream(snapshot);
+      load(in, restored);
+      for (int left = in.readInt(); left > 0; left--) {
+        Subject subject = new Subject(in.readUTF(), in.readLong());
+        announced.put(subject, Bytes.wrap(in.readNBytes(in.readInt())));
+      }
       store.restore(snapshot);
     } else {
       store.restore(new SequenceInputStream(new ByteArrayInputStream(head), snapshot));
     }
     machines = restored;
+    schemas = announced;
     snapshotProblem = null;
   }
 
   private static void load(DataInputStream in, Map<String, RunningMachine<?, ?, ?>> into)
       throws IOException {
     int format = in.readInt();
-    if (format < 1 || format > FORMAT) {
+    if (format != FORMAT) {
       throw new UnsupportedFormatException(
           "the snapshot of the application's state machines", format, FORMAT);
     }
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();
-      int version = format == 1 ? 1 : in.readInt();
+      int version = in.readInt();
       byte[] state = in.readNBytes(in.readInt());
       RunningMachine<?, ?, ?> running = into.get(name);
       if (running == null) {

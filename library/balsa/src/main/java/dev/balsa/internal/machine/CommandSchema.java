@@ -95,7 +95,7 @@ public final class CommandSchema {
     } catch (JacksonException e) {
       return "it expects JSON";
     } catch (RuntimeException e) {
-      // Any client with write permission can store a schema.
+      // The schema may name a class that only the other member's JDK has.
       return "its schema is invalid";
     }
   }

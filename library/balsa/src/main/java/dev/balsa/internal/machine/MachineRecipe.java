@@ -51,7 +51,7 @@ public class MachineRecipe<C, R extends @Nullable Object> implements Distributed
       Type commandType,
       Type resultType,
       LongFunction<@Nullable Throwable> causes) {
-    KeyLayout.machine(name, 0);
+    KeyLayout.checked(name);
     return new MachineRecipe<>(
         requests,
         name,

@@ -32,7 +32,7 @@ public record MachineType<C, R, S>(
    * @throws IllegalArgumentException if either is invalid
    */
   public MachineType {
-    KeyLayout.machine(name, 0);
+    KeyLayout.checked(name);
     if (stateVersion < 1) {
       throw new IllegalArgumentException(
           "the state version of %s is %s; it must be positive".formatted(name, stateVersion));

@@ -6,7 +6,7 @@ import dev.balsa.internal.backend.Withdrawable;
 import dev.balsa.internal.machine.CommandSchema;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.machine.MachineType;
-import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Uninterruptibly;
 import dev.balsa.log.directory.MemberId;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandGate {
   /*
-   * Each command is compared with the schemas that SchemaAnnouncer has written to the local store.
+   * Each command is compared with the schemas that the other members have announced.
    * Usually they equal this member's, and the command passes on the caller's thread. Otherwise it is
-   * queued, and a worker decides after a linearizable read, since the local store may be stale.
+   * queued, and a worker decides after a linearizable read, since the local state may be stale.
    *
    * A member without a schema may have just started, so the worker waits one request timeout for
    * it. If it still has none and is connected, it lacks the state machine. If it is not connected,
@@ -50,11 +50,11 @@ final class CommandGate {
   private final RunningMember member;
   private final Duration timeout;
 
-  /** The last schema that was decoded for each key. */
-  private final Map<Bytes, CommandSchema> schemas = new ConcurrentHashMap<>();
+  /** The last schema that was decoded for each subject. */
+  private final Map<Subject, CommandSchema> schemas = new ConcurrentHashMap<>();
 
-  /** The end of the wait for each key that has no schema. */
-  private final Map<Bytes, Deadline> deadlines = new ConcurrentHashMap<>();
+  /** The end of the wait for each subject that has no schema. */
+  private final Map<Subject, Deadline> deadlines = new ConcurrentHashMap<>();
 
   private final List<Queued> queue = new ArrayList<>();
   private long queuedBytes;
@@ -185,8 +185,8 @@ final class CommandGate {
   }
 
   private @Nullable Obstacle obstacle(MachineType<?, ?, ?> type, Bytes command, long other) {
-    Bytes key = KeyLayout.machine(type.name(), other);
-    Bytes announced = SchemaAnnouncer.stored(member, key);
+    Subject key = new Subject(type.name(), other);
+    Bytes announced = member.machines().schema(key);
     if (announced == null) {
       boolean isAwaited =
           !deadlines
@@ -214,7 +214,7 @@ final class CommandGate {
   }
 
   private @Nullable String mismatch(
-      Bytes key, Bytes announced, MachineType<?, ?, ?> type, Bytes command) {
+      Subject key, Bytes announced, MachineType<?, ?, ?> type, Bytes command) {
     CommandSchema schema = schemas.get(key);
     if (schema == null || !schema.encoded().equals(announced)) {
       try {

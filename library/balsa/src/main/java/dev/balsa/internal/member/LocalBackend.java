@@ -97,11 +97,6 @@ public final class LocalBackend implements Backend {
     }
   }
 
-  /** Proposes a write at least once. It has no result, so it also works on a witness. */
-  CompletableFuture<?> writeWithoutResult(Request request) {
-    return node.proposeWithoutResult(Commands.encode(request, limits));
-  }
-
   @Override
   public CompletableFuture<Bytes> apply(String machine, Bytes command) {
     NonBlocking.check();

@@ -2,10 +2,8 @@ package dev.balsa.internal.member;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineType;
-import dev.balsa.internal.requests.KeyLayout;
-import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.PutRequest;
-import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.internal.machine.SchemaAnnouncement;
+import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.log.directory.MemberId;
 import java.util.HashSet;
 import java.util.List;
@@ -13,11 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a member's command schemas under {@code /machine/NAME/MEMBER} for the {@link
- * CommandGate} of the other members, and restores them if a client changes or deletes them.
+ * Publishes a member's command schemas for the {@link CommandGate} of the other members, and again
+ * if a delayed announcement from its previous run replaces them.
  */
 final class SchemaAnnouncer {
   /** The announcement of a witness, which applies nothing and so supports every command. */
@@ -44,12 +41,6 @@ final class SchemaAnnouncer {
     }
   }
 
-  /** Returns the value of a key in a member's own store, which may be stale, or null. */
-  static @Nullable Bytes stored(RunningMember member, Bytes key) {
-    List<KeyValue> found = member.store().view().range(RangeRequest.of(key)).kvs();
-    return found.isEmpty() ? null : found.getFirst().value();
-  }
-
   private void run() {
     try {
       long pauseNanos;
@@ -66,13 +57,15 @@ final class SchemaAnnouncer {
 
   /** The first write does not depend on a read, so a member announces before it has caught up. */
   private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
-    Bytes key = KeyLayout.machine(type.name(), MemberId.number(member.identity().memberId()));
+    Subject subject = new Subject(type.name(), MemberId.number(member.identity().memberId()));
     boolean isWitness = member.node().status().witness();
     Bytes schema = isWitness ? EVERYTHING : type.schema().encoded();
-    if (announced.contains(type.name()) && (isWitness || Objects.equals(schema, stored(member, key)))) {
+    if (announced.contains(type.name())
+        && (isWitness || Objects.equals(schema, member.machines().schema(subject)))) {
       return;
     }
-    CompletableFuture<?> write = backend.writeWithoutResult(PutRequest.of(key, schema));
+    CompletableFuture<?> write =
+        member.node().proposeWithoutResult(new SchemaAnnouncement(subject, schema).encode());
     if (member.threads().await(write, Long.MAX_VALUE) && !write.isCompletedExceptionally()) {
       announced.add(type.name());
     }

@@ -48,11 +48,6 @@ public final class KeyLayout {
     return below("/queue/", name);
   }
 
-  /** Returns the key under which a member publishes the commands that it supports. */
-  public static Bytes machine(String name, long member) {
-    return Bytes.utf8("/machine/" + escaped(name) + "/" + member);
-  }
-
   public static Bytes lock(String name) {
     return sharedWithEtcd("/lock/", name);
   }
@@ -113,7 +108,12 @@ public final class KeyLayout {
     return checked(name).replace("%", "%25").replace("/", "%2F");
   }
 
-  private static String checked(String name) {
+  /**
+   * Returns a valid name unchanged.
+   *
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public static String checked(String name) {
     Objects.requireNonNull(name, "name");
     if (name.isEmpty() || name.length() > LENGTH_MAX) {
       throw new IllegalArgumentException(

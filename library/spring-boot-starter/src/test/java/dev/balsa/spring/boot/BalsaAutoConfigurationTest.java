@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
+import dev.balsa.Machine;
 import dev.balsa.shedlock.BalsaLockProvider;
 import dev.balsa.spring.BalsaLockRegistry;
 import dev.balsa.testing.Await;
@@ -81,6 +82,56 @@ class BalsaAutoConfigurationTest {
 
     assertThat(member.get().terminated()).succeedsWithin(Await.TIMEOUT);
     assertThat(data.get().getParent()).doesNotExist();
+  }
+
+  static final class Sum implements Machine<Long, Long, Long> {
+    private long sum;
+
+    @Override
+    public Long apply(Long amount) {
+      sum += amount;
+      return sum;
+    }
+
+    @Override
+    public Long save() {
+      return sum;
+    }
+
+    @Override
+    public void load(Long saved) {
+      sum = saved;
+    }
+  }
+
+  @Test
+  void customizerRegistersMachineAndEndpointAddsMember() {
+    runner
+        .withBean(MemberBuilderCustomizer.class, () -> builder -> builder.machine(Sum::new))
+        .run(context -> {
+          BalsaMember first = context.getBean(BalsaMember.class);
+          assertThat(first.machine(Sum.class).apply(2L)).isEqualTo(2);
+          String peer = address();
+          try (BalsaMember second =
+              Balsa.builder()
+                  .members(first.self().address(), peer)
+                  .id(2)
+                  .directory(directory)
+                  .machine(Sum::new)
+                  .join()
+                  .start()) {
+            var endpoint = new MembersEndpoint(first);
+            endpoint.add(2, peer);
+            assertThat(endpoint.cluster().members())
+                .contains(new MembersEndpoint.Peer(2, peer, true));
+            assertThat(second.machine(Sum.class).apply(3L)).isEqualTo(5);
+            assertThatThrownBy(() -> endpoint.add(3, peer))
+                .isInstanceOf(InvalidEndpointRequestException.class);
+            // The follower forwards the change to the leader.
+            new MembersEndpoint(second).remove(1);
+            assertThat(second.machine(Sum.class).apply(1L)).isEqualTo(6);
+          }
+        });
   }
 
   @Test

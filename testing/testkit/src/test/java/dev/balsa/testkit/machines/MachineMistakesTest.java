@@ -117,6 +117,19 @@ class MachineMistakesTest {
   }
 
   @Test
+  void errorInQueryFailsOnlyItsCaller(TestCluster cluster) {
+    var machine = cluster.member(1).machine(Notes.class);
+    for (Error error : List.of(new AssertionError("planted"), new StackOverflowError("planted"))) {
+      assertThatThrownBy(() ->
+              machine.read(notes -> {
+                throw error;
+              }))
+          .hasStackTraceContaining(error.toString());
+      assertThat(put(cluster.member(1), "a", 1L)).isEqualTo(1);
+    }
+  }
+
+  @Test
   void invalidCommandsNeverEnterTheLog(TestCluster cluster) {
     List<String> invalid =
         List.of(

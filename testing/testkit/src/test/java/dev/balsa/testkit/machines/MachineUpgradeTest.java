@@ -16,6 +16,8 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -229,17 +231,33 @@ class MachineUpgradeTest {
     assertUnsupported(() -> raw.apply(mebibyte), "has not announced");
   }
 
+  /** A forged or missing schema would admit a command that stops the old member. */
   @Test
-  void membersRestoreDeletedSchemas(TestCluster cluster) {
+  void writesToKeysCannotChangeSchemas(TestCluster cluster) {
     upgrade(cluster, 2, 3);
-    var everything = DeleteRangeRequest.prefix(Bytes.utf8("/machine/"));
-    var deleted =
-        ((EmbeddedMember) cluster.member(3))
-            .raftNode()
-            .propose(Commands.encode(everything, StoreLimits.DEFAULT));
-    cluster.advance(Duration.ofMillis(50));
-    assertThat(deleted).isCompleted();
-    assertThat(tally(cluster.member(3)).apply(PLAIN)).isEqualTo(1);
+    cluster.kill(1);
+    cluster.advance(Duration.ofSeconds(3));
+    for (Request forgery :
+        List.<Request>of(
+            PutRequest.of(Bytes.utf8("/machine/Tally/1"), Bytes.utf8("*")),
+            DeleteRangeRequest.prefix(Bytes.utf8("/")))) {
+      var written =
+          ((EmbeddedMember) cluster.member(3))
+              .raftNode()
+              .propose(Commands.encode(forgery, StoreLimits.DEFAULT));
+      cluster.advance(Duration.ofMillis(500));
+      assertThat(written).isCompleted();
+      assertUnsupported(() -> tally(cluster.member(3)).apply(NOTED), "unknown property");
+    }
+  }
+
+  @Test
+  void schemasSurviveSnapshots(TestCluster cluster) {
+    upgrade(cluster, 2, 3);
+    cluster.kill(1);
+    cluster.advance(Duration.ofSeconds(3));
+    assertThat(Snapshots.take(cluster, 3)).isTrue();
+    upgrade(cluster, 3);
     assertUnsupported(() -> tally(cluster.member(3)).apply(NOTED), "unknown property");
   }
 

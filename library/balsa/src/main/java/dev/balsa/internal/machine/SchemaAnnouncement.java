@@ -1,0 +1,46 @@
+package dev.balsa.internal.machine;
+
+import dev.balsa.core.ByteReader;
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.MalformedBytesException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log entry in which a member publishes the commands that it can decode. It is not a write to
+ * the store, because a client that could change it could admit a command that stops the member.
+ *
+ * @param schema an encoded {@link CommandSchema}, or a witness's wildcard
+ */
+public record SchemaAnnouncement(Subject subject, Bytes schema) {
+  /** No UTF-8 text and no other kind of command starts with this byte. */
+  private static final int MARK = 0xf7;
+
+  /** The name of a state machine, and the number of a member that runs it. */
+  public record Subject(String machine, long member) {}
+
+  /** Encodes this announcement as a proposal. */
+  public Bytes encode() {
+    return new ByteWriter(64 + schema.length())
+        .octet(MARK)
+        .bytes(Bytes.utf8(subject.machine()))
+        .anyLong(subject.member())
+        .raw(schema)
+        .written();
+  }
+
+  /**
+   * Decodes a proposal. The result does not share the given bytes.
+   *
+   * @return the announcement, or null if the proposal is of another kind
+   * @throws MalformedBytesException if the announcement is truncated
+   */
+  public static @Nullable SchemaAnnouncement decode(Bytes encoded) {
+    if (encoded.isEmpty() || (encoded.at(0) & 0xff) != MARK) {
+      return null;
+    }
+    ByteReader in = new ByteReader("a schema announcement", encoded.slice(1, encoded.length()));
+    Subject subject = new Subject(in.bytes("the name").utf8(), in.anyLong("the member"));
+    return new SchemaAnnouncement(subject, Bytes.wrap(in.rest().toArray()));
+  }
+}
