@@ -225,18 +225,19 @@ class ApplicationThreadsTest {
       int carriers =
           Integer.getInteger(
               "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
-      AtomicInteger spinning = new AtomicInteger();
+      AtomicInteger pinned = new AtomicInteger();
       CompletableFuture<Boolean> release = new CompletableFuture<>();
       try {
         for (int i = 0; i < carriers; i++) {
-          Thread.startVirtualThread(() -> {
-            spinning.incrementAndGet();
-            while (!release.isDone()) {
-              Thread.onSpinWait();
-            }
-          });
+          // A stack walk calls back from a native frame, which pins the thread to its carrier.
+          Thread.startVirtualThread(() ->
+              StackWalker.getInstance()
+                  .walk(frames -> {
+                    pinned.incrementAndGet();
+                    return release.join();
+                  }));
         }
-        Await.until("all carriers are occupied", () -> spinning.get() == carriers);
+        Await.until("all carriers are occupied", () -> pinned.get() == carriers);
         Thread starved = Thread.startVirtualThread(() -> {});
 
         assertThat(Await.result(map.getAsync("key"))).isEqualTo(7);

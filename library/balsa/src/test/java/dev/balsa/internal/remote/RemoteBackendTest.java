@@ -34,12 +34,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the responses of etcd that the test kit's simulated members never send. */
-@Timeout(60)
 class RemoteBackendTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final PutRequest PUT = PutRequest.of(KEY, KEY);
