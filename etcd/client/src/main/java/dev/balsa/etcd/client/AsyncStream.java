@@ -2,6 +2,7 @@ package dev.balsa.etcd.client;
 
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,14 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
   <R extends Message> AsyncStream(EtcdClient client, Rpc<Q, R> rpc, Consumer<R> receiver) {
     Endpoint endpoint = client.endpoints.inOrder().getFirst();
     Attempt attempt = new Attempt(endpoint, rpc, false);
-    ClientCall<Q, R> started = endpoint.newCall(rpc.descriptor(), attempt.options());
+    ClientCall<Q, R> started;
+    // The caller may be serving a gRPC request, whose end or deadline would cancel the stream.
+    Context previous = Context.ROOT.attach();
+    try {
+      started = endpoint.newCall(rpc.descriptor(), attempt.options());
+    } finally {
+      Context.ROOT.detach(previous);
+    }
     call = started;
     Metadata headers = client.headers(rpc);
     String token = headers.get(Headers.TOKEN);

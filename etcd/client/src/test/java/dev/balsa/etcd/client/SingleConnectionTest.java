@@ -15,6 +15,8 @@ import dev.balsa.etcd.rpc.AuthenticateResponse;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.testing.Await;
+import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
@@ -78,6 +80,19 @@ class SingleConnectionTest {
     assertThat(second.calls).hasSize(1);
     OK.handle(held.getFirst());
     Await.result(slow);
+  }
+
+  @Test
+  void streamOutlivesTheGrpcContextOfTheCallingThread() throws Exception {
+    ScriptedServer server = server(hold);
+    EtcdClient client = client(server.address());
+    CompletableFuture<Void> watch;
+    try (Context.CancellableContext request = Context.current().withCancellation()) {
+      watch = request.call(() -> watch(client, server));
+    }
+    Await.until("the watch arrives", () -> held.size() == 1);
+    held.getFirst().close(Status.DATA_LOSS.withDescription("ended by the server"), new Metadata());
+    assertThat(Await.failure(watch)).hasMessageContaining("ended by the server");
   }
 
   @Test
