@@ -73,7 +73,8 @@ public final class RandomMessages {
               random.nextLong(),
               List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(4)),
               member(),
-              "höst:" + size());
+              "höst:" + size(),
+              count());
       case 18 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),

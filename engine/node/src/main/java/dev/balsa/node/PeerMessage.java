@@ -118,8 +118,11 @@ public sealed interface PeerMessage {
    *
    * @param member the number of the member
    * @param address the address of a member that is added, or else empty
+   * @param knownIndex the index up to which the sender knew the configurations. The leader makes no
+   *     change if it has a later one, so that a delayed request cannot undo a later change
    */
-  record ForwardedChange(long id, Kind kind, long member, String address) implements PeerMessage {
+  record ForwardedChange(long id, Kind kind, long member, String address, long knownIndex)
+      implements PeerMessage {
     /** The requested change. */
     public enum Kind {
       ADD_VOTER,

@@ -22,7 +22,7 @@ final class ChangeCodec {
   private ChangeCodec() {}
 
   static long measure(ForwardedChange m) {
-    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address());
+    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address()) + 8;
   }
 
   static long measure(ForwardedChangeResponse m) {
@@ -34,6 +34,7 @@ final class ChangeCodec {
     out.writeByte(KINDS.indexOf(m.kind()));
     out.writeLong(m.member());
     encode(m.address(), out);
+    out.writeLong(m.knownIndex());
   }
 
   static void encode(ForwardedChangeResponse m, ByteBuf out) {
@@ -50,7 +51,7 @@ final class ChangeCodec {
 
   static ForwardedChange request(ByteReader in) {
     return new ForwardedChange(
-        in.anyLong("id"), constant(in, "change", KINDS), in.member("member"), text(in, "address"));
+        in.anyLong("id"), constant(in, "change", KINDS), in.member("member"), text(in, "address"), in.count("knownIndex"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {

@@ -5,6 +5,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage.ForwardedChange;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
@@ -48,8 +49,9 @@ public final class ChangeForwarder {
    */
   public CompletableFuture<ForwardedChangeResponse> submit(
       ForwardedChange.Kind kind, long member, String address) {
-    ForwardedChange request = new ForwardedChange(ids.getAsLong(), kind, member, address);
     NodeStatus status = node.status();
+    long knownIndex = Math.max(status.commitIndex(), status.members().index());
+    var request = new ForwardedChange(ids.getAsLong(), kind, member, address, knownIndex);
     long leader = status.leader();
     if (status.role() == RoleName.LEADER || status.phase() != NodeStatus.Phase.RUNNING) {
       return execute(request);
@@ -112,7 +114,16 @@ public final class ChangeForwarder {
     // A new leader accepts changes only after it has committed an entry, which a read waits for.
     return node.read(() -> true)
         .handle((read, failure) -> true)
-        .thenCompose(ready -> node.changeMembers(members -> apply(request, members)));
+        .thenCompose(ready -> changeUnlessOutdated(request));
+  }
+
+  private CompletableFuture<MembershipView> changeUnlessOutdated(ForwardedChange request) {
+    if (node.status().members().index() > request.knownIndex()) {
+      throw new NotDone(
+          NotDone.Reason.LOST,
+          "this member has not yet received the latest membership change; it is safe to retry");
+    }
+    return node.changeMembers(members -> apply(request, members));
   }
 
   private static MembershipTarget apply(ForwardedChange request, MembershipTarget now) {
