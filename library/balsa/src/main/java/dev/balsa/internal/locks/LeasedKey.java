@@ -5,6 +5,7 @@ import dev.balsa.exception.LockLostException;
 import dev.balsa.exception.RequestFailedException;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.internal.threads.Signal;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -213,6 +214,8 @@ public sealed class LeasedKey implements Hold permits ReceivedElement {
 
   @Override
   public final void close() {
+    // A later failure would leave a key that is neither held nor deleted.
+    NonBlocking.check();
     if (!release()) {
       throw ended(loss.getNow(DELETED));
     }

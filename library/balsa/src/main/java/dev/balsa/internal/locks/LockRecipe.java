@@ -3,6 +3,7 @@ package dev.balsa.internal.locks;
 import dev.balsa.core.Bytes;
 import dev.balsa.internal.requests.KeyHandle;
 import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.NonBlocking;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RequestOp;
@@ -132,6 +133,7 @@ public record LockRecipe(RecipeContext context, Bytes prefix, Mode mode)
 
   @Override
   public void unlock() {
+    NonBlocking.check();
     LeasedKey hold = context.threadHolds().leave(prefix, mode);
     if (holdCount() > 0) {
       return;

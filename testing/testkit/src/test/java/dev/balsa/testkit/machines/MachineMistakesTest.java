@@ -13,6 +13,9 @@ import dev.balsa.exception.CodecException;
 import dev.balsa.exception.MachineException;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.Hold;
 import dev.balsa.telemetry.RequestObserver;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
@@ -267,6 +270,20 @@ class MachineMistakesTest {
         .singleElement()
         .asString()
         .contains("a request observer must not make a blocking");
+  }
+
+  @Test
+  void releaseOnAnInternalThreadLeavesTheLockHeld(TestCluster cluster) throws Exception {
+    DistributedLock lock = cluster.member(1).lock("l");
+    Hold hold = lock.acquire();
+    assertThatIllegalStateException().isThrownBy(() -> NonBlocking.run("a query", hold::close));
+    hold.close();
+    assertThat(lock.holder()).isEmpty();
+
+    lock.lock();
+    assertThatIllegalStateException().isThrownBy(() -> NonBlocking.run("a query", lock::unlock));
+    lock.unlock();
+    assertThat(lock.holder()).isEmpty();
   }
 
   @Test
