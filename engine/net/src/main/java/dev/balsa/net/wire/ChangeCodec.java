@@ -51,7 +51,11 @@ final class ChangeCodec {
 
   static ForwardedChange request(ByteReader in) {
     return new ForwardedChange(
-        in.anyLong("id"), constant(in, "change", KINDS), in.member("member"), text(in, "address"), in.count("knownIndex"));
+        in.anyLong("id"),
+        constant(in, "change", KINDS),
+        in.member("member"),
+        text(in, "address"),
+        in.count("knownIndex"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {
