@@ -272,8 +272,14 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     if (now.isNone()) {
       return cluster.members();
     }
-    // A member that is being replaced appears twice; the later incarnation wins.
     Map<Long, Member> members = new TreeMap<>();
+    // A simulated cluster's first configuration has no addresses.
+    for (Member each : cluster.members()) {
+      if (now.members().stream().anyMatch(id -> MemberId.isSameNumber(id, each.id()))) {
+        members.put(each.id(), each);
+      }
+    }
+    // A member that is being replaced appears twice; the later incarnation wins.
     for (Configuration.Address each : now.addresses()) {
       long number = MemberId.number(each.member());
       members.put(number, Member.of(number, each.address()));
