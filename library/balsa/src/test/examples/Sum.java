@@ -17,7 +17,7 @@ class Sum implements StateMachine {
   @Override
   public Bytes apply(Entry entry) {
     sum += Integer.parseInt(entry.payload().utf8());
-    return Bytes.utf8(Long.toString(sum)); // answers the proposal
+    return Bytes.utf8(Long.toString(sum)); // the result of the proposal
   }
 
   @Override

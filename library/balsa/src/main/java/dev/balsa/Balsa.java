@@ -387,13 +387,13 @@ public interface Balsa extends AutoCloseable {
   CompletableFuture<@Nullable Void> terminated();
 
   /**
-   * Stops this member or client, fails its pending requests, and releases its resources. A leader
-   * transfers leadership first. Idempotent; returns in bounded time.
+   * Stops this member or client. It waits up to the request timeout for asynchronous writes, then
+   * fails the pending requests and releases its resources. A leader transfers leadership first.
    *
    * <p>Closing never releases a lock, permit, delivery or election that is still held. It grants no
    * new ones, and waits up to the {@linkplain MemberBuilder#leaseTtl lease TTL} for other threads
    * to release theirs; they can use this instance in the meantime. Anything that is still held
-   * after that is lost, and others can acquire it once the lease has expired.
+   * after that is lost, and others can acquire it once the lease has expired. Idempotent.
    */
   @Override
   void close();

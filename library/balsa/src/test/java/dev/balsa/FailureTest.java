@@ -299,7 +299,8 @@ class FailureTest {
 
   @Test
   void closeFailsPendingRequests() throws Exception {
-    MemberConfig cluster = Clusters.of(3).directory(root.resolve("d"));
+    MemberConfig cluster =
+        Clusters.of(3).settings(Clusters.withRequestTimeout(200)).directory(root.resolve("d"));
     EmbeddedMember alone = cluster.start(1);
     CompletableFuture<?> waiting = alone.value("x", Integer.class).setAsync(1);
     alone.close();

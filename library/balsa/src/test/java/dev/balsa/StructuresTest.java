@@ -7,7 +7,6 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
 import dev.balsa.exception.RejectedException;
-import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.recipes.DistributedDeque;
@@ -284,11 +283,11 @@ class StructuresTest {
   }
 
   @Test
-  void interruptedCallerGetsUnknownOutcome() throws Exception {
+  void writeOfInterruptedCallerIsRejected() throws Exception {
     DistributedValue<Integer> value = members.get(1).value("interrupted", Integer.class);
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> value.set(1))
-        .isInstanceOf(UnknownOutcomeException.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("interrupted");
     assertThat(Thread.interrupted()).isTrue();
   }

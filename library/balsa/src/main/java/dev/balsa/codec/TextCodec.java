@@ -2,6 +2,7 @@ package dev.balsa.codec;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.CodecException;
+import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -16,7 +17,9 @@ final class TextCodec {
   private TextCodec() {}
 
   static <T> Codec<T> of(Class<T> type) {
-    return through(type, parser(type));
+    @SuppressWarnings("unchecked") // The type of long.class is already Class<Long>.
+    Class<T> boxed = (Class<T>) MethodType.methodType(type).wrap().returnType();
+    return through(boxed, parser(boxed));
   }
 
   private static Function<String, ?> parser(Class<?> type) {

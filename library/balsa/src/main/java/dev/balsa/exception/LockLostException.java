@@ -2,11 +2,15 @@ package dev.balsa.exception;
 
 import dev.balsa.recipes.Hold;
 
-/** The program relied on a {@link Hold} that had ended. Another program may have it now. */
+/** Thrown when a caller relies on a {@link Hold} that was lost, which another may now have. */
 public final class LockLostException extends BalsaException {
   private static final long serialVersionUID = 1;
 
-  /** With a message that names the key and the reason. */
+  /**
+   * Creates an exception.
+   *
+   * @param message names the key and the reason
+   */
   public LockLostException(String message) {
     super(message, null);
   }

@@ -26,6 +26,8 @@ public final class RejectedException extends RequestFailedException {
     PERMISSION_DENIED,
     /** The server, or the application version of a member, does not support the request. */
     UNSUPPORTED,
+    /** The thread was interrupted during a read or before a write. It remains interrupted. */
+    INTERRUPTED,
     /** The member or client is closed, or has stopped after a failure. */
     CLOSED
   }

@@ -3,7 +3,7 @@ package dev.balsa.exception;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a request may or may not have taken effect, for example after a timeout or an
+ * Thrown when a write may or may not have taken effect, for example after a timeout or an
  * interrupt. Read the state to find out. The request cannot take effect after a later write of the
  * same instance.
  */

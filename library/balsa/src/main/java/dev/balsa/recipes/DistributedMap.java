@@ -316,7 +316,7 @@ public interface DistributedMap<K, V> {
    *
    * @param listener the listener
    * @return the subscription, which the caller must close
-   * @throws IllegalStateException if this map is part of a transaction
+   * @throws IllegalStateException if called in the body of a transaction
    */
   Subscription listen(Consumer<MapChange<K, V>> listener);
 
@@ -329,7 +329,7 @@ public interface DistributedMap<K, V> {
    * @param listener the listener
    * @return the subscription, which the caller must close
    * @throws IllegalArgumentException if the revision is negative
-   * @throws IllegalStateException if this map is part of a transaction
+   * @throws IllegalStateException if called in the body of a transaction
    */
   Subscription listen(long afterRevision, Consumer<MapChange<K, V>> listener);
 }

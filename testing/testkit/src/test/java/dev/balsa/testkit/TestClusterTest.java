@@ -110,12 +110,15 @@ class TestClusterTest {
     DistributedValue<Integer> value = cluster.member(1).value("x", Integer.class);
     value.set(1);
     Thread.currentThread().interrupt();
-    assertThatExceptionOfType(UnknownOutcomeException.class)
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> value.set(2))
-        .withMessageContaining("interrupted");
+        .withMessageContaining("the write was not sent");
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(value::get)
+        .withMessage("interrupted while waiting for a read");
     assertThat(Thread.interrupted()).isTrue();
     cluster.advance(Duration.ofSeconds(10));
-    assertThat(value.get()).isEqualTo(2);
+    assertThat(value.get()).isEqualTo(1);
   }
 
   @Test

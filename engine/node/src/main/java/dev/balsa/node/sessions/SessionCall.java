@@ -129,8 +129,8 @@ final class SessionCall extends CompletableFuture<Bytes> {
         ambiguous
             ? new Unknown(
                 "the command was sent "
-                    + attempts
-                    + " times without a conclusive response; it was applied at most "
+                    + (attempts == 1 ? "once" : attempts + " times")
+                    + " without a conclusive response; it was applied at most "
                     + "once, so read the state to check")
             : rejected);
   }

@@ -52,7 +52,7 @@ final class Attempt extends ClientStreamTracer {
       status = Status.UNAVAILABLE.withDescription(abortReason);
     } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !responded) {
       // gRPC's own description is a dump of its internal state.
-      status = status.withDescription(sent ? "no response in time" : "no connection in time");
+      status = status.withDescription(sent ? "no response in time" : "timed out while connecting");
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED
         && rpc.toString().startsWith("balsa.")) {
       status = status.withDescription("not a Balsa member, or an older version without " + rpc);

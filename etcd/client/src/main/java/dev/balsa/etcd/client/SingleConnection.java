@@ -68,7 +68,7 @@ final class SingleConnection implements Endpoints {
     afterConnectTimeout.execute(() -> {
       if (!created.hasConnected()) {
         replace(created);
-        created.abort("no connection in time");
+        created.abort("timed out while connecting");
       }
     });
     return List.of(created);

@@ -135,7 +135,7 @@ class SingleConnectionTest {
       timers.getFirst().run();
       assertThat(Await.failure(put))
           .isInstanceOf(NotDone.class)
-          .hasMessageEndingWith("no connection in time");
+          .hasMessageEndingWith("timed out while connecting");
       client.call(Rpc.PUT, PUT);
     }
   }

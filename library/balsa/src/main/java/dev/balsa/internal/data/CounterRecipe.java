@@ -63,4 +63,9 @@ public final class CounterRecipe implements DistributedCounter {
   public DistributedCounter within(Transaction transaction) {
     return new CounterRecipe(TransactionAttempt.requests(transaction, requests), handle.key());
   }
+
+  @Override
+  public String toString() {
+    return "counter " + handle.key().utf8();
+  }
 }

@@ -200,4 +200,9 @@ public final class DequeRecipe<T> implements DistributedDeque<T> {
   private List<T> elements(RangeResponse found) {
     return found.kvs().stream().map(pair -> KeyHandle.decode(codec, pair)).toList();
   }
+
+  @Override
+  public String toString() {
+    return "deque " + prefix.utf8();
+  }
 }

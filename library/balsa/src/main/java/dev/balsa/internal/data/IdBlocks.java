@@ -60,4 +60,9 @@ public final class IdBlocks implements IdGenerator {
       block.accumulateAndGet(fetched, (now, next) -> next.end() > now.end() ? next : now);
     }
   }
+
+  @Override
+  public String toString() {
+    return "ID generator " + key.utf8();
+  }
 }

@@ -322,6 +322,9 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
     if (afterRevision < 0) {
       throw new IllegalArgumentException("revision must not be negative: " + afterRevision);
     }
+    if (requests.cluster().isInTransaction()) {
+      throw new IllegalStateException("cannot listen within a transaction, which may be retried");
+    }
     // Fails on a witness or without permission, where a watch would never report a change.
     revision(new ReadMode.AtLeast(0));
     KeyRange range = all.keys();
@@ -368,5 +371,14 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
 
   K key(KeyValue pair) {
     return KeyHandle.decodeKey(keys, pair, prefix);
+  }
+
+  @Override
+  public String toString() {
+    return "map " + prefix.utf8();
+  }
+
+  Bytes prefix() {
+    return prefix;
   }
 }

@@ -16,6 +16,7 @@ import dev.balsa.recipes.MapChange;
 import dev.balsa.recipes.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,6 +29,8 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
   /** The size of undelivered changes at which the watch pauses. */
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
+  private final ApplicationThreads threads;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
   private final Function<Change, MapChange<K, V>> decoder;
   private final Consumer<MapChange<K, V>> listener;
   private final Signal arrived = new Signal();
@@ -40,7 +43,10 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
   private long bufferBytes;
 
   private MapSubscription(
-      Function<Change, MapChange<K, V>> decoder, Consumer<MapChange<K, V>> listener) {
+      ApplicationThreads threads,
+      Function<Change, MapChange<K, V>> decoder,
+      Consumer<MapChange<K, V>> listener) {
+    this.threads = threads;
     this.decoder = decoder;
     this.listener = listener;
   }
@@ -51,10 +57,10 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
       long afterRevision,
       Function<Change, MapChange<K, V>> decoder,
       Consumer<MapChange<K, V>> listener) {
-    var subscription = new MapSubscription<>(decoder, listener);
+    var subscription = new MapSubscription<>(backend.threads(), decoder, listener);
     Watch watch = backend.watch(keys, afterRevision, subscription);
     subscription.watch = watch;
-    backend.threads().callbacks().execute(() -> subscription.run(backend.threads(), watch));
+    backend.threads().callbacks().execute(() -> subscription.run(watch));
     return subscription;
   }
 
@@ -86,15 +92,18 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
 
   @Override
   public void onFailure(RuntimeException failure) {
-    if (!(Failures.convert(failure) instanceof RejectedException rejected
+    isClosed = true;
+    RuntimeException cause = Failures.convert(failure);
+    if (!(cause instanceof RejectedException rejected
         && rejected.reason() == RejectedException.Reason.CLOSED)) {
       LOGGER.log(System.Logger.Level.ERROR, "a listener has stopped: " + failure.getMessage());
+      terminated.completeExceptionally(cause);
     }
-    isClosed = true;
+    terminated.complete(null);
     arrived.raise();
   }
 
-  private void run(ApplicationThreads threads, Watch source) {
+  private void run(Watch source) {
     try (source) {
       while (!isClosed) {
         List<Supplier<MapChange<K, V>>> batch;
@@ -145,8 +154,14 @@ final class MapSubscription<K, V> implements Subscription, WatchListener {
   }
 
   @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return threads.<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
+  }
+
+  @Override
   public void close() {
     isClosed = true;
+    terminated.complete(null);
     Watch source = watch;
     if (source != null) {
       source.close();

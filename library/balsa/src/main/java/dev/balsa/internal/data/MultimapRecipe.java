@@ -96,4 +96,9 @@ public final class MultimapRecipe<K, V> implements DistributedMultimap<K, V> {
     name.write('/');
     return name;
   }
+
+  @Override
+  public String toString() {
+    return "multimap " + prefix.utf8();
+  }
 }

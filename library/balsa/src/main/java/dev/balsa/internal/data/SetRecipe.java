@@ -53,4 +53,9 @@ public final class SetRecipe<T> implements DistributedSet<T> {
   public DistributedSet<T> within(Transaction transaction) {
     return new SetRecipe<>(elements.within(transaction));
   }
+
+  @Override
+  public String toString() {
+    return "set " + elements.prefix().utf8();
+  }
 }

@@ -75,4 +75,9 @@ public final class ValueRecipe<T> implements DistributedValue<T> {
             handle.key(),
             handle.codec()));
   }
+
+  @Override
+  public String toString() {
+    return "value " + handle.key().utf8();
+  }
 }

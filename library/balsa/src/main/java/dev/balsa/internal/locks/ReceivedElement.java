@@ -128,7 +128,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
         List.of(DeleteRangeRequest.of(element.key()), DeleteRangeRequest.of(key()));
     return target
         .write(new TxnRequest(isOwn, deletions, List.of()), TxnResponse.class)
-        .await()
+        .awaitUninterruptibly()
         .succeeded();
   }
 }

@@ -80,4 +80,9 @@ public class MachineRecipe<C, R extends @Nullable Object> implements Distributed
         .command(name, encoded, Codec.bytes())
         .as(result -> results.decode(Bytes.wrap(result), causes));
   }
+
+  @Override
+  public String toString() {
+    return "state machine " + name;
+  }
 }

@@ -336,6 +336,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     return MemberHealth.status(member, cluster.memberSettings());
   }
 
+  /** Returns why the last snapshot failed, or null if it succeeded. */
+  public @Nullable String snapshotProblem() {
+    return member.machines().snapshotProblem();
+  }
+
   public Identity identity() {
     return member.identity();
   }
@@ -368,6 +373,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   public void close() {
     leadership.close(CALLBACKS_CLOSE_MILLIS);
     recipes.close();
+    requests.awaitAsyncWrites();
     backend.close();
     member.close();
   }

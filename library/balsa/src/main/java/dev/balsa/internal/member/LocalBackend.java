@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -100,13 +101,26 @@ public final class LocalBackend implements Backend {
   @Override
   public CompletableFuture<Bytes> apply(String machine, Bytes command) {
     NonBlocking.check();
-    return commands.submit(
-        new MachineCommand(machine, command),
-        proposal ->
-            observers.command(session, proposal).exceptionallyCompose(LocalBackend::unsupported));
+    AtomicBoolean isSent = new AtomicBoolean();
+    CompletableFuture<Bytes> result =
+        commands.submit(
+            new MachineCommand(machine, command),
+            proposal -> {
+              isSent.set(true);
+              return observers
+                  .command(session, proposal)
+                  .exceptionallyCompose(LocalBackend::unsupported);
+            });
+    var unused =
+        result.whenComplete((response, failure) -> {
+          if (failure != null && !isSent.get()) {
+            observers.rejected("Command", failure);
+          }
+        });
+    return result;
   }
 
-  /** The node refuses a command only if it cannot decode it, which a client sees as unsupported. */
+  /** The node rejects a command only if it cannot decode it, which a client sees as unsupported. */
   private static CompletableFuture<Bytes> unsupported(Throwable thrown) {
     Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     return CompletableFuture.failedFuture(

@@ -2,7 +2,6 @@ package dev.balsa.internal.member;
 
 import dev.balsa.Machine;
 import dev.balsa.Member;
-import dev.balsa.codec.Codec;
 import dev.balsa.core.Configuration;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.machine.MachineType;
@@ -201,28 +200,11 @@ public record MemberConfig(
     return part(new Part(part.joins(), part.rejoins(), true, part.machines()));
   }
 
-  /**
-   * With a state machine of the program, such as {@code Bank::new}. It shares the log, the
-   * snapshots and the directory with the values, maps and lists. Name it on every member. Its
-   * commands, answers and state are written as {@linkplain Codec#json JSON}, and {@code Bytes} as
-   * they are.
-   *
-   * @param maker makes one without a state, each time another one
-   * @throws IllegalArgumentException if there is one of this name already, its class does not say
-   *     of which types it is a {@link Machine}, or there is no JSON for one of them
-   */
+  /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
-      Supplier<? extends Machine<C, R, S>> maker) {
-    return machine(MachineTypes.of(maker));
-  }
-
-  private MemberConfig machine(MachineType<?, ?, ?> type) {
-    return part(
-        new Part(
-            part.joins(),
-            part.rejoins(),
-            part.witness(),
-            MachineTypes.with(part.machines(), type)));
+      Supplier<? extends Machine<C, R, S>> factory) {
+    var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
+    return part(new Part(part.joins(), part.rejoins(), part.witness(), machines));
   }
 
   private MemberConfig part(Part newPart) {

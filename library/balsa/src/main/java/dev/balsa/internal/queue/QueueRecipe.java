@@ -100,4 +100,9 @@ public final class QueueRecipe<T> implements DistributedQueue<T> {
     }
     return consumer;
   }
+
+  @Override
+  public String toString() {
+    return "queue backed by " + elements;
+  }
 }

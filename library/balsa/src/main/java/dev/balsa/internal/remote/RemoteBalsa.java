@@ -75,6 +75,7 @@ public final class RemoteBalsa extends BalsaInstance {
   public void close() {
     try {
       recipes.close();
+      requests.awaitAsyncWrites();
     } finally {
       backend.close();
       terminated.complete(null);

@@ -1,5 +1,6 @@
 package dev.balsa.internal.requests;
 
+import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Withdrawable;
@@ -14,7 +15,26 @@ import java.util.concurrent.TimeUnit;
  *
  * @param timeoutMillis the maximum time to wait for one response
  */
-public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
+public record BlockingCall(ApplicationThreads threads, long timeoutMillis, Kind kind) {
+  /** Determines what an interrupt or a timeout means for a request. */
+  enum Kind {
+    /** Has no effect, so its outcome is never unknown. */
+    READ,
+    /** Is not sent by a thread that is already interrupted. */
+    WRITE,
+    /** Is always sent, because it may release something or be under way already. */
+    PROTOCOL
+  }
+
+  /** Rejects a write on an interrupted thread, which could not wait for the outcome. */
+  void checkInterrupt() {
+    if (kind == Kind.WRITE && Thread.currentThread().isInterrupted()) {
+      throw new RejectedException(
+          RejectedException.Reason.INTERRUPTED,
+          "the thread is interrupted, so the write was not sent");
+    }
+  }
+
   /** Returns the response, or throws the exception with which the request failed. */
   public <A> A join(CompletableFuture<A> response) {
     return result(response, () -> hasEnded(response));
@@ -33,6 +53,10 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
     try {
       if (!wait.run()) {
         withdraw(response);
+        if (kind == Kind.READ) {
+          throw new RejectedException(
+              RejectedException.Reason.UNAVAILABLE, "no response within " + timeoutMillis + " ms");
+        }
         throw new UnknownOutcomeException(
             "no response within "
                 + timeoutMillis
@@ -44,6 +68,10 @@ public record BlockingCall(ApplicationThreads threads, long timeoutMillis) {
     } catch (InterruptedException e) {
       withdraw(response);
       Thread.currentThread().interrupt();
+      if (kind == Kind.READ) {
+        throw new RejectedException(
+            RejectedException.Reason.INTERRUPTED, "interrupted while waiting for a read");
+      }
       throw new UnknownOutcomeException(
           "interrupted while waiting for the response; read the state to find out "
               + "whether the request was applied");

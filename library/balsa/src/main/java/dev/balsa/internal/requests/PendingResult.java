@@ -4,6 +4,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.NonBlocking;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,21 +21,26 @@ public final class PendingResult<A, T extends @Nullable Object> {
   private final Function<A, T> mapper;
   private final BlockingCall blockingCall;
   private final Runnable precondition;
+  private final Consumer<CompletableFuture<?>> onAsync;
 
   public PendingResult(
       Supplier<CompletableFuture<A>> request, Function<A, T> meaning, BlockingCall blockingCall) {
-    this(request, meaning, blockingCall, () -> {});
+    this(request, meaning, blockingCall, () -> {}, response -> {});
   }
 
   /**
    * Creates a request with a precondition, which throws to reject a call of the application. {@link
    * #send} skips it.
+   *
+   * @param onAsync receives the response future of each {@link #async} call
    */
   PendingResult(
       Supplier<CompletableFuture<A>> request,
       Function<A, T> meaning,
       BlockingCall blockingCall,
-      Runnable precondition) {
+      Runnable precondition,
+      Consumer<CompletableFuture<?>> onAsync) {
+    this.onAsync = onAsync;
     this.precondition = precondition;
     this.request = request;
     this.mapper = meaning;
@@ -44,13 +50,18 @@ public final class PendingResult<A, T extends @Nullable Object> {
   /** Returns the same request with an additional mapping of its result. */
   public <U extends @Nullable Object> PendingResult<A, U> as(Function<T, U> next) {
     return new PendingResult<>(
-        request, response -> next.apply(mapper.apply(response)), blockingCall, precondition);
+        request,
+        response -> next.apply(mapper.apply(response)),
+        blockingCall,
+        precondition,
+        onAsync);
   }
 
   /** Sends the request and waits. The mapping runs on the calling thread. */
   public T await() {
     NonBlocking.check();
     precondition.run();
+    blockingCall.checkInterrupt();
     return mapper.apply(blockingCall.join(request.get()));
   }
 
@@ -76,7 +87,9 @@ public final class PendingResult<A, T extends @Nullable Object> {
   public CompletableFuture<T> async() {
     precondition.run();
     try {
-      return blockingCall.threads().after(converted(request.get()), mapper);
+      CompletableFuture<A> response = converted(request.get());
+      onAsync.accept(response);
+      return blockingCall.threads().after(response, mapper);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(Failures.convert(e));
     }

@@ -77,6 +77,11 @@ public final class RequestObservers implements NodeObserver {
     return request.get().whenComplete((response, failure) -> ended(observations, failure));
   }
 
+  /** Reports a request that failed before it was sent. */
+  public void rejected(String operation, Throwable failure) {
+    ended(begin(operation), failure);
+  }
+
   /** Returns the name under which a write is reported. */
   public static String operation(Request request) {
     return request.getClass().getSimpleName().replace("Request", "");

@@ -28,7 +28,6 @@ public final class Requests implements StoreRequests {
   private final Backend backend;
   private final ApplicationThreads threads;
   private final long timeoutNanos;
-  private final BlockingCall blockingCall;
   private final ContentionBackoff turns;
   private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
   private final RangeCopies copies = new RangeCopies(this);
@@ -36,11 +35,12 @@ public final class Requests implements StoreRequests {
   /** The threads that are running the body of a transaction. */
   private final Set<Thread> inTransaction = ConcurrentHashMap.newKeySet();
 
+  private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
+
   public Requests(Backend backend) {
     this.backend = backend;
     this.threads = backend.threads();
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
-    this.blockingCall = new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000);
     this.turns = new ContentionBackoff(threads);
   }
 
@@ -62,7 +62,33 @@ public final class Requests implements StoreRequests {
 
   private <A, R> PendingResult<A, R> writing(
       Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
-    return new PendingResult<>(request, mapper, blockingCall, this::rejectWriteInTransaction);
+    return new PendingResult<>(
+        request,
+        mapper,
+        call(BlockingCall.Kind.WRITE),
+        this::rejectWriteInTransaction,
+        this::track);
+  }
+
+  private BlockingCall call(BlockingCall.Kind kind) {
+    return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind);
+  }
+
+  private void track(CompletableFuture<?> write) {
+    asyncWrites.add(write);
+    var unused = write.whenComplete((response, failure) -> asyncWrites.remove(write));
+  }
+
+  /** Waits for the pending asynchronous writes, until the request timeout or an interrupt. */
+  public void awaitAsyncWrites() {
+    CompletableFuture<?>[] pending = asyncWrites.toArray(CompletableFuture<?>[]::new);
+    try {
+      if (pending.length > 0) {
+        threads.await(CompletableFuture.allOf(pending), timeoutNanos);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Runs the body of a transaction, during which the current thread cannot write directly. */
@@ -99,7 +125,7 @@ public final class Requests implements StoreRequests {
 
   /** Creates a read of several ranges from one state. The response has one element per range. */
   public PendingResult<TxnResponse, TxnResponse> read(ReadMode mode, RangeRequest... ranges) {
-    return result(() -> backend.read(new TxnRequest(List.of(), List.of(ranges), List.of()), mode));
+    return reading(() -> backend.read(new TxnRequest(List.of(), List.of(ranges), List.of()), mode));
   }
 
   /** Creates a command for an application state machine. */
@@ -124,7 +150,7 @@ public final class Requests implements StoreRequests {
   public PendingResult<?, RangeResponse> cached(
       RangeRequest structure, RangeRequest range, long staleMillisMax) {
     Replica own = backend.replica();
-    return result(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax));
+    return reading(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax));
   }
 
   /** Releases a client's copy of a structure. The next cached read loads it again. */
@@ -135,7 +161,13 @@ public final class Requests implements StoreRequests {
   /** Wraps work that is started on the calling thread. */
   public <T extends @Nullable Object> PendingResult<T, T> result(
       Supplier<CompletableFuture<T>> work) {
-    return new PendingResult<>(work, value -> value, blockingCall);
+    return new PendingResult<>(work, value -> value, call(BlockingCall.Kind.PROTOCOL));
+  }
+
+  /** Like {@link #result}, for work that has no effect. */
+  public <T extends @Nullable Object> PendingResult<T, T> reading(
+      Supplier<CompletableFuture<T>> read) {
+    return new PendingResult<>(read, value -> value, call(BlockingCall.Kind.READ));
   }
 
   /** Returns the ID of a lease that lasts at least the given time and is not renewed. */

@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     which requires dev.balsa:balsa-client.
  * @param username User name of the client.
  * @param password Password of the client.
- * @param requireExactlyOnce Whether the client refuses to start if the server is etcd, which cannot
+ * @param requireExactlyOnce Whether the client fails to start if the server is etcd, which cannot
  *     apply a resent write exactly once.
  * @param discoverEndpoints Whether the client also uses the URLs that the members advertise.
  * @param members Addresses (host:port) of all members, in the order of their IDs. Selects an

@@ -11,7 +11,6 @@ import dev.balsa.codec.Codec;
 import dev.balsa.core.Bytes;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
-import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
@@ -21,6 +20,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -210,10 +210,10 @@ class MachineUpgradeTest {
   @BalsaTest
   void interruptWithdrawsCommandThatWaitsForSchemas(TestCluster cluster) {
     upgrade(cluster, 2, 3);
-    Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> tally(cluster.member(3)).apply(PLAIN))
-        .isInstanceOf(UnknownOutcomeException.class);
-    assertThat(Thread.interrupted()).isTrue();
+    var call = cluster.member(3).async(() -> tally(cluster.member(3)).apply(PLAIN));
+    cluster.advance(Duration.ofMillis(1));
+    assertThat(call.cancel(true)).isTrue();
+    cluster.advance(Duration.ofMillis(1));
     upgrade(cluster, 1);
     assertThat(tally(cluster.member(3)).apply(PLAIN)).isEqualTo(1);
   }
@@ -223,10 +223,13 @@ class MachineUpgradeTest {
   void commandsThatWaitForSchemasAreLimited(TestCluster cluster) {
     upgrade(cluster, 3);
     var raw = cluster.member(3).machine("Tally", byte[].class, Long.class);
+    List<String> failures = new ArrayList<>();
+    cluster.member(3).observe(operation -> failure -> failures.add(operation + " " + failure));
     byte[] mebibyte = new byte[1 << 20];
     List<CompletableFuture<Long>> results =
         IntStream.range(0, 64).mapToObj(i -> raw.applyAsync(mebibyte)).toList();
     assertThatThrownBy(results.get(63)::join).hasMessageContaining("too many commands are waiting");
+    assertThat(failures).anyMatch(each -> each.matches("Command .*Rejected.*too many commands.*"));
     assertThatThrownBy(results.get(62)::join).hasMessageContaining("has not announced");
     assertUnsupported(() -> raw.apply(mebibyte), "has not announced");
   }

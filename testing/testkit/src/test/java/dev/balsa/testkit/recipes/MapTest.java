@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.Balsa;
 import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.member.EmbeddedMember;
@@ -192,5 +193,30 @@ class MapTest {
     assertThat(cluster.elapsed()).isEqualTo(before);
     near.put("a", "two");
     assertThat(near.get("a")).isEqualTo("two");
+  }
+
+  @Test
+  void closeWaitsForAsynchronousWrites(TestCluster cluster) {
+    Balsa client = cluster.client();
+    var write = client.map("m", Integer.class).putAsync("a", 1);
+    client.close();
+    assertThat(map(cluster, 1).get("a")).isEqualTo(1);
+    assertThat(write).isCompleted();
+  }
+
+  @Test
+  void listenIsRejectedInTransactionBody(TestCluster cluster) {
+    assertThatThrownBy(
+            () -> cluster.member(1).transaction(tx -> map(cluster, 1).listen(heard::add)))
+        .hasMessageContaining("cannot listen within a transaction");
+  }
+
+  @Test
+  void structuresNameTheirKeysAndAcceptPrimitiveTypes(TestCluster cluster) {
+    var set = cluster.member(1).set("s", long.class);
+    set.add(7L);
+    assertThat(cluster.member(1).set("s", Long.class).contains(7L)).isTrue();
+    assertThat(set.toString()).isEqualTo("set /set/s/");
+    assertThat(map(cluster, 1).toString()).isEqualTo("map m/");
   }
 }

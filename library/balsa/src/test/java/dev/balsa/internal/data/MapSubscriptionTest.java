@@ -1,0 +1,53 @@
+package dev.balsa.internal.data;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class MapSubscriptionTest {
+  @Test
+  void permanentFailureReachesTheApplication() {
+    var denied = new RejectedException(RejectedException.Reason.PERMISSION_DENIED, "denied");
+    try (Subscription subscription = subscribe()) {
+      ((WatchListener) subscription).onFailure(denied);
+
+      assertThatThrownBy(() -> subscription.terminated().get(30, TimeUnit.SECONDS))
+          .hasCause(denied);
+    }
+  }
+
+  private static Subscription subscribe() {
+    Watch idle =
+        new Watch() {
+          @Override
+          public void resume() {}
+
+          @Override
+          public void close() {}
+        };
+    Backend backend =
+        (Backend)
+            Proxy.newProxyInstance(
+                Backend.class.getClassLoader(),
+                new Class<?>[] {Backend.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals("watch") ? idle : RealThreads.INSTANCE);
+    return MapSubscription.<String, String>start(
+        backend,
+        DeleteRangeRequest.prefix(Bytes.utf8("/map/m/")).keys(),
+        0,
+        change -> new MapChange.Gap<>(change.revision()),
+        change -> {});
+  }
+}
