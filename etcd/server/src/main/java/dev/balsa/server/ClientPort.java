@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import dev.balsa.BalsaMember;
+import dev.balsa.MemberStatus;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.Security;
@@ -31,6 +32,9 @@ public final class ClientPort implements AutoCloseable {
     if (!(member instanceof EmbeddedMember embedded)) {
       throw new IllegalArgumentException("the member must come from Balsa.builder().start()");
     }
+    if (embedded.status().role() == MemberStatus.Role.STOPPED) {
+      throw new IllegalStateException("cannot open a client port on a member that has stopped");
+    }
     MemberSettings limits = embedded.memberSettings();
     AuthSettings auth = AuthSettings.DEFAULT;
     ServerSettings settings =
@@ -56,6 +60,7 @@ public final class ClientPort implements AutoCloseable {
    * @param address the address to listen on; port 0 selects a free port
    * @return the open port
    * @throws IllegalArgumentException if other machines could reach the address
+   * @throws IllegalStateException if the member has stopped
    * @throws UncheckedIOException if the port cannot be opened
    */
   public static ClientPort open(BalsaMember member, InetSocketAddress address) {
@@ -72,6 +77,7 @@ public final class ClientPort implements AutoCloseable {
    * @param key the private key of the certificate
    * @param trustedCa the CA that must have issued each client's certificate
    * @return the open port
+   * @throws IllegalStateException if the member has stopped
    * @throws UncheckedIOException if the port cannot be opened or a file cannot be used
    */
   public static ClientPort openTls(
@@ -87,6 +93,7 @@ public final class ClientPort implements AutoCloseable {
    * @param member a running member
    * @param address the address to listen on; port 0 selects a free port
    * @return the open port
+   * @throws IllegalStateException if the member has stopped
    * @throws UncheckedIOException if the port cannot be opened
    */
   public static ClientPort openInsecurePlaintext(BalsaMember member, InetSocketAddress address) {

@@ -344,6 +344,20 @@ class HttpTest {
   }
 
   @Test
+  void healthReportsFailingSnapshot() {
+    try (TestServer served = new TestServer();
+        RawHttp http = served.connect()) {
+      served.snapshotProblem = Optional.of("save failed");
+      http.send("GET /health HTTP/1.1\r\nHost: h:1\r\n\r\n");
+      RawHttp.Reply reply = http.receive();
+      assertThat(reply.status()).isEqualTo(503);
+      assertThat(reply.json().get("reason").toString()).contains("SNAPSHOT ERROR:save failed");
+      http.send("GET /health?exclude=SNAPSHOT&serializable=true HTTP/1.1\r\nHost: h:1\r\n\r\n");
+      assertThat(http.receive().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void reportsAddressInUse() {
     try (TestServer served = new TestServer()) {
       ServedMember member =
@@ -357,6 +371,7 @@ class HttpTest {
               List::of,
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+              Optional::empty,
               Optional::empty);
       assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)

@@ -92,6 +92,7 @@ final class StaleMember implements AutoCloseable {
             List::of,
             new EventHub(1, Bytes::utf8),
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+            Optional::empty,
             Optional::empty);
     services = new EtcdServices(served, SETTINGS, workers, limits, List.of());
   }

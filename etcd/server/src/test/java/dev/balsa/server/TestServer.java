@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * leader.
  */
 public final class TestServer implements AutoCloseable {
+  volatile Optional<String> snapshotProblem = Optional.empty();
 
   private static final int SEGMENT_BYTES = 2 << 20;
   private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
@@ -133,7 +134,8 @@ public final class TestServer implements AutoCloseable {
             () -> List.of(link),
             events,
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
-            Optional::empty);
+            Optional::empty,
+            () -> snapshotProblem);
     this.server =
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

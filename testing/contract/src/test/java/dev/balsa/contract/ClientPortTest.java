@@ -4,6 +4,7 @@ import static dev.balsa.contract.Deployment.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
@@ -163,5 +164,12 @@ class ClientPortTest extends ContractSuite {
   void plaintextPortMustBeOnLoopback() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ClientPort.open(members.getFirst(), new InetSocketAddress(0)));
+  }
+
+  @Test
+  void closedMemberIsRejected(@TempDir Path directory) {
+    BalsaMember member = startMembers(1, directory).getFirst();
+    member.close();
+    assertThatIllegalStateException().isThrownBy(() -> openPort(member));
   }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -84,6 +85,10 @@ public final class HealthService {
       if (!isExcluded(exchange, alarm.type().name())) {
         return CompletableFuture.completedFuture("ALARM " + alarm.type());
       }
+    }
+    Optional<String> snapshotProblem = member.snapshotProblem().get();
+    if (snapshotProblem.isPresent() && !isExcluded(exchange, "SNAPSHOT")) {
+      return CompletableFuture.completedFuture("SNAPSHOT ERROR:" + snapshotProblem.get());
     }
     if ("true".equals(exchange.request().query().get("serializable"))) {
       return failure(Probe.SERIALIZABLE_READ)

@@ -32,6 +32,7 @@ import java.util.function.Supplier;
  * @param events its events; must be registered as an observer of the node
  * @param calls see {@link dev.balsa.net.tcp.TcpTransport#calls}
  * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
+ * @param snapshotProblem supplies the reason that it cannot take snapshots, if any
  */
 public record ServedMember(
     Supplier<Identity> identitySupplier,
@@ -43,7 +44,8 @@ public record ServedMember(
     Supplier<? extends Collection<PeerConnectionStatus>> links,
     EventHub events,
     Function<PeerCalls.Handler, PeerCalls> calls,
-    Supplier<Optional<CurrentCertificates>> peerCertificates) {
+    Supplier<Optional<CurrentCertificates>> peerCertificates,
+    Supplier<Optional<String>> snapshotProblem) {
   public Identity identity() {
     return identitySupplier.get();
   }
@@ -64,6 +66,7 @@ public record ServedMember(
         () -> member.transport().status().values(),
         events,
         member.transport()::calls,
-        member.transport()::pollCertificates);
+        member.transport()::pollCertificates,
+        () -> Optional.ofNullable(member.snapshotProblem()));
   }
 }
