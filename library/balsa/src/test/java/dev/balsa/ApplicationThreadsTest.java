@@ -9,6 +9,7 @@ import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Hold;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -46,6 +47,7 @@ class ApplicationThreadsTest {
           DistributedMap.class,
           DistributedDeque.class,
           DistributedCounter.class,
+          Subscription.class,
           DistributedMachine.class);
 
   @TempDir Path root;
@@ -75,9 +77,12 @@ class ApplicationThreadsTest {
 
   /** Calls every method that returns a future, and returns the futures by method name. */
   private Map<String, CompletableFuture<?>> callEverything(Balsa balsa) throws Exception {
+    // Listening from a revision needs no quorum, and closing completes the future.
+    Subscription subscription = balsa.map("map", Integer.class).listen(0, change -> {});
     List<Object> targets =
         List.of(
             balsa,
+            subscription,
             balsa.value("value", Integer.class),
             balsa.map("map", Codec.text(Integer.class), Codec.json(Integer.class)),
             balsa.deque("deque", Integer.class),
@@ -91,6 +96,7 @@ class ApplicationThreadsTest {
         responses.put(name, call(name, target, method));
       }
     }
+    subscription.close();
     return responses;
   }
 
