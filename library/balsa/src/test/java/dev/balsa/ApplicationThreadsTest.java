@@ -9,8 +9,8 @@ import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.recipes.DistributedDeque;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedValue;
-import dev.balsa.recipes.Subscription;
 import dev.balsa.recipes.Hold;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.lang.reflect.Method;
@@ -220,7 +220,7 @@ class ApplicationThreadsTest {
 
   /**
    * Before Java 24, a virtual thread that waits in a synchronized block pins its carrier. A virtual
-   * thread that never yields does the same in every version.
+   * thread that waits below a native frame does the same in every version.
    */
   @Test
   @SystemTest

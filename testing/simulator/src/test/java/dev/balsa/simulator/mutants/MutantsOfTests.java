@@ -135,7 +135,8 @@ final class MutantsOfTests {
                   "U10",
                   "compareAndSet fails after a conflict that preserved the expected value",
                   STRUCTURES + "requests/KeyHandle.java",
-                  "        pair = pair(response);\n        requests", "        if (pair != null) {\nreturn false;\n}\n        requests"),
+                  "        pair = pair(response);\n        requests",
+                  "        if (pair != null) {\nreturn false;\n}\n        requests"),
               "library/balsa/src/test/java/dev/balsa/ConflictsTest.java",
               "compareAndSetRetriesWhileValueMatches"),
           new Tested(
