@@ -49,7 +49,7 @@ public final class LabNode implements Server.Lifecycle {
   private static final int ONE_STEP_SECONDS_MAX = 60;
 
   /** A strong reference, because a garbage-collected logger loses its level. */
-  private static final Logger MEMBER_LOGGER = Logger.getLogger("dev.balsa.member");
+  private static final Logger MEMBER_LOGGER = Logger.getLogger(MemberConfig.class.getPackageName());
 
   private final LabNodeArguments arguments;
   private final Layout layout;

@@ -9,9 +9,9 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Refuses traffic while the cluster does not respond, and reports a broken application once Balsa
- * has stopped. Other health problems do not count: a member can serve requests despite them, and
- * they may affect all members at once.
+ * Reports the application as not ready while the cluster does not respond, and reports a broken
+ * application once Balsa has stopped. Other health problems do not count: a member can serve
+ * requests despite them, and they may affect all members at once.
  */
 final class BalsaAvailability extends ApplicationAvailabilityBean {
   private final Balsa balsa;
