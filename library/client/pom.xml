@@ -51,6 +51,20 @@
 
   <profiles>
     <profile>
+      <id>libraries</id>
+      <build>
+        <plugins>
+          <!-- Maven Central requires a Javadoc jar, and the service provider is the only public class. -->
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourceFileExcludes combine.self="override" />
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>system</id>
       <build>
         <plugins>
