@@ -182,6 +182,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               0.9,
               client -> {
                 var set = client.balsa.set(client.name, Integer.class);
+                set.clear();
                 return i -> expect(set.add(i));
               }),
           parallel(
@@ -189,6 +190,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               0.9,
               client -> {
                 var multimap = client.balsa.multimap(client.name, Integer.class);
+                multimap.clear();
                 return i -> expect(multimap.put("key", i));
               }),
           parallel(
@@ -224,7 +226,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
           parallel(
               "state machine: JSON", 0.8, client -> adding(client.balsa.machine(JsonSum.class))),
           parallel(
-              "state machine: own codec",
+              "state machine: raw bytes",
               0.95,
               client -> {
                 var sum = client.balsa.machine(TextSum.class);

@@ -19,7 +19,10 @@ class RecipeRunnerTest {
     try (var cluster = RecipeRunner.startCluster(directory, settings)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());
       for (Workload workload : Workload.ALL) {
-        assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
+        // The second round fails if a workload does not reset its data.
+        for (int round = 0; round < 2; round++) {
+          assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
+        }
       }
       WaitersRunner waiters = new WaitersRunner(cluster.members());
       for (BlockingRecipe recipe : BlockingRecipe.values()) {
