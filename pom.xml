@@ -27,7 +27,7 @@
     <url>https://balsa.dev</url>
   </scm>
 
-  <!-- The main code of a directory depends only on the directories above it. -->
+  <!-- The main code of a module depends only on modules above it. -->
   <modules>
     <module>engine/core</module>
     <module>engine/log</module>
@@ -35,19 +35,22 @@
     <module>engine/net</module>
     <module>engine/kv</module>
     <module>engine/groups</module>
+    <module>etcd/api</module>
+    <module>etcd/client</module>
     <module>library/bom</module>
     <module>library/balsa</module>
+    <module>library/client</module>
     <module>library/micrometer</module>
     <module>library/opentelemetry</module>
     <module>library/shedlock</module>
     <module>library/spring-integration</module>
-    <module>etcd/api</module>
-    <module>etcd/client</module>
+    <module>library/spring-boot-starter</module>
     <module>etcd/server</module>
     <module>testing/support</module>
     <module>testing/simulator</module>
     <module>testing/testkit</module>
     <module>testing/faults</module>
+    <module>testing/contract</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>
@@ -85,6 +88,7 @@
     <version.errorprone>2.50.0</version.errorprone>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.83.1</version.grpc>
+    <version.grpc-spring-boot-4>1.84.1</version.grpc-spring-boot-4>
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <!-- Jackson 3.2 needs newer annotations than Spring Boot 3.5 manages; see decision 0057. -->
     <version.jackson>3.1.10</version.jackson>
@@ -101,9 +105,15 @@
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
     <version.protobuf>4.36.1</version.protobuf>
+    <!-- Generated classes load on their own protobuf version and on later ones; see decision 0066. -->
+    <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.shedlock>6.9.2</version.shedlock>
-    <version.spring-integration>7.2.0</version.spring-integration>
+    <!-- The Spring modules are compiled against the versions of Spring Boot 3.5, and also tested against those of 4. -->
+    <version.spring-boot-3>3.5.16</version.spring-boot-3>
+    <version.spring-boot-4>4.2.0</version.spring-boot-4>
+    <version.spring-integration-6>6.5.10</version.spring-integration-6>
+    <version.spring-integration-7>7.2.0</version.spring-integration-7>
     <version.teavm>0.15.0</version.teavm>
   </properties>
 
@@ -142,6 +152,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -271,7 +286,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs>
-                  <arg>-Xlint:all,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic,-exports,-serial</arg>
+                  <arg>-Xlint:all,-path,-processing,-classfile,-requires-automatic,-requires-transitive-automatic,-serial</arg>
                   <arg>-Werror</arg>
                 </compilerArgs>
               </configuration>
@@ -619,6 +634,10 @@
             <version>3.12.0</version>
             <configuration>
               <doclint>all,-missing</doclint>
+              <!-- The plugin would also document the packages with qualified exports. -->
+              <sourceFileExcludes>
+                <sourceFileExclude>dev/balsa/internal/**</sourceFileExclude>
+              </sourceFileExcludes>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
             </configuration>

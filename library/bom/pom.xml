@@ -69,6 +69,21 @@
       </dependency>
       <dependency>
         <groupId>dev.balsa</groupId>
+        <artifactId>balsa-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-etcd-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-etcd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -95,6 +110,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-spring-integration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

@@ -11,7 +11,7 @@
 
   <artifactId>balsa-shedlock</artifactId>
   <name>Balsa for ShedLock</name>
-  <description>A ShedLock LockProvider backed by an embedded member.</description>
+  <description>A ShedLock LockProvider backed by a Balsa member or client.</description>
 
   <dependencies>
     <dependency>
@@ -31,4 +31,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>dev.balsa.shedlock</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

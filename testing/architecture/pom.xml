@@ -25,6 +25,31 @@
       <version>${version.archunit}</version>
       <scope>test</scope>
     </dependency>
+    <!-- SnippetsTest compiles the Javadoc examples of the integrations. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${version.micrometer}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${version.opentelemetry}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${version.shedlock}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${version.spring-integration-6}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests read the output directories of all modules. These dependencies make Maven build them first. -->
     <dependency>
       <groupId>dev.balsa</groupId>
@@ -43,6 +68,13 @@
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-page</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -70,7 +102,7 @@
     </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-spring-integration</artifactId>
+      <artifactId>balsa-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -8,6 +8,7 @@ import dev.balsa.bench.library.PathBench;
 import dev.balsa.bench.library.PeersBench;
 import dev.balsa.bench.memory.MemoryBench;
 import dev.balsa.bench.recipes.RecipesBench;
+import dev.balsa.bench.recipes.WaitersBench;
 import dev.balsa.bench.snapshot.SnapshotBench;
 import dev.balsa.bench.store.StoreBench;
 import picocli.CommandLine.Command;
@@ -20,12 +21,18 @@ import picocli.CommandLine.Option;
         "Runs one of Balsa's benchmarks. docs/reference/performance.md explains the results.",
     synopsisSubcommandLabel = "NAME",
     commandListHeading = "Benchmarks:%n",
-    footer = {"", "Exit codes: 0 success, 1 the benchmark failed, 2 invalid arguments."},
+    footer = {
+      // It is in bench/peers, and bin/bench starts it directly.
+      "  curator   Compares Balsa's lock and counter with Curator on ZooKeeper.",
+      "",
+      "Exit codes: 0 success, 1 the benchmark failed, 2 invalid arguments."
+    },
     subcommands = {
       LibraryBench.class,
       PeersBench.class,
       PathBench.class,
       RecipesBench.class,
+      WaitersBench.class,
       SnapshotBench.class,
       StoreBench.class,
       GroupsBench.class,

@@ -1,5 +1,8 @@
 package dev.balsa;
 
+import dev.balsa.internal.member.EmbeddedMemberBuilder;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.testing.Ports;
@@ -41,12 +44,17 @@ public final class Clusters {
   }
 
   /** Returns a cluster on reserved ports. */
-  public static Cluster of(int members) {
+  public static MemberConfig of(int members) {
     return at(addresses(members));
   }
 
-  public static Cluster at(List<String> addresses) {
-    return Cluster.at(addresses).settings(SETTINGS);
+  public static MemberConfig at(List<String> addresses) {
+    return MemberConfig.at(addresses.toArray(String[]::new)).settings(SETTINGS);
+  }
+
+  /** Returns a builder that starts from {@link #SETTINGS}. */
+  public static MemberBuilder builder() {
+    return new EmbeddedMemberBuilder(at(List.of("localhost:1")));
   }
 
   /** Reserves loopback addresses. */

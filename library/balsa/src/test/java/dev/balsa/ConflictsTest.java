@@ -2,7 +2,10 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Bytes;
+import dev.balsa.codec.Codec;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedValue;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class ConflictsTest {
   @TempDir Path root;
-  private Balsa balsa;
+  private EmbeddedMember balsa;
 
   @BeforeEach
   void start() throws Exception {
@@ -38,7 +41,7 @@ class ConflictsTest {
     boolean[] done = {false};
     return Codec.of(
         Codec.utf8()::encode,
-        (Bytes bytes) -> {
+        (byte[] bytes) -> {
           String value = Codec.utf8().decode(bytes);
           if (value.equals(text) && !done[0]) {
             done[0] = true;
@@ -49,30 +52,31 @@ class ConflictsTest {
   }
 
   @Test
-  void removeLastTakesConcurrentlyAppendedElement() {
-    ReplicatedList<String> others = balsa.list("l", Codec.utf8());
+  void pollLastTakesConcurrentlyAppendedElement() {
+    DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
-    ReplicatedList<String> list = balsa.list("l", interrupted("second", () -> others.add("third")));
-    assertThat(list.removeLast()).isEqualTo("third");
+    DistributedDeque<String> list =
+        balsa.deque("l", interrupted("second", () -> others.add("third")));
+    assertThat(list.pollLast()).isEqualTo("third");
     assertThat(others.all()).containsExactly("first", "second");
   }
 
   @Test
-  void removeFirstTakesNextElementAfterConflict() {
-    ReplicatedList<String> others = balsa.list("l", Codec.utf8());
+  void pollFirstTakesNextElementAfterConflict() {
+    DistributedDeque<String> others = balsa.deque("l", Codec.utf8());
     others.add("first");
     others.add("second");
-    ReplicatedList<String> list = balsa.list("l", interrupted("first", others::removeFirst));
-    assertThat(list.removeFirst()).isEqualTo("second");
+    DistributedDeque<String> list = balsa.deque("l", interrupted("first", others::pollFirst));
+    assertThat(list.pollFirst()).isEqualTo("second");
     assertThat(others.all()).isEmpty();
   }
 
   @Test
   void compareAndSetRetriesWhileValueMatches() {
-    Replicated<String> others = balsa.value("v", Codec.utf8());
+    DistributedValue<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
-    Replicated<String> value =
+    DistributedValue<String> value =
         balsa.value("v", interrupted(" expected", () -> others.set("expected ")));
     assertThat(value.compareAndSet("expected", "new")).isTrue();
     assertThat(others.get()).isEqualTo("new");
@@ -80,9 +84,9 @@ class ConflictsTest {
 
   @Test
   void compareAndSetFailsWhenValueChanges() {
-    Replicated<String> others = balsa.value("v", Codec.utf8());
+    DistributedValue<String> others = balsa.value("v", Codec.utf8());
     others.set(" expected");
-    Replicated<String> value =
+    DistributedValue<String> value =
         balsa.value("v", interrupted(" expected", () -> others.set("other")));
     assertThat(value.compareAndSet("expected", "new")).isFalse();
     assertThat(others.get()).isEqualTo("other");

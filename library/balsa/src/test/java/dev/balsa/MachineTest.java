@@ -3,11 +3,11 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
-import dev.balsa.node.RequestException;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -44,8 +44,6 @@ class MachineTest {
 
     record Forget() implements Command {}
 
-    record Fail(String reason) implements Command {}
-
     private final Map<String, Long> counts = new HashMap<>();
 
     @Override
@@ -57,7 +55,6 @@ class MachineTest {
           counts.clear();
           yield words;
         }
-        case Fail fail -> throw new IllegalArgumentException(fail.reason());
       };
     }
 
@@ -77,32 +74,32 @@ class MachineTest {
   }
 
   /** Stores the last command. */
-  static final class Last implements Machine<Bytes, Bytes, Bytes> {
-    private Bytes last = Bytes.EMPTY;
+  static final class Last implements Machine<byte[], byte[], byte[]> {
+    private byte[] last = {};
 
     @Override
-    public Bytes apply(Bytes command) {
-      Bytes before = last;
+    public byte[] apply(byte[] command) {
+      byte[] before = last;
       last = command;
       return before;
     }
 
     @Override
-    public Bytes save() {
+    public byte[] save() {
       return last;
     }
 
     @Override
-    public void load(Bytes saved) {
+    public void load(byte[] saved) {
       last = saved;
     }
   }
 
-  private static long add(Balsa balsa, String word) {
+  private static long add(EmbeddedMember balsa, String word) {
     return balsa.machine(Words.class).apply(new Words.Add(word));
   }
 
-  private static long count(Balsa balsa, String word) {
+  private static long count(EmbeddedMember balsa, String word) {
     return balsa.machine(Words.class).read(words -> words.count(word));
   }
 
@@ -121,12 +118,12 @@ class MachineTest {
     try (ThreeMembers members = start()) {
       assertThat(add(members.get(1), "a")).isEqualTo(1);
       assertThat(add(members.get(2), "a")).isEqualTo(2);
-      members.get(3).machine(Last.class).apply(Bytes.utf8("x"));
+      members.get(3).machine(Last.class).apply(new byte[] {7});
       members.get(1).value("Words", String.class).set("a value");
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(count(balsa, "a")).isEqualTo(2);
-        Bytes last = balsa.machine(Last.class).read(machine -> machine.last);
-        assertThat(last).isEqualTo(Bytes.utf8("x"));
+        byte[] last = balsa.machine(Last.class).read(machine -> machine.last);
+        assertThat(last).containsExactly(7);
         assertThat(balsa.value("Words", String.class).get()).isEqualTo("a value");
       }
       assertThat(members.get(1).machine(Words.class).apply(new Words.Forget())).isEqualTo(1);
@@ -143,7 +140,7 @@ class MachineTest {
       members.all().forEach(each -> add(each, "announced"));
       for (int round = 1; round <= 3; round++) {
         int leader = members.leader();
-        Balsa client = members.get(members.follower());
+        EmbeddedMember client = members.get(members.follower());
         List<Future<Long>> responses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
           responses.add(threads.submit(() -> add(client, "once")));
@@ -173,7 +170,7 @@ class MachineTest {
         add(members.get(1 + i % 3), "word " + i);
       }
       members.get(1).value("v", Integer.class).set(7);
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         takeSnapshot(balsa);
       }
       add(members.get(1), "word 0");
@@ -183,7 +180,7 @@ class MachineTest {
       for (int member = 1; member <= 3; member++) {
         members.start(member);
       }
-      for (Balsa balsa : members.all()) {
+      for (EmbeddedMember balsa : members.all()) {
         assertThat(count(balsa, "word 0")).isEqualTo(2);
         assertThat(count(balsa, "word 99")).isEqualTo(1);
         assertThat(balsa.value("v", Integer.class).get()).isEqualTo(7);
@@ -193,9 +190,10 @@ class MachineTest {
   }
 
   /** Takes a snapshot, and waits until it is durable. */
-  private static void takeSnapshot(Balsa balsa) throws Exception {
+  private static void takeSnapshot(EmbeddedMember balsa) throws Exception {
     long index = Await.result(balsa.raftNode().takeSnapshot());
-    Await.until("the snapshot is durable", () -> balsa.status().snapshotIndex() >= index);
+    Await.until(
+        "the snapshot is durable", () -> balsa.raftNode().status().snapshotIndex() >= index);
   }
 
   private static void noteRestored(NodeEvent event, Queue<Long> restored) {
@@ -207,9 +205,10 @@ class MachineTest {
   @Test
   void lateMemberReceivesStateInSnapshot() throws Exception {
     Queue<Long> restored = new ConcurrentLinkedQueue<>();
-    Cluster cluster = Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
-    try (Balsa one = cluster.directory(directory.resolve("1")).start(1);
-        Balsa two = cluster.directory(directory.resolve("2")).start(2)) {
+    MemberConfig cluster =
+        Clusters.of(3).machine(Words::new).settings(Clusters.SETTINGS.with(OFTEN));
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2)) {
       // A member that has never started does not block commands.
       for (int i = 0; i < 200; i++) {
         add(one, "word");
@@ -217,7 +216,7 @@ class MachineTest {
       takeSnapshot(one);
       takeSnapshot(two);
       add(two, "word");
-      try (Balsa three =
+      try (EmbeddedMember three =
           cluster
               .observer(event -> noteRestored(event, restored))
               .directory(directory.resolve("3"))
@@ -230,80 +229,56 @@ class MachineTest {
   }
 
   @Test
-  void failingCommandStopsMemberAndIsReported() throws Exception {
-    Cluster cluster = alone().machine(Words::new);
-    try (Balsa balsa = cluster.start(1)) {
-      add(balsa, "a");
-      assertThatThrownBy(() -> balsa.machine(Words.class).apply(new Words.Fail("no such thing")))
-          .isInstanceOf(RequestException.Unknown.class);
-      assertThatThrownBy(() -> Await.result(balsa.terminated()))
-          .hasMessageContaining("the state machine cannot apply entry ")
-          .hasMessageContaining(
-              "Words cannot apply Fail[reason=no such thing]:"
-                  + " java.lang.IllegalArgumentException: no such thing");
+  void witnessDoesNotBlockCommands() throws Exception {
+    MemberConfig cluster = Clusters.of(3).machine(Words::new);
+    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2);
+        EmbeddedMember witness = cluster.witness().directory(directory.resolve("3")).start(3)) {
+      assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
+      assertThat(add(one, "a")).isEqualTo(1);
+      assertThat(add(two, "a")).isEqualTo(2);
     }
-    assertThatThrownBy(() -> terminated(cluster))
-        .hasMessageContaining("Fail[reason=no such thing]");
   }
 
-  private Cluster alone() throws Exception {
+  @Test
+  void blockingCallInQueryFails() throws Exception {
+    try (EmbeddedMember balsa = alone().machine(Words::new).start(1)) {
+      var words = balsa.machine(Words.class);
+      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").get()))
+          .isInstanceOf(IllegalStateException.class);
+      assertThatThrownBy(() -> words.read(machine -> balsa.counter("c").addAsync(1).join()))
+          .isInstanceOf(IllegalStateException.class);
+      assertThat(add(balsa, "a")).isEqualTo(1);
+    }
+  }
+
+  private MemberConfig alone() throws Exception {
     return Clusters.of(1).directory(directory.resolve("alone"));
   }
 
-  private static void terminated(Cluster cluster) throws Exception {
-    try (Balsa balsa = cluster.start(1)) {
+  private static void terminated(MemberConfig cluster) throws Exception {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       Await.result(balsa.terminated());
     }
   }
 
   @Test
   void missingStateMachineIsReportedByName() throws Exception {
-    Cluster older = alone();
-    Cluster cluster = older.machine(Words::new);
+    MemberConfig older = alone();
+    MemberConfig cluster = older.machine(Words::new);
     String missing = "this application has no state machine Words";
-    try (Balsa balsa = cluster.start(1)) {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       add(balsa, "a");
     }
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
-    try (Balsa balsa = cluster.start(1)) {
+    try (EmbeddedMember balsa = cluster.start(1)) {
       assertThat(count(balsa, "a")).isEqualTo(1);
       takeSnapshot(balsa);
       assertThatThrownBy(() -> balsa.machine(Last.class))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("register it first with cluster.machine(Last::new)");
+          .hasMessageContaining("register it first with builder.machine(Last::new)");
     }
     assertThatThrownBy(() -> terminated(older)).hasMessageContaining(missing);
-  }
-
-  /** A machine whose state cannot be encoded as JSON. */
-  static final class Broken implements Machine<Integer, Integer, Double> {
-    private double sum;
-
-    @Override
-    public Integer apply(Integer command) {
-      sum /= command;
-      return (int) sum;
-    }
-
-    @Override
-    public Double save() {
-      return sum;
-    }
-
-    @Override
-    public void load(Double saved) {
-      sum = saved;
-    }
-  }
-
-  @Test
-  void unsavableStateDoesNotStopMember() throws Exception {
-    try (Balsa balsa = alone().machine(Broken::new).start(1)) {
-      balsa.machine(Broken.class).apply(0);
-      assertThatThrownBy(() -> Await.result(balsa.raftNode().takeSnapshot()))
-          .hasCauseInstanceOf(RequestException.NotDone.class);
-      assertThat(balsa.machine(Broken.class).apply(1)).isZero();
-    }
   }
 
   /** A nondeterministic machine that returns a local setting. */
@@ -324,14 +299,14 @@ class MachineTest {
 
   @Test
   void divergingMemberStops() throws Exception {
-    Cluster cluster = Clusters.of(3);
-    Cluster others = cluster.machine(() -> new Local(1));
+    MemberConfig cluster = Clusters.of(3);
+    MemberConfig others = cluster.machine(() -> new Local(1));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        Balsa one = others.directory(directory.resolve("1")).start(1);
-        Balsa two = others.directory(directory.resolve("2")).start(2);
-        Balsa odd =
+        EmbeddedMember one = others.directory(directory.resolve("1")).start(1);
+        EmbeddedMember two = others.directory(directory.resolve("2")).start(2);
+        EmbeddedMember odd =
             cluster.machine(() -> new Local(2)).directory(directory.resolve("3")).start(3)) {
-      ReplicatedMachine<Local, Integer, Long> machine = one.machine(Local.class);
+      DistributedMachine<Integer, Long> machine = one.machine(Local.class);
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         clients.add(
@@ -367,23 +342,11 @@ class MachineTest {
 
   @Test
   void rejectsStateMachineWithUnknownTypes() throws Exception {
-    Cluster cluster = alone();
+    MemberConfig cluster = alone();
     assertThatThrownBy(() -> cluster.machine(Nameless<String>::new))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot encode T as JSON");
     assertThatThrownBy(() -> cluster.machine(Words::new).machine(Words::new))
         .hasMessageContaining("duplicate state machine Words");
-  }
-
-  @Test
-  void supportsCustomCommandCodec() throws Exception {
-    Codec<Words.Command> codec =
-        Codec.of(
-            command -> Bytes.utf8(((Words.Add) command).word()),
-            bytes -> new Words.Add(bytes.utf8()));
-    try (Balsa balsa = alone().machine(Words::new, codec).start(1)) {
-      assertThat(add(balsa, "short")).isEqualTo(1);
-      assertThat(count(balsa, "short")).isEqualTo(1);
-    }
   }
 }

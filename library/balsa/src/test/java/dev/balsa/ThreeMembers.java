@@ -3,6 +3,9 @@ package dev.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
@@ -14,19 +17,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Three members in this process, with real connections and real disks. */
-final class ThreeMembers implements AutoCloseable {
+public final class ThreeMembers implements AutoCloseable {
 
-  final Cluster cluster;
+  final MemberConfig cluster;
   private final Path root;
-  private final @Nullable Balsa[] running = new @Nullable Balsa[3];
+  private final @Nullable EmbeddedMember[] running = new @Nullable EmbeddedMember[3];
 
-  private ThreeMembers(Path root, Cluster cluster) {
+  private ThreeMembers(Path root, MemberConfig cluster) {
     this.root = root;
     this.cluster = cluster;
   }
 
   /** Starts three members, applying the same configuration changes to each. */
-  static ThreeMembers start(Path root, UnaryOperator<Cluster> changes) throws Exception {
+  public static ThreeMembers start(Path root, UnaryOperator<MemberConfig> changes)
+      throws Exception {
     ThreeMembers members =
         new ThreeMembers(root, changes.apply(Clusters.of(3).observing(new StableLeader())));
     for (int member = 1; member <= 3; member++) {
@@ -41,11 +45,11 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** Transfers leadership to a member from whichever of the others is the leader. */
-  static void handOver(Balsa to, Balsa... others) {
+  public static void handOver(EmbeddedMember to, EmbeddedMember... others) {
     Await.until(
         "member " + to.self().id() + " leads",
         () -> {
-          for (Balsa other : others) {
+          for (EmbeddedMember other : others) {
             if (other.isLeader()) {
               Await.result(
                   other
@@ -74,13 +78,14 @@ final class ThreeMembers implements AutoCloseable {
    * Changes the membership on the current leader. Retries, because a leader rejects a change if the
    * new voters have not responded within an election timeout, as after a pause.
    */
-  static void change(UnaryOperator<MembershipTarget> change, Balsa... members) {
+  static void change(UnaryOperator<MembershipTarget> change, EmbeddedMember... members) {
     Await.until(
         "a leader accepts the membership change",
         () -> {
-          for (Balsa each : members) {
+          for (EmbeddedMember each : members) {
             if (each.isLeader()) {
-              return Await.result(each.changeMembers(change).handle(ThreeMembers::wasAccepted));
+              return Await.result(
+                  each.raftNode().changeMembers(change).handle(ThreeMembers::wasAccepted));
             }
           }
           return false;
@@ -99,32 +104,32 @@ final class ThreeMembers implements AutoCloseable {
     return root.resolve("member-" + member);
   }
 
-  Balsa start(int member) {
+  public EmbeddedMember start(int member) {
     return start(member, cluster.memberSettings());
   }
 
-  Balsa start(int member, MemberSettings settings) {
-    Balsa balsa = cluster.settings(settings).directory(directory(member)).start(member);
+  public EmbeddedMember start(int member, MemberSettings settings) {
+    EmbeddedMember balsa = cluster.settings(settings).directory(directory(member)).start(member);
     running[member - 1] = balsa;
     return balsa;
   }
 
-  void stop(int member) {
+  public void stop(int member) {
     get(member).close();
     running[member - 1] = null;
   }
 
-  Balsa get(int member) {
-    Balsa balsa = running[member - 1];
+  public EmbeddedMember get(int member) {
+    EmbeddedMember balsa = running[member - 1];
     if (balsa == null) {
       throw new IllegalStateException("member " + member + " is stopped");
     }
     return balsa;
   }
 
-  List<Balsa> all() {
-    List<Balsa> all = new ArrayList<>();
-    for (Balsa balsa : running) {
+  List<EmbeddedMember> all() {
+    List<EmbeddedMember> all = new ArrayList<>();
+    for (EmbeddedMember balsa : running) {
       if (balsa != null) {
         all.add(balsa);
       }
@@ -133,13 +138,13 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   /** Waits for a leader that has applied all earlier entries, and returns its number. */
-  int leader() {
+  public int leader() {
     AtomicInteger leader = new AtomicInteger();
     Await.until(
         "a member leads",
         () -> {
           all().stream()
-              .filter(Balsa::isLeader)
+              .filter(EmbeddedMember::isLeader)
               .forEach(each -> leader.set((int) each.self().id()));
           return leader.get() != 0;
         });
@@ -157,6 +162,6 @@ final class ThreeMembers implements AutoCloseable {
 
   @Override
   public void close() {
-    all().forEach(Balsa::close);
+    all().forEach(EmbeddedMember::close);
   }
 }

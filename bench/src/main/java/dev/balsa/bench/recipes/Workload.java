@@ -1,14 +1,13 @@
 package dev.balsa.bench.recipes;
 
-import dev.balsa.Balsa;
-import dev.balsa.Codec;
+import dev.balsa.DistributedMachine;
 import dev.balsa.Machine;
-import dev.balsa.ReplicatedMachine;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.core.Bytes;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.ReplicatedQueue;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,13 +38,13 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
    * @param name the name of its data structures
    * @param open collects the resources to close after the slice
    */
-  record Client(Balsa balsa, String name, int operations, List<AutoCloseable> open) {
-    ReplicatedMap<String, Integer> map() {
+  record Client(EmbeddedMember balsa, String name, int operations, List<AutoCloseable> open) {
+    DistributedMap<String, Integer> map() {
       return balsa.map(name, Integer.class);
     }
 
-    ReplicatedQueue<Integer> queue(int elements) {
-      ReplicatedQueue<Integer> queue = balsa.queue(name, Integer.class);
+    DistributedQueue<Integer> queue(int elements) {
+      DistributedQueue<Integer> queue = balsa.queue(name, Integer.class);
       IntStream.range(0, elements).forEach(queue::put);
       return queue;
     }
@@ -85,12 +84,25 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     }
   }
 
-  /** The same state machine with a custom codec. */
-  static final class TextSum extends JsonSum {
-    static final Codec<Add> CODEC =
-        Codec.of(
-            add -> Bytes.utf8(Integer.toString(add.amount())),
-            bytes -> new Add(Integer.parseInt(bytes.utf8())));
+  /** A state machine whose commands are raw bytes. */
+  static final class TextSum implements Machine<byte[], Long, Long> {
+    private long sum;
+
+    @Override
+    public Long apply(byte[] command) {
+      sum += Integer.parseInt(new String(command, StandardCharsets.UTF_8));
+      return sum;
+    }
+
+    @Override
+    public Long save() {
+      return sum;
+    }
+
+    @Override
+    public void load(Long saved) {
+      sum = saved;
+    }
   }
 
   static final Setup PUT =
@@ -170,6 +182,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               0.9,
               client -> {
                 var set = client.balsa.set(client.name, Integer.class);
+                set.clear();
                 return i -> expect(set.add(i));
               }),
           parallel(
@@ -177,6 +190,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               0.9,
               client -> {
                 var multimap = client.balsa.multimap(client.name, Integer.class);
+                multimap.clear();
                 return i -> expect(multimap.put("key", i));
               }),
           parallel(
@@ -186,8 +200,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
                 var map = client.map();
                 return i ->
                     client.balsa.transaction(tx -> {
-                      map.in(tx).put("key", i);
-                      return Optional.ofNullable(map.in(tx).get("other"));
+                      map.within(tx).put("key", i);
+                      return Optional.ofNullable(map.within(tx).get("other"));
                     });
               }),
           parallel(
@@ -212,9 +226,12 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
           parallel(
               "state machine: JSON", 0.8, client -> adding(client.balsa.machine(JsonSum.class))),
           parallel(
-              "state machine: own codec",
+              "state machine: raw bytes",
               0.95,
-              client -> adding(client.balsa.machine(TextSum.class))));
+              client -> {
+                var sum = client.balsa.machine(TextSum.class);
+                return i -> sum.apply(Integer.toString(i).getBytes(StandardCharsets.UTF_8));
+              }));
 
   private static final int LISTENERS = 100;
 
@@ -244,7 +261,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
     return PUT.of(client);
   }
 
-  private static Operation adding(ReplicatedMachine<?, JsonSum.Add, Long> machine) {
+  private static Operation adding(DistributedMachine<JsonSum.Add, Long> machine) {
     return i -> machine.apply(new JsonSum.Add(i));
   }
 

@@ -2,7 +2,7 @@ package dev.balsa.bench.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.MemberSettings;
+import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,14 @@ class RecipeRunnerTest {
     try (var cluster = RecipeRunner.startCluster(directory, settings)) {
       RecipeRunner runner = new RecipeRunner(cluster.members());
       for (Workload workload : Workload.ALL) {
-        assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
+        // The second round fails if a workload does not reset its data.
+        for (int round = 0; round < 2; round++) {
+          assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
+        }
+      }
+      WaitersRunner waiters = new WaitersRunner(cluster.members());
+      for (BlockingRecipe recipe : BlockingRecipe.values()) {
+        assertThat(waiters.measure(recipe, 6, 1).requests()).as(recipe.label()).isGreaterThan(1);
       }
     }
   }

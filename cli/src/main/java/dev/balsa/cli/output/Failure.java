@@ -1,7 +1,7 @@
 package dev.balsa.cli.output;
 
-import dev.balsa.BalsaStartException;
 import dev.balsa.etcd.client.ClientException;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.DamagedBackupException;
@@ -128,7 +128,7 @@ public final class Failure extends RuntimeException {
         switch (rejected.kind()) {
           case ADDRESS_UNUSABLE -> Faq.ADDRESS_UNUSABLE;
           case DIRECTORY_UNUSABLE -> Faq.DIRECTORY;
-          case CERTIFICATES_UNUSABLE -> Faq.CERTIFICATES;
+          case INVALID_CERTIFICATES -> Faq.CERTIFICATES;
           default -> Faq.of(code);
         };
     return new Failure(code, faq, sentence(rejected), rejected);

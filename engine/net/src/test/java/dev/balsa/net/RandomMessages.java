@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Generates seeded random messages of every kind, favoring edge values. */
 public final class RandomMessages {
-  public static final int KINDS = 17;
+  public static final int KINDS = 19;
 
   private final SplittableRandom random;
 
@@ -68,6 +68,18 @@ public final class RandomMessages {
       case 14 -> stateDiffers();
       case 15 -> new PeerMessage.Quiesce(count(), count());
       case 16 -> new PeerMessage.SnapshotRequest(count());
+      case 17 ->
+          new PeerMessage.ForwardedChange(
+              random.nextLong(),
+              List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(4)),
+              member(),
+              "höst:" + size(),
+              count());
+      case 18 ->
+          new PeerMessage.ForwardedChangeResponse(
+              random.nextLong(),
+              List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),
+              bool() ? "" : "reason " + count());
       default -> throw new IllegalArgumentException("kind " + kind);
     };
   }

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -343,6 +344,16 @@ class HttpTest {
   }
 
   @Test
+  void healthReportsFailingSnapshot() {
+    try (TestServer served = new TestServer();
+        RawHttp http = served.connect()) {
+      served.snapshotProblem = Optional.of("save failed");
+      http.send("GET /health HTTP/1.1\r\nHost: h:1\r\n\r\n");
+      assertThat(http.receive().json().toString()).contains("false", "SNAPSHOT ERROR:save failed");
+    }
+  }
+
+  @Test
   void reportsAddressInUse() {
     try (TestServer served = new TestServer()) {
       ServedMember member =
@@ -350,10 +361,13 @@ class HttpTest {
               () -> new Identity(1, 1, 1, 1),
               served.local.node(),
               served.local.store(),
+              served.local.sessions(),
+              CompletableFuture::completedFuture,
               StoreLimits.DEFAULT,
               List::of,
               served.events,
               handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
+              Optional::empty,
               Optional::empty);
       assertThatThrownBy(() -> ApiServers.start(served.address(), member, TestSettings.SERVER))
           .isInstanceOf(UncheckedIOException.class)

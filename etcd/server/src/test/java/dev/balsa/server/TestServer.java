@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * leader.
  */
 public final class TestServer implements AutoCloseable {
+  volatile Optional<String> snapshotProblem = Optional.empty();
 
   private static final int SEGMENT_BYTES = 2 << 20;
   private static final int HEALTH_MILLIS = TestSettings.SERVER.timeouts().healthTimeoutMillis();
@@ -126,11 +128,14 @@ public final class TestServer implements AutoCloseable {
             () -> new Identity(7, 1, 0xabc, 4, List.of(), clusterId),
             local.node(),
             local.store(),
+            local.sessions(),
+            CompletableFuture::completedFuture,
             limits,
             () -> List.of(link),
             events,
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
-            Optional::empty);
+            Optional::empty,
+            () -> snapshotProblem);
     this.server =
         ApiServers.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

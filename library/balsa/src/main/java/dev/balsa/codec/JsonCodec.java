@@ -1,11 +1,11 @@
 package dev.balsa.codec;
 
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
-import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -19,9 +19,13 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes values as JSON with Jackson; see {@link Codec#json(Class)}. Thread-safe. */
-public final class JsonCodec<T> implements Codec<T> {
+final class JsonCodec<T> implements Codec<T> {
   private static final int PATH_CHARS_MAX = 200;
   private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
+
+  /** An escaped surrogate, or an escaped backslash, which cannot begin one. */
+  private static final Pattern SURROGATE_ESCAPE =
+      Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
 
   private final ObjectReader reader;
   private final ObjectWriter writer;
@@ -45,7 +49,8 @@ public final class JsonCodec<T> implements Codec<T> {
    * @param type the type that {@code T} stands for
    * @throws IllegalArgumentException if the type is not supported
    */
-  public static <T> Codec<T> of(Type type) {
+  static <T> Codec<T> of(Type type) {
+    Objects.requireNonNull(type, "type");
     JsonMapper mapper = defaultMapper();
     Set<Class<?>> declared = DeclaredTypes.of(type, mapper.getTypeFactory());
     return new JsonCodec<>(
@@ -56,7 +61,7 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   /** Returns a codec that uses the application's mapper as it is configured. */
-  public static <T> Codec<T> of(JsonMapper mapper, Class<T> type) {
+  static <T> Codec<T> of(JsonMapper mapper, Type type) {
     return new JsonCodec<>(
         mapper, mapper.constructType(type), UnaryOperator.identity(), UnaryOperator.identity());
   }
@@ -73,7 +78,7 @@ public final class JsonCodec<T> implements Codec<T> {
   }
 
   @Override
-  public Bytes encode(T value) {
+  public byte[] encode(T value) {
     // Jackson's UTF-8 generator escapes supplementary characters differently between versions.
     StringWriter out = new StringWriter();
     try (JsonGenerator generator = generators.apply(writer.createGenerator(out))) {
@@ -94,16 +99,16 @@ public final class JsonCodec<T> implements Codec<T> {
       throw new CodecException(
           "cannot write the value, because it could not be read back: " + e.getMessage(), e);
     }
-    return Bytes.utf8(json);
+    return json.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
-  public T decode(Bytes bytes) {
+  public T decode(byte[] bytes) {
     return parse(TextCodec.UTF_8.decode(bytes));
   }
 
   private T parse(String json) {
-    try (JsonParser parser = parsers.apply(reader.createParser(json))) {
+    try (JsonParser parser = parsers.apply(reader.createParser(unescapeSurrogates(json)))) {
       T value = reader.readValue(parser);
       if (value == null || json.strip().equals("null")) {
         throw new CodecException("invalid JSON: the value must not be null");
@@ -118,6 +123,19 @@ public final class JsonCodec<T> implements Codec<T> {
       // Jackson does not wrap the errors of top-level numbers.
       throw new CodecException("invalid JSON: " + e.getMessage(), e);
     }
+  }
+
+  /** Jackson accepts an unpaired surrogate in a property name only if it is not escaped. */
+  private static String unescapeSurrogates(String json) {
+    if (json.indexOf('\\') < 0) {
+      return json;
+    }
+    return SURROGATE_ESCAPE
+        .matcher(json)
+        .replaceAll(escape ->
+            escape.group(1) == null
+                ? "$0"
+                : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
   /** Returns the location of an error as a JSON path, such as {@code $.items[2].count}. */

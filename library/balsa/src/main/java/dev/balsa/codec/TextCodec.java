@@ -1,8 +1,8 @@
 package dev.balsa.codec;
 
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
+import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -11,13 +11,15 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Codecs that encode a value as plain text. */
-public final class TextCodec {
-  public static final Codec<String> UTF_8 = Codec.of(TextCodec::encodeUtf8, TextCodec::decodeUtf8);
+final class TextCodec {
+  static final Codec<String> UTF_8 = Codec.of(TextCodec::encodeUtf8, TextCodec::decodeUtf8);
 
   private TextCodec() {}
 
-  public static <T> Codec<T> of(Class<T> type) {
-    return through(type, parser(type));
+  static <T> Codec<T> of(Class<T> type) {
+    @SuppressWarnings("unchecked") // The type of long.class is already Class<Long>.
+    Class<T> boxed = (Class<T>) MethodType.methodType(type).wrap().returnType();
+    return through(boxed, parser(boxed));
   }
 
   private static Function<String, ?> parser(Class<?> type) {
@@ -45,7 +47,7 @@ public final class TextCodec {
 
   private static <T> Codec<T> through(Class<T> type, Function<String, ?> parser) {
     return Codec.of(
-        value -> encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString()),
+        value -> encodeUtf8(text(type.cast(value))),
         bytes -> {
           String text = decodeUtf8(bytes);
           T value;
@@ -55,8 +57,7 @@ public final class TextCodec {
             throw new CodecException("\"" + text + "\" is not a " + type.getSimpleName(), e);
           }
           // "+1" and "01" parse, but they are different keys from the canonical "1".
-          if (!encodeUtf8(value instanceof Enum<?> constant ? constant.name() : value.toString())
-              .equals(bytes)) {
+          if (!text(value).equals(text)) {
             throw new CodecException(
                 "\""
                     + text
@@ -69,6 +70,10 @@ public final class TextCodec {
         });
   }
 
+  private static String text(Object value) {
+    return value instanceof Enum<?> constant ? constant.name() : value.toString();
+  }
+
   private static Object constant(Class<?> type, String text) {
     for (Object constant : type.getEnumConstants()) {
       if (((Enum<?>) constant).name().equals(text)) {
@@ -78,23 +83,22 @@ public final class TextCodec {
     throw new IllegalArgumentException("no constant " + text);
   }
 
-  private static Bytes encodeUtf8(String text) {
+  private static byte[] encodeUtf8(String text) {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      return Bytes.wrap(encoded.array(), encoded.arrayOffset(), encoded.remaining());
+      byte[] bytes = new byte[encoded.remaining()];
+      encoded.get(bytes);
+      return bytes;
     } catch (CharacterCodingException e) {
       throw new CodecException("cannot encode text as UTF-8: it contains an unpaired surrogate", e);
     }
   }
 
-  private static String decodeUtf8(Bytes bytes) {
+  private static String decodeUtf8(byte[] bytes) {
     try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes.sharedArray(), bytes.sharedOffset(), bytes.length()))
-          .toString();
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new CodecException("invalid UTF-8: " + bytes, e);
+      throw new CodecException("invalid UTF-8: " + Bytes.wrap(bytes), e);
     }
   }
 }

@@ -1,78 +1,64 @@
 package dev.balsa.recipes;
 
-import dev.balsa.Balsa;
-import dev.balsa.core.Bytes;
-import dev.balsa.kv.Change;
-import dev.balsa.kv.StoreView;
-import dev.balsa.kv.requests.AddRequest;
-import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.responses.AddResponse;
-import dev.balsa.member.Deadline;
-import dev.balsa.recipes.holds.RecipeContext;
-import dev.balsa.recipes.holds.Retries;
-import dev.balsa.requests.ChangeCursor;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
 import java.time.Duration;
 
 /**
- * A count that programs lower, and for whose end others wait. It needs no lease: the count stays as
- * it is when a program dies. Errors, time limits and threads are as in {@link DistributedLock}.
+ * Lets threads across a cluster wait until a count reaches zero, like {@link
+ * java.util.concurrent.CountDownLatch}. The count is durable and does not change when a process
+ * dies.
+ *
+ * {@snippet :
+ * DistributedLatch loaded = balsa.latch("parts-loaded", 2);
+ * loaded.countDown(); // in each of two processes
+ * boolean isComplete = loaded.await(Duration.ofMinutes(5));
+ * }
+ *
+ * <p>Latches are thread-safe and follow the {@linkplain DistributedLock##waiting rules for
+ * waiting}. Methods throw {@link RequestFailedException} if a request fails.
  */
-public final class DistributedLatch {
-  private final RecipeContext context;
+public interface DistributedLatch {
+  /**
+   * Decrements the count unless it is zero, even if the thread is interrupted. A call counts once,
+   * even if its request is resent.
+   *
+   * @return the remaining count
+   */
+  long countDown();
 
-  /** May become negative, so that counting down needs only one request. */
-  private final StoredNumber count;
-
-  /** Programs call {@link Balsa#latch}. */
-  public DistributedLatch(RecipeContext context, Bytes key, long count) {
-    this.context = context;
-    this.count = new StoredNumber(context, key, count);
-  }
+  /** {@return the current count} */
+  long count();
 
   /**
-   * Lowers the count by one. A call counts once, also if its request was sent again.
+   * Waits until the count reaches zero. A waiter also returns if a reset or deletion follows
+   * immediately, unless the cluster compacts that history before the waiter receives it.
    *
-   * @return the count that is left, from 0
+   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  public long countDown() {
-    count.create();
-    AddRequest lower = new AddRequest(count.key(), -1);
-    return Math.max(0, context.requests().write(lower, AddResponse.class).await().sum());
-  }
+  void await() throws InterruptedException;
 
   /**
-   * Waits until the count is 0. A {@link #reset} right after that does not hide it.
+   * Waits until the count reaches zero or a timeout elapses.
    *
-   * @return false if the time is over first
+   * @param timeout the maximum time to wait
+   * @return false if the timeout elapses
+   * @throws RejectedException if the latch is deleted before the count reaches zero
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
    */
-  public boolean await(Duration atMost) throws InterruptedException {
-    Deadline deadline = context.deadline(atMost);
-    count.create(deadline);
-    StoreView start = Retries.until(deadline, context.requests().state()::await);
-    boolean isOpen = count.in(start) <= 0;
-    KeyRange key = KeyRange.of(count.key(), Bytes.EMPTY);
-    try (var cursor = new ChangeCursor(context.requests().watches(), key, start.revision())) {
-      while (!isOpen && !deadline.hasExpired()) {
-        isOpen =
-            cursor.next(deadline).changes().stream().anyMatch(DistributedLatch::opens)
-                || count.in(context.view()) <= 0;
-      }
-    }
-    return isOpen;
-  }
-
-  private static boolean opens(Change change) {
-    KeyValue after = change.after();
-    return after != null && StoredNumber.of(after) <= 0;
-  }
+  boolean await(Duration timeout) throws InterruptedException;
 
   /**
-   * Sets the count. Without this, a name that is used again starts where it ended.
+   * Sets the count. Waiters keep waiting unless the new count is zero.
    *
-   * @param newCount from 0
+   * @param newCount the count, at least 0
    */
-  public void reset(long newCount) {
-    count.set(newCount);
-  }
+  void reset(long newCount);
+
+  /**
+   * Deletes the latch if it exists. Waiters throw {@link RejectedException}. A later wait or
+   * countdown creates the latch again with its initial count.
+   */
+  void delete();
 }

@@ -1,41 +1,33 @@
 package dev.balsa.recipes;
 
-import dev.balsa.Balsa;
-import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.recipes.holds.WaitQueue;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A lock for many readers or one writer. It is fair: a reader waits for every writer that came
- * before it. A thread that has locked one side gets an {@link IllegalStateException} from the other
- * side. Everything else is as in {@link DistributedLock}.
+ * Admits either many readers or one writer across a cluster. The lock is fair: a reader waits for
+ * every writer that arrived before it, unless its thread already holds the lock.
+ *
+ * {@snippet :
+ * DistributedReadWriteLock schema = balsa.readWriteLock("schema");
+ * schema.writeLock().lock();
+ * schema.readLock().lock();
+ * schema.writeLock().unlock(); // downgrades: other readers may enter, but no writer
+ * schema.readLock().unlock();
+ * }
+ *
+ * <p>A thread that has locked the write lock can also lock the read lock; both then share one
+ * {@link Hold}. Upgrading is not possible: if a thread holds only the read lock, the write lock's
+ * {@code tryLock} methods return false immediately, and its {@code lock} methods throw {@link
+ * IllegalStateException} instead of deadlocking. Holds from {@link DistributedLock#acquire} belong
+ * to no thread, so these rules do not apply to them.
+ *
+ * <p>Read-write locks are thread-safe. Each side follows the rules of {@link DistributedLock}.
  */
-public final class DistributedReadWriteLock implements ReadWriteLock {
-  private static final String READ = "read ";
-  private static final String WRITE = "write ";
-
-  private final WaitQueue queue;
-
-  /** Programs call {@link Balsa#readWriteLock}. */
-  public DistributedReadWriteLock(WaitQueue queue) {
-    this.queue = queue;
-  }
-
+public interface DistributedReadWriteLock extends ReadWriteLock {
+  /** {@return the lock for reading} */
   @Override
-  public DistributedLock readLock() {
-    return new DistributedLock(
-        queue,
-        READ + queue.context().address(),
-        (older, view) ->
-            older.stream()
-                .filter(pair -> !pair.value().utf8().startsWith(READ))
-                .limit(1)
-                .map(KeyValue::key)
-                .toList());
-  }
+  DistributedLock readLock();
 
+  /** {@return the lock for writing} */
   @Override
-  public DistributedLock writeLock() {
-    return new DistributedLock(queue, WRITE + queue.context().address(), WaitQueue.EXCLUSIVE);
-  }
+  DistributedLock writeLock();
 }

@@ -1,12 +1,12 @@
 package dev.balsa.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.balsa.Codec;
-import dev.balsa.CodecException;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.CodecException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -59,11 +59,11 @@ class JsonCodecTest {
           true);
 
   private static <T> String text(Class<T> type, T value) {
-    return Codec.json(type).encode(value).utf8();
+    return new String(Codec.json(type).encode(value), UTF_8);
   }
 
   private static <T> T read(Class<T> type, String json) {
-    return Codec.json(type).decode(Bytes.utf8(json));
+    return Codec.json(type).decode(json.getBytes(UTF_8));
   }
 
   @Test
@@ -151,8 +151,7 @@ class JsonCodecTest {
     assertThatThrownBy(() -> read(Order.class, "7")).hasMessageContaining("at $, line 1 column 1");
     assertThatThrownBy(() -> read(BigDecimal.class, "1E+9999999999"))
         .isInstanceOf(CodecException.class);
-    assertThatThrownBy(
-            () -> Codec.json(String.class).decode(Bytes.wrap(new byte[] {'"', (byte) 0xff, '"'})))
+    assertThatThrownBy(() -> Codec.json(String.class).decode(new byte[] {'"', (byte) 0xff, '"'}))
         .isInstanceOf(CodecException.class);
   }
 
@@ -250,7 +249,7 @@ class JsonCodecTest {
         value instanceof Map<?, ?> ? Map.class : value instanceof List<?> ? List.class : declared;
     @SuppressWarnings("unchecked")
     Codec<Object> codec = (Codec<Object>) Codec.json(type);
-    Bytes written;
+    byte[] written;
     try {
       written = codec.encode(value);
     } catch (CodecException rejected) {
@@ -258,7 +257,7 @@ class JsonCodecTest {
     }
     Object read = codec.decode(written);
     if (!(value instanceof BigDecimal && type == Object.class)) {
-      assertThat(read.equals(value)).as(written.utf8()).isTrue();
+      assertThat(read.equals(value)).as(new String(written, UTF_8)).isTrue();
     }
     return true;
   }
@@ -380,10 +379,19 @@ class JsonCodecTest {
     JsonMapper mapper =
         JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     Codec<User> codec = Codec.json(mapper, User.class);
-    assertThat(codec.encode(new User("Ann")).utf8()).isEqualTo("{\"first_name\":\"Ann\"}");
-    assertThat(codec.decode(Bytes.utf8("{\"first_name\":\"Ann\",\"age\":7}")))
+    assertThat(codec.encode(new User("Ann"))).asString(UTF_8).isEqualTo("{\"first_name\":\"Ann\"}");
+    assertThat(codec.decode("{\"first_name\":\"Ann\",\"age\":7}".getBytes(UTF_8)))
         .isEqualTo(new User("Ann"));
-    assertThatThrownBy(() -> codec.decode(Bytes.utf8("{"))).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> codec.decode("{".getBytes(UTF_8))).isInstanceOf(CodecException.class);
     assertThatThrownBy(() -> codec.encode(null)).isInstanceOf(CodecException.class);
+  }
+
+  @Test
+  void typeTokenKeepsTypeArguments() {
+    record Line(int count) {}
+    Codec<List<Line>> codec = Codec.json(new TypeToken<List<Line>>() {});
+    assertThat(codec.decode(codec.encode(List.of(new Line(3))))).containsExactly(new Line(3));
+    assertThatThrownBy(() -> Codec.json(TypeToken.of(List.class.getTypeParameters()[0])))
+        .hasMessageContaining("type variable");
   }
 }

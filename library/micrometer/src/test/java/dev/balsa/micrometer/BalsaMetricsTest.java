@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
-import dev.balsa.kv.requests.KvException;
-import dev.balsa.node.RequestException;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -35,23 +36,35 @@ class BalsaMetricsTest {
   @Test
   void requestsAreTimedByOperationAndOutcome(TestCluster cluster) {
     int leader = cluster.leader();
-    Balsa member = cluster.member(leader);
+    BalsaMember member = cluster.member(leader);
     new BalsaMetrics(member).bindTo(registry);
 
     member.counter("hits").add(Long.MAX_VALUE);
     member.counter("hits").get();
-    assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(KvException.class);
-    cluster.cut(leader);
+    assertThatThrownBy(() -> member.counter("hits").add(1)).isInstanceOf(RejectedException.class);
+    cluster.isolate(leader);
     assertThatThrownBy(() -> member.counter("hits").add(-1))
-        .isInstanceOf(RequestException.Unknown.class);
+        .isInstanceOf(UnknownOutcomeException.class);
 
     assertThat(
             List.of(
-                requests("Add", "done"),
-                requests("Read", "done"),
-                requests("Add", "not-done"),
+                requests("Add", "success"),
+                requests("Read", "success"),
+                requests("Add", "rejected"),
                 requests("Add", "unknown")))
         .containsOnly(1L);
+  }
+
+  @Test
+  void requestsOfAClientAreTimed(TestCluster cluster) {
+    Balsa client = cluster.client();
+    new BalsaMetrics(client).bindTo(registry);
+
+    client.counter("hits").add(Long.MAX_VALUE);
+    assertThatThrownBy(() -> client.counter("hits").add(1)).isInstanceOf(RejectedException.class);
+
+    assertThat(List.of(requests("Add", "success"), requests("Add", "rejected"))).containsOnly(1L);
+    assertThat(registry.find("balsa.leads").gauge()).isNull();
   }
 
   private double gauge(String name, String part) {

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Balsa;
-import dev.balsa.ReplicatedCounter;
-import dev.balsa.node.RequestException;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.recipes.DistributedCounter;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import io.opentelemetry.api.common.AttributeKey;
@@ -25,7 +26,7 @@ class BalsaTracingTest {
 
   @Test
   void aWriteIsAChildOfTheCallersSpanWithItsThreeEvents(TestCluster cluster) {
-    Balsa follower = traced(cluster.member(cluster.leader() % 3 + 1));
+    BalsaMember follower = traced(cluster.member(cluster.leader() % 3 + 1));
     Span parent = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
 
     Runnable write = () -> follower.counter("hits").add(1);
@@ -38,20 +39,22 @@ class BalsaTracingTest {
         .extracting(EventData::getName)
         .containsExactly("sent", "committed", "applied");
     assertThat(span.getAttributes().get(AttributeKey.longKey("balsa.log.index")))
-        .isEqualTo(follower.store().appliedIndex());
+        .isEqualTo(follower.status().appliedIndex());
   }
 
   @Test
   void aWriteWithoutAMajorityIsAnErrorThatWasOnlySent(TestCluster cluster) {
-    Balsa leader = traced(cluster.member(cluster.leader()));
+    BalsaMember leader = traced(cluster.member(cluster.leader()));
     leader.counter("hits").add(1);
-    cluster.cut(cluster.leader());
+    cluster.isolate(cluster.leader());
 
-    assertThatThrownBy(() -> leader.counter("hits").add(1)).isInstanceOf(RequestException.class);
+    assertThatThrownBy(() -> leader.counter("hits").add(1))
+        .isInstanceOf(RequestFailedException.class);
 
     SpanData span = TELEMETRY.getSpans().getLast();
     assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
-    assertThat(span.getAttributes().get(AttributeKey.stringKey("error.type"))).isEqualTo("Unknown");
+    assertThat(span.getAttributes().get(AttributeKey.stringKey("error.type")))
+        .isEqualTo("UnknownOutcomeException");
     assertThat(span.getEvents()).extracting(EventData::getName).containsOnly("sent");
   }
 
@@ -63,7 +66,7 @@ class BalsaTracingTest {
             failure -> {
               throw new IllegalStateException("on purpose");
             });
-    ReplicatedCounter hits = traced(cluster.member(1)).counter("hits");
+    DistributedCounter hits = traced(cluster.member(1)).counter("hits");
 
     assertThat(hits.add(2)).isEqualTo(2);
     assertThat(hits.get()).isEqualTo(2);
@@ -71,7 +74,21 @@ class BalsaTracingTest {
     assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add", "Read");
   }
 
-  private static Balsa traced(Balsa member) {
+  @Test
+  void aClientsWriteIsAChildOfTheCallersSpan(TestCluster cluster) {
+    Balsa client = cluster.client();
+    client.observe(new BalsaTracing(TELEMETRY.getOpenTelemetry()));
+    Span parent = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
+
+    Runnable write = () -> client.counter("hits").add(1);
+    Context.current().with(parent).wrap(write).run();
+
+    assertThat(TELEMETRY.getSpans()).extracting(SpanData::getName).containsExactly("Add");
+    assertThat(TELEMETRY.getSpans().getFirst().getParentSpanContext())
+        .isEqualTo(parent.getSpanContext());
+  }
+
+  private static BalsaMember traced(BalsaMember member) {
     member.observe(new BalsaTracing(TELEMETRY.getOpenTelemetry()));
     return member;
   }

@@ -14,35 +14,54 @@ import org.junit.jupiter.api.Test;
 /** The dependencies between directories, modules and packages, as ARCHITECTURE.md shows them. */
 final class LayersTest {
   private static final List<String> LAYERS =
-      List.of("engine", "library", "etcd", "testing", "teaching", "cli", "bench");
+      List.of(
+          "engine",
+          "etcd/api",
+          "etcd/client",
+          "library",
+          "etcd/server",
+          "testing",
+          "teaching",
+          "cli",
+          "bench");
 
   @Test
   void everyModuleIsInALayer() {
-    assertThat(Modules.ALL).allMatch(module -> LAYERS.contains(module.replaceFirst("/.*", "")));
+    assertThat(Modules.ALL).allMatch(module -> LAYERS.stream().anyMatch(module::startsWith));
+  }
+
+  /** Embedded users do not pay for gRPC, and the launcher does not build the library's client. */
+  @Test
+  void onlyTheClientBringsGrpcToTheLibrary() {
+    noClasses()
+        .that(in("library/balsa"))
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("dev.balsa.etcd..", "io.grpc..", "com.google.protobuf.."))
+        .check(MAIN);
+    noClasses()
+        .that(in("etcd", "testing", "teaching", "cli"))
+        .should()
+        .dependOnClassesThat(in("library/client"))
+        .check(MAIN);
   }
 
   @Test
   void aLayerUsesOnlyTheLayersBeforeIt() {
     for (int i = 0; i + 1 < LAYERS.size(); i++) {
       String[] later = LAYERS.subList(i + 1, LAYERS.size()).toArray(String[]::new);
-      noClasses().that(in(LAYERS.get(i))).should().dependOnClassesThat(in(later)).check(MAIN);
+      noClasses()
+          .that(in(LAYERS.get(i)))
+          .should()
+          .dependOnClassesThat(in(later))
+          .allowEmptyShould(LAYERS.get(i).equals("etcd/api")) // generated, and not imported
+          .check(MAIN);
     }
   }
 
-  /**
-   * The library is exempt in two places (decision 0060): its top package, which holds both the
-   * entry point and the shared API types, and the recipes' internal subpackage.
-   */
   @Test
   void packagesHaveNoCycles() {
-    slices()
-        .matching("dev.(**)")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(resideInAnyPackage("dev.balsa"), in("library/balsa"))
-        .ignoreDependency(
-            resideInAnyPackage("dev.balsa.recipes"), resideInAnyPackage("dev.balsa.recipes.holds"))
-        .check(MAIN);
+    slices().matching("dev.(**)").should().beFreeOfCycles().check(MAIN);
   }
 
   @Test

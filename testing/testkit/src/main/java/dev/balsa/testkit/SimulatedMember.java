@@ -1,16 +1,17 @@
 package dev.balsa.testkit;
 
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.machine.CombinedMachine;
+import dev.balsa.internal.member.RunningMember;
+import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.Identity;
-import dev.balsa.machine.CombinedMachine;
-import dev.balsa.member.ApplicationThreads;
-import dev.balsa.member.RunningMember;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.node.RequestException.NotDone;
-import dev.balsa.node.RequestException.Unknown;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One process of a simulated member. */
-final class SimulatedMember implements RunningMember {
+final class SimulatedMember implements RunningMember, SimulatedProcess {
   private final Machine machine;
   private final Incarnation process;
   private final CombinedMachine machines;
@@ -48,7 +49,13 @@ final class SimulatedMember implements RunningMember {
     return machine;
   }
 
-  boolean isAlive() {
+  @Override
+  public long clockNanos() {
+    return machine.clockNanos();
+  }
+
+  @Override
+  public boolean isAlive() {
     return machine.process() == process;
   }
 
@@ -56,20 +63,16 @@ final class SimulatedMember implements RunningMember {
     return machine.pausedUntilNanos() > threads.worldNanos();
   }
 
-  /** Returns the simulated time at which this member's threads resume. */
-  long pausedUntilNanos() {
+  @Override
+  public long pausedUntilNanos() {
     return isAlive() ? machine.pausedUntilNanos() : 0;
   }
 
-  /**
-   * Checks before a call that the process can accept it.
-   *
-   * @param isOwn whether the calling thread belongs to a member
-   */
-  void checkRuns(boolean isOwn) {
+  @Override
+  public void checkRuns(boolean isOwn) {
     if (!isOwn && !isAlive()) {
-      throw new NotDone(
-          NotDone.Reason.STOPPED,
+      throw new RejectedException(
+          RejectedException.Reason.CLOSED,
           "member "
               + id()
               + " has stopped; call start("
@@ -88,13 +91,13 @@ final class SimulatedMember implements RunningMember {
     }
   }
 
-  /** Checks after a wait that the process is still running. */
-  void checkAlive(boolean isOwn) {
+  @Override
+  public void checkAlive(boolean isOwn) {
     if (!isAlive()) {
       if (isOwn) {
         throw new ThreadScheduler.Ended();
       }
-      throw new Unknown("member " + id() + " stopped before it responded");
+      throw new UnknownOutcomeException("member " + id() + " stopped before it responded");
     }
   }
 
@@ -111,6 +114,11 @@ final class SimulatedMember implements RunningMember {
   @Override
   public CombinedMachine machines() {
     return machines;
+  }
+
+  @Override
+  public Sessions sessions() {
+    return process.sessions();
   }
 
   @Override

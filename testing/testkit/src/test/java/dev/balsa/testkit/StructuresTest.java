@@ -2,33 +2,40 @@ package dev.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.balsa.Balsa;
-import dev.balsa.IdGenerator;
-import dev.balsa.ReplicatedCounter;
-import dev.balsa.ReplicatedList;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.ReplicatedMultimap;
-import dev.balsa.ReplicatedSet;
-import dev.balsa.kv.requests.KvException;
+import dev.balsa.BalsaMember;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.data.IdBlocks;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedMultimap;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.IdGenerator;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
 class StructuresTest {
   @Test
-  void counterIsStoredAsTextUnderItsName(TestCluster cluster) {
-    ReplicatedCounter hits = cluster.member(1).counter("hits");
+  void counterAddsAndRejectsOverflow(TestCluster cluster) {
+    DistributedCounter hits = cluster.member(1).counter("hits");
     assertThat(hits.get()).isZero();
     assertThat(hits.add(3)).isEqualTo(3);
     assertThat(hits.compareAndSet(2, 9)).isFalse();
     assertThat(hits.compareAndSet(3, 9)).isTrue();
-    assertThat(cluster.member(2).value("hits", Long.class).get()).isEqualTo(9);
-    cluster.member(3).value("hits", String.class).set("many");
-    assertThatExceptionOfType(KvException.class)
+    assertThat(cluster.member(2).counter("hits").get()).isEqualTo(9);
+    hits.set(Long.MAX_VALUE);
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> hits.add(1))
-        .withMessageContaining("not an integer");
+        .withMessageStartingWith("value is not an integer")
+        .withStackTraceContaining("counterAddsAndRejectsOverflow");
     hits.set(-1);
     assertThat(hits.addAsync(1).join()).isZero();
     assertThat(hits.compareAndSet(0, 5)).isTrue();
@@ -36,34 +43,90 @@ class StructuresTest {
   }
 
   @Test
+  void kindsWithOneNameAreIndependentAndCanBeDeleted(TestCluster cluster) {
+    Balsa balsa = cluster.member(1);
+    String name = "order:42/ann@example.com";
+    balsa.value(name, String.class).set("text");
+    assertThat(balsa.counter(name).add(7)).isEqualTo(7);
+    assertThat(balsa.ids(name).next()).isEqualTo(1);
+    balsa.map(name, Long.class).put("a", 1L);
+    assertThat(balsa.set(name, String.class).add("a")).isTrue();
+    assertThat(balsa.multimap(name, String.class).put("a", "b")).isTrue();
+    balsa.deque(name, Long.class).addFirst(1L);
+
+    assertThat(balsa.value(name, String.class).delete()).isTrue();
+    assertThat(balsa.counter(name).delete()).isTrue();
+    assertThat(balsa.ids(name).delete()).isTrue();
+    assertThat(balsa.map(name, Long.class).clear()).isEqualTo(1);
+    assertThat(balsa.set(name, String.class).clear()).isEqualTo(1);
+    assertThat(balsa.multimap(name, String.class).clear()).isEqualTo(1);
+    assertThat(balsa.deque(name, Long.class).clear()).isEqualTo(1);
+  }
+
+  @Test
+  void dequeGrowsAtBothEnds(TestCluster cluster) {
+    DistributedDeque<Integer> deque = cluster.member(1).deque("d", Integer.class);
+    deque.addFirst(2);
+    deque.addLast(3);
+    deque.addFirst(1);
+    deque.addFirst(0);
+    assertThat(deque.all()).containsExactly(0, 1, 2, 3);
+    assertThat(List.of(deque.pollLast(), deque.pollLast(), deque.pollFirst()))
+        .containsExactly(3, 2, 0);
+  }
+
+  @Test
+  void rejectsNullEvenIfCodecAcceptsIt(TestCluster cluster) {
+    Balsa balsa = cluster.member(1);
+    Codec<String> lenient = Codec.of(text -> new byte[0], bytes -> "");
+    DistributedMap<String, String> map = balsa.map("m", lenient, lenient);
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> balsa.counter(null),
+            () -> balsa.value("v", (Codec<String>) null),
+            () -> balsa.value("v", lenient).compareAndSet("", null),
+            () -> balsa.deque("d", lenient).addFirst(null),
+            () -> balsa.multimap("m", lenient, lenient).put("a", null),
+            () -> map.get(null),
+            () -> map.put("a", null),
+            () -> map.put("a", "b", null),
+            () -> map.remove("a", null),
+            () -> map.replace("a", null, "b"),
+            () -> map.listen(null),
+            () -> map.within(null));
+    calls.forEach(call -> assertThatNullPointerException().isThrownBy(call));
+  }
+
+  @Test
   void idsAreAllocatedInBlocks(TestCluster cluster) {
     IdGenerator one = cluster.member(1).ids("orders");
     IdGenerator two = cluster.member(2).ids("orders");
     assertThat(one.next()).isEqualTo(1);
-    assertThat(two.next()).isEqualTo(1 + IdGenerator.BLOCK);
-    for (int id = 2; id <= IdGenerator.BLOCK; id++) {
+    assertThat(two.next()).isEqualTo(1 + IdBlocks.BLOCK);
+    for (int id = 2; id <= IdBlocks.BLOCK; id++) {
       assertThat(one.next()).isEqualTo(id);
     }
-    assertThat(one.next()).isEqualTo(1 + 2 * IdGenerator.BLOCK);
+    assertThat(one.next()).isEqualTo(1 + 2 * IdBlocks.BLOCK);
   }
 
   @Test
-  void setsAndMultimapsAreStoredAsPlainKeys(TestCluster cluster) {
-    ReplicatedSet<String> colors = cluster.member(1).set("colors", String.class);
+  void setsAndMultimapsHoldEachElementOnce(TestCluster cluster) {
+    DistributedSet<String> colors = cluster.member(1).set("colors", String.class);
     assertThat(colors.add("red")).isTrue();
     assertThat(colors.add("red")).isFalse();
     assertThat(colors.add("blue")).isTrue();
     assertThat(cluster.member(2).set("colors", String.class).all()).containsExactly("blue", "red");
     assertThat(colors.remove("red")).isTrue();
     assertThat(colors.contains("red")).isFalse();
-    ReplicatedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
+    DistributedMultimap<String, Integer> tags = cluster.member(1).multimap("tags", Integer.class);
     assertThat(tags.put("a/b", 7)).isTrue();
     assertThat(tags.put("a/b", 7)).isFalse();
     assertThat(tags.put("a/b", 5)).isTrue();
     assertThat(tags.put("a", 1)).isTrue();
     assertThat(tags.get("a/b")).containsExactly(5, 7);
     assertThat(tags.get("a")).containsExactly(1);
-    assertThat(cluster.member(3).map("tags", String.class).keys()).contains("a%2Fb/5");
+    assertThat(tags.containsEntry("a/b", 5)).isTrue();
+    assertThat(tags.containsEntry("a", 5)).isFalse();
     assertThat(tags.remove("a/b", 5)).isTrue();
     assertThat(tags.removeAll("a/b")).isEqualTo(1);
     assertThat(tags.get("a")).containsExactly(1);
@@ -71,20 +134,20 @@ class StructuresTest {
 
   @Test
   void transactionSeesOwnWritesAndIsAtomic(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, Integer> stock = member.map("stock", Integer.class);
-    ReplicatedList<String> orders = member.list("orders", String.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, Integer> stock = member.map("stock", Integer.class);
+    DistributedDeque<String> orders = member.deque("orders", String.class);
     stock.put("nail", 10);
     stock.put("old", 1);
     int left =
         member.transaction(tx -> {
-          orders.in(tx).add("3 nails");
-          orders.in(tx).add("1 old");
-          assertThat(orders.in(tx).all()).containsExactly("3 nails", "1 old");
+          orders.within(tx).add("3 nails");
+          orders.within(tx).add("1 old");
+          assertThat(orders.within(tx).all()).containsExactly("3 nails", "1 old");
           assertThat(orders.size()).isZero();
-          assertThat(stock.in(tx).remove("old")).isTrue();
-          member.counter("sold").in(tx).add(4);
-          return stock.in(tx).compute("nail", number -> number - 3);
+          assertThat(stock.within(tx).remove("old")).isTrue();
+          member.counter("sold").within(tx).add(4);
+          return stock.within(tx).compute("nail", number -> number - 3);
         });
     assertThat(left).isEqualTo(7);
     assertThat(orders.all()).containsExactly("3 nails", "1 old");
@@ -93,7 +156,7 @@ class StructuresTest {
     assertThatExceptionOfType(ArithmeticException.class)
         .isThrownBy(() ->
             member.transaction(tx -> {
-              stock.in(tx).put("nail", 0);
+              stock.within(tx).put("nail", 0);
               throw new ArithmeticException();
             }));
     assertThat(stock.get("nail")).isEqualTo(7);
@@ -101,19 +164,19 @@ class StructuresTest {
 
   @Test
   void transactionRetriesIfReadKeyChanged(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, Integer> map = member.map("m", Integer.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, Integer> map = member.map("m", Integer.class);
     map.put("b", 1);
     int[] runs = new int[1];
     long size =
         member.transaction(tx -> {
-          long found = map.in(tx).size();
+          long found = map.within(tx).size();
           if (runs[0]++ == 0) {
-            map.put("a", 1);
+            cluster.member(2).map("m", Integer.class).put("a", 1);
           } else if (runs[0] == 2) {
-            map.remove("b");
+            cluster.member(2).map("m", Integer.class).remove("b");
           }
-          map.in(tx).put("size", (int) found);
+          map.within(tx).put("size", (int) found);
           return found;
         });
     assertThat(runs[0]).isEqualTo(3);
@@ -123,14 +186,14 @@ class StructuresTest {
 
   @Test
   void transactionRetriesIfAbsentKeyWasCreated(TestCluster cluster) {
-    Balsa member = cluster.member(1);
-    ReplicatedMap<String, String> owners = member.map("owners", String.class);
+    BalsaMember member = cluster.member(1);
+    DistributedMap<String, String> owners = member.map("owners", String.class);
     String owner =
         member.transaction(tx -> {
-          String found = owners.in(tx).get("desk");
+          String found = owners.within(tx).get("desk");
           if (found == null) {
-            owners.put("desk", "ann");
-            owners.in(tx).put("desk", "bob");
+            cluster.member(2).map("owners", String.class).put("desk", "ann");
+            owners.within(tx).put("desk", "bob");
           }
           return found;
         });
@@ -141,8 +204,8 @@ class StructuresTest {
   @Test
   void nearMapServesFreshReadsLocally(TestCluster cluster) {
     int far = cluster.leader() % cluster.size() + 1;
-    ReplicatedMap<String, Integer> map = cluster.member(far).map("m", Integer.class);
-    ReplicatedMap<String, Integer> near = map.near(Duration.ofSeconds(1));
+    DistributedMap<String, Integer> map = cluster.member(far).map("m", Integer.class);
+    DistributedMap<String, Integer> near = map.near(Duration.ofSeconds(1));
     near.put("x", 1);
     assertThat(near.get("x")).isEqualTo(1);
     Duration before = cluster.elapsed();
@@ -150,7 +213,7 @@ class StructuresTest {
       assertThat(near.get("x")).isEqualTo(1);
     }
     assertThat(cluster.elapsed().minus(before)).isLessThan(Duration.ofMillis(100));
-    cluster.cut(far);
+    cluster.isolate(far);
     CompletableFuture<Integer> late = cluster.member(far).async(() -> near.get("x"));
     cluster.advance(Duration.ofSeconds(2));
     assertThat(late).isCompletedWithValue(1);

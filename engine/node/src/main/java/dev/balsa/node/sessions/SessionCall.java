@@ -93,7 +93,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
         rejected = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
       }
       case OUT_OF_ORDER -> rejected = outOfOrder();
-      case TOO_MANY_RESULTS, TOO_MANY_BYTES -> rejected = full(reason);
+      case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> rejected = full(reason);
     }
   }
 
@@ -129,8 +129,8 @@ final class SessionCall extends CompletableFuture<Bytes> {
         ambiguous
             ? new Unknown(
                 "the command was sent "
-                    + attempts
-                    + " times without a conclusive response; it was applied at most "
+                    + (attempts == 1 ? "once" : attempts + " times")
+                    + " without a conclusive response; it was applied at most "
                     + "once, so read the state to check")
             : rejected);
   }

@@ -2,6 +2,7 @@ package dev.balsa.etcd.client;
 
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,17 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
   <R extends Message> AsyncStream(EtcdClient client, Rpc<Q, R> rpc, Consumer<R> receiver) {
     Endpoint endpoint = client.endpoints.inOrder().getFirst();
     Attempt attempt = new Attempt(endpoint, rpc, false);
-    ClientCall<Q, R> started = endpoint.newCall(rpc.descriptor(), attempt.options());
+    ClientCall<Q, R> started;
+    // The caller may be serving a gRPC request, whose end or deadline would cancel the stream.
+    Context previous = Context.ROOT.attach();
+    try {
+      started = endpoint.newCall(rpc.descriptor(), attempt.options());
+    } finally {
+      Context.ROOT.detach(previous);
+    }
     call = started;
+    Metadata headers = client.headers(rpc);
+    String token = headers.get(Headers.TOKEN);
     started.start(
         new ClientCall.Listener<>() {
           @Override
@@ -38,12 +48,25 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
             }
             ClientException failure = attempt.failure(status, trailers);
             if (failure instanceof ClientException.NotDone && !closed) {
-              client.endpoints.avoid(endpoint);
+              client.endpoints.callFailed(endpoint, failure);
             }
-            completion.completeExceptionally(failure);
+            if (client.settings.singleConnection() && client.needsLogin(rpc, failure)) {
+              failAfter(client.renewToken(token, client.settings.requestTimeout()));
+            } else {
+              completion.completeExceptionally(failure);
+            }
           }
         },
-        client.headers(rpc));
+        headers);
+    endpoint.add(this);
+  }
+
+  /** A stream cannot change its token, but the next one will have a valid one. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback completes the stream either way.
+  private void failAfter(CompletableFuture<?> login) {
+    login.whenComplete((done, failure) ->
+        completion.completeExceptionally(
+            failure == null ? ClientException.unavailable("the token has expired") : failure));
   }
 
   /** Allows this many more responses to reach the callback. */
@@ -72,10 +95,14 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
 
   /** Cancels the call unless it has completed. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    cancel("the client closed the stream");
+  }
+
+  synchronized void cancel(String reason) {
     closed = true;
     if (!completion.isDone()) {
-      call.cancel("the client closed the stream", null);
+      call.cancel(reason, null);
     }
   }
 }

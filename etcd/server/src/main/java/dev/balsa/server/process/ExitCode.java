@@ -1,6 +1,6 @@
 package dev.balsa.server.process;
 
-import dev.balsa.BalsaStartException;
+import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;
@@ -66,16 +66,17 @@ public enum ExitCode {
   public static ExitCode of(BalsaStartException.Kind kind) {
     return switch (kind) {
       case DIRECTORY_LOCKED -> SECOND_COPY;
-      case ADDRESS_BUSY -> ADDRESS_BUSY;
-      case DAMAGED -> DAMAGED;
+      case ADDRESS_IN_USE -> ADDRESS_BUSY;
+      case CORRUPT -> DAMAGED;
       case UNSUPPORTED_FORMAT -> UNSUPPORTED_FORMAT;
-      case WRONG_IDENTITY -> WRONG_IDENTITY;
-      case RETIRED -> RETIRED;
-      case OTHER_MEMBERS -> OTHER_MEMBERS;
-      case DIRECTORY_GONE -> DIRECTORY_GONE;
-      case INSECURE -> INSECURE;
-      case ADDRESS_UNUSABLE, DIRECTORY_UNUSABLE, CERTIFICATES_UNUSABLE -> USAGE;
-      case INTERRUPTED, NETTY_UNUSABLE -> FAILED;
+      case IDENTITY_MISMATCH -> WRONG_IDENTITY;
+      case FENCED -> RETIRED;
+      case MEMBERSHIP_MISMATCH -> OTHER_MEMBERS;
+      case DIRECTORY_MISSING -> DIRECTORY_GONE;
+      case TLS_REQUIRED -> INSECURE;
+      case ADDRESS_UNUSABLE, DIRECTORY_UNUSABLE, INVALID_CERTIFICATES -> USAGE;
+      case UNREACHABLE, LOGIN_FAILED, EXACTLY_ONCE_UNSUPPORTED -> USAGE; // only clients have these
+      case INTERRUPTED, NETTY_INCOMPATIBLE -> FAILED;
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.rpc;
 
-import dev.balsa.Balsa;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
@@ -8,9 +9,11 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.events.EventHub;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,21 +25,27 @@ import java.util.function.Supplier;
  *     cluster; called from any thread
  * @param node the node that executes requests
  * @param store the state machine
+ * @param sessions its session tables
+ * @param commandCheck returns a future that fails unless all members can apply a client's command
  * @param limits the limits on client requests
  * @param links supplies the status of its peer connections; called from any thread
  * @param events its events; must be registered as an observer of the node
  * @param calls see {@link dev.balsa.net.tcp.TcpTransport#calls}
  * @param peerCertificates see {@link dev.balsa.net.tcp.TcpTransport#pollCertificates}
+ * @param snapshotProblem supplies the reason that it cannot take snapshots, if any
  */
 public record ServedMember(
     Supplier<Identity> identitySupplier,
     RaftNode node,
     Store store,
+    Sessions sessions,
+    Function<MachineCommand, CompletableFuture<?>> commandCheck,
     StoreLimits limits,
     Supplier<? extends Collection<PeerConnectionStatus>> links,
     EventHub events,
     Function<PeerCalls.Handler, PeerCalls> calls,
-    Supplier<Optional<CurrentCertificates>> peerCertificates) {
+    Supplier<Optional<CurrentCertificates>> peerCertificates,
+    Supplier<Optional<String>> snapshotProblem) {
   public Identity identity() {
     return identitySupplier.get();
   }
@@ -46,15 +55,18 @@ public record ServedMember(
    *
    * @param events must have been registered as an observer before the member started
    */
-  public static ServedMember of(Balsa member, EventHub events) {
+  public static ServedMember of(EmbeddedMember member, EventHub events) {
     return new ServedMember(
         member::identity,
         member.raftNode(),
         member.store(),
+        member.sessions(),
+        member::checkCommand,
         member.memberSettings().store(),
         () -> member.transport().status().values(),
         events,
         member.transport()::calls,
-        member.transport()::pollCertificates);
+        member.transport()::pollCertificates,
+        () -> Optional.ofNullable(member.snapshotProblem()));
   }
 }

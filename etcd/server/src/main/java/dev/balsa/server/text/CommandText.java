@@ -1,6 +1,8 @@
 package dev.balsa.server.text;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.machine.SchemaAnnouncement;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AuthRequest;
@@ -19,7 +21,6 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
-import dev.balsa.machine.MachineCommand;
 import dev.balsa.node.sessions.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -128,7 +129,9 @@ public final class CommandText {
 
   private static void describe(Bytes command, Map<String, String> fields) {
     MachineCommand own = MachineCommand.decode(command);
-    if (own == null) {
+    if (SchemaAnnouncement.decode(command) instanceof SchemaAnnouncement(var of, var schema)) {
+      fields.put("/machine/" + of.machine() + "/" + of.member(), value(schema));
+    } else if (own == null) {
       describe(Commands.decode(command).request(), fields);
     } else {
       fields.put("/machine/" + own.machine(), value(own.command()));

@@ -6,9 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.recipes.DistributedLatch;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,14 +26,14 @@ class CoordinationTest {
   @Test
   void resigningLeaderIsNotifiedFirstAndCampaignsAgain(TestCluster cluster) throws Exception {
     List<String> calls = new ArrayList<>();
-    Election ann = cluster.member(1).election("e", "ann");
+    LeaderElection ann = cluster.member(1).election("e").campaign("ann");
     ann.onFollower(token -> {
       cluster.advance(ofMillis(500));
       calls.add("ann follows");
     });
     ann.onLeader(token -> calls.add("ann leads"));
     long first = ann.waitUntilLeader(ofSeconds(9)).orElseThrow();
-    Election bob = cluster.member(2).election("e");
+    LeaderElection bob = cluster.member(2).election("e").campaign();
     bob.onFollower(token -> calls.add("bob follows"));
     bob.onLeader(token -> calls.add("bob leads"));
     assertThat(bob.waitUntilLeader(ofSeconds(1))).isEmpty();
@@ -72,7 +73,7 @@ class CoordinationTest {
     assertThat(waiter.join()).isTrue();
   }
 
-  private static CompletableFuture<Long> party(Balsa member) {
+  private static CompletableFuture<Long> party(BalsaMember member) {
     return member.async(() -> member.barrier("b", 2).await(ofMinutes(1)));
   }
 
@@ -93,13 +94,12 @@ class CoordinationTest {
   }
 
   @Test
-  void largestBarrierFitsInOneTransaction(TestCluster cluster) {
-    Balsa member = cluster.member(1);
+  void barrierTakesTwoThousandParties(TestCluster cluster) {
     var all =
-        Stream.generate(() -> member.async(() -> member.barrier("b", 127).await(ofMinutes(1))))
-            .limit(127)
+        IntStream.range(0, 2000)
+            .mapToObj(i -> cluster.member(1 + i % 3))
+            .map(member -> member.async(() -> member.barrier("b", 2000).await()))
             .toList();
     assertThat(all.stream().map(CompletableFuture::join)).containsOnly(1L);
-    assertThatThrownBy(() -> member.barrier("b", 128)).hasMessageContaining("1 to 127 parties");
   }
 }

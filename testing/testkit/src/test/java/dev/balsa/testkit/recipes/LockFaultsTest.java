@@ -5,24 +5,24 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.MemberSettings;
+import dev.balsa.BalsaMember;
 import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
-import dev.balsa.node.RequestException;
-import dev.balsa.node.RequestException.Unknown;
-import dev.balsa.recipes.Election;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.recipes.Hold;
-import dev.balsa.recipes.LockLostException;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.LeaderElection;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
@@ -40,21 +40,20 @@ class LockFaultsTest {
   }
 
   private static CompletableFuture<Hold> waiter(TestCluster cluster, int member) {
-    Balsa balsa = cluster.member(member);
+    BalsaMember balsa = cluster.member(member);
     CompletableFuture<Hold> hold = balsa.async(balsa.lock("l")::acquire);
     cluster.advance(ofMillis(100));
     return hold;
   }
 
-  static List<KeyValue> keys(Balsa member, String prefix) {
-    return member.store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
+  static List<KeyValue> keys(BalsaMember member, String prefix) {
+    return ((EmbeddedMember) member).store().range(RangeRequest.prefix(Bytes.utf8(prefix))).kvs();
   }
 
   /** Writes directly to the store, as an external client would. */
   static void write(TestCluster cluster, Request request) {
     var response =
-        cluster
-            .member(cluster.leader())
+        ((EmbeddedMember) cluster.member(cluster.leader()))
             .raftNode()
             .propose(Commands.encode(request, StoreLimits.DEFAULT));
     cluster.advance(ofMillis(200));
@@ -92,14 +91,14 @@ class LockFaultsTest {
 
   @Test
   void pausedHolderDetectsLossAndLateWriteIsRejected(TestCluster cluster) throws Exception {
-    Balsa holder = cluster.member(1);
+    BalsaMember holder = cluster.member(1);
     AtomicInteger losses = new AtomicInteger();
     Hold first = holder.lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = waiter(cluster, 2);
     assertThatThrownBy(() ->
             holder.transaction(tx -> {
               tx.require(first);
-              holder.counter("c").in(tx).set(1);
+              holder.counter("c").within(tx).set(1);
               cluster.pause(1);
               cluster.advance(ofSeconds(30));
               assertThat(losses).hasValue(0);
@@ -122,17 +121,18 @@ class LockFaultsTest {
   @Test
   void isolatedHolderIsNotifiedBeforeNextAcquires(TestCluster cluster) throws Exception {
     int holder = follower(cluster);
-    Balsa other = cluster.member(cluster.leader());
+    BalsaMember other = cluster.member(cluster.leader());
     AtomicInteger losses = new AtomicInteger();
     Hold first = cluster.member(holder).lock("l").acquire().onLost(losses::incrementAndGet);
     CompletableFuture<Hold> next = other.async(other.lock("l")::acquire);
-    cluster.cut(holder);
+    cluster.isolate(holder);
     var call = cluster.member(holder).counter("c").addAsync(1);
     cluster.advance(ofMillis(9900));
     assertThat(losses).hasValue(1);
     assertThat(first.isHeld()).isFalse();
     assertThat(next).isNotDone().succeedsWithin(ofSeconds(2));
-    assertThat(call.exceptionNow().toString()).containsAnyOf("NotDone", "Unknown");
+    assertThat(call.exceptionNow().toString())
+        .containsAnyOf("RejectedException", "UnknownOutcomeException");
   }
 
   @Test
@@ -157,12 +157,12 @@ class LockFaultsTest {
   void quorumLossLosesHoldsButKeepsWaiters(TestCluster cluster) throws Exception {
     Hold first = cluster.member(1).lock("l").acquire();
     CompletableFuture<Hold> next = waiter(cluster, 2);
-    cluster.cut(1);
-    cluster.cut(2);
+    cluster.isolate(1);
+    cluster.isolate(2);
     cluster.advance(ofSeconds(30));
     assertThat(first.isHeld()).isFalse();
     assertThatThrownBy(() -> cluster.member(3).lock("l").tryAcquire(ofSeconds(1)))
-        .isInstanceOf(RequestException.class);
+        .isInstanceOf(RequestFailedException.class);
     assertThat(next).isNotDone();
     assertThat(keys(cluster.member(2), "/lock/l/")).as("no lease has expired").hasSize(2);
     cluster.heal();
@@ -173,7 +173,7 @@ class LockFaultsTest {
   @Test
   void timedOutOrInterruptedWaiterLeavesQueue(TestCluster cluster) throws Exception {
     cluster.member(1).lock("l").acquire();
-    Balsa member = cluster.member(2);
+    BalsaMember member = cluster.member(2);
     assertThat(member.lock("l").tryAcquire(Duration.ZERO)).isNull();
     assertThat(member.lock("l").tryAcquire(ofSeconds(2))).isNull();
     Thread waiter = Thread.currentThread();
@@ -190,19 +190,18 @@ class LockFaultsTest {
 
   /** Creates a cluster whose leases outlast the test's outages, so expiry cannot cause cleanup. */
   static TestCluster withLongLeases() {
-    return new TestCluster(
-        3, 1, cluster -> cluster.settings(MemberSettings.DEFAULT.withLeaseSeconds(600)));
+    return new TestCluster(3, 1, builder -> builder.leaseTtl(Duration.ofMinutes(10)));
   }
 
   @Test
   void acquireWithUnknownOutcomeLeavesNoLock() throws Exception {
     try (TestCluster cluster = withLongLeases()) {
       int slow = follower(cluster);
-      Balsa other = cluster.member(cluster.leader());
+      BalsaMember other = cluster.member(cluster.leader());
       cluster.member(slow).lock("l").acquire().close();
       cluster.slowDisk(slow, ofSeconds(15));
       assertThatThrownBy(() -> cluster.member(slow).lock("l").tryAcquire(Duration.ZERO))
-          .isInstanceOf(Unknown.class);
+          .isInstanceOf(UnknownOutcomeException.class);
       assertThat(keys(other, "/lock/l/")).hasSize(1);
       cluster.slowDisk(slow, Duration.ZERO);
       assertThat(other.lock("l").tryAcquire(ofSeconds(20))).isNotNull();
@@ -214,7 +213,7 @@ class LockFaultsTest {
     try (TestCluster cluster = withLongLeases()) {
       Hold first = cluster.member(1).lock("l").acquire();
       CompletableFuture<Hold> next = waiter(cluster, 2);
-      cluster.cut(1);
+      cluster.isolate(1);
       cluster.advance(ofSeconds(5));
       first.close();
       cluster.advance(ofSeconds(20));
@@ -243,18 +242,22 @@ class LockFaultsTest {
     assertThatThrownBy(hold::close).hasMessageContaining("its key was deleted");
   }
 
+  private static boolean isNoSpace(Throwable thrown) {
+    return thrown instanceof RejectedException rejected
+        && rejected.reason() == RejectedException.Reason.NO_SPACE;
+  }
+
   @Test
   void fullStoreKeepsHoldsAndRejectsNewOnes() throws Exception {
-    MemberSettings small = MemberSettings.DEFAULT.with(StoreLimits.DEFAULT.withStoreBytes(8192));
-    try (TestCluster cluster = new TestCluster(3, 1, program -> program.settings(small))) {
-      Balsa member = cluster.member(1);
+    try (TestCluster cluster = new TestCluster(3, 1, builder -> builder.quotaBytes(8192))) {
+      BalsaMember member = cluster.member(1);
       Hold hold = member.lock("l").acquire();
-      ReplicatedQueue<Integer> queue = member.queue("q", Integer.class);
+      DistributedQueue<Integer> queue = member.queue("q", Integer.class);
       assertThatThrownBy(() -> IntStream.range(0, 999).forEach(queue::put))
-          .isInstanceOf(KvException.class);
-      assertThatThrownBy(member.lock("other")::acquire).isInstanceOf(KvException.class);
-      assertThatThrownBy(() -> queue.receive(Duration.ZERO)).isInstanceOf(KvException.class);
-      Election election = cluster.member(2).election("e");
+          .matches(LockFaultsTest::isNoSpace);
+      assertThatThrownBy(member.lock("other")::acquire).matches(LockFaultsTest::isNoSpace);
+      assertThatThrownBy(() -> queue.receive(Duration.ZERO)).matches(LockFaultsTest::isNoSpace);
+      LeaderElection election = cluster.member(2).election("e").campaign();
       cluster.advance(ofSeconds(30));
       hold.close();
       for (int i = 0; i < 20; i++) {

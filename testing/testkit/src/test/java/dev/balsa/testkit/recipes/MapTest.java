@@ -5,16 +5,22 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.MapChange;
-import dev.balsa.ReplicatedMap;
-import dev.balsa.Subscription;
+import dev.balsa.Balsa;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.MapPage;
+import dev.balsa.recipes.Subscription;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class MapTest {
   private final List<MapChange<String, Integer>> heard = new ArrayList<>();
 
-  private static ReplicatedMap<String, Integer> map(TestCluster cluster, int member) {
+  private static DistributedMap<String, Integer> map(TestCluster cluster, int member) {
     return cluster.member(member).map("m", Integer.class);
   }
 
@@ -33,11 +39,11 @@ class MapTest {
 
   @Test
   void entryExpiresUnlessOverwrittenWithoutTtl(TestCluster cluster) {
-    ReplicatedMap<String, Integer> map = map(cluster, cluster.leader());
+    DistributedMap<String, Integer> map = map(cluster, cluster.leader());
     cluster
         .member(1)
         .transaction(tx -> {
-          map(cluster, 1).in(tx).put("a", 1, ofSeconds(5));
+          map(cluster, 1).within(tx).put("a", 1, ofSeconds(5));
           return true;
         });
     map.put("b", 2, ofSeconds(5));
@@ -54,12 +60,52 @@ class MapTest {
   }
 
   @Test
+  void putIfAbsentKeepsTimeToLiveOfExistingEntry(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, cluster.leader());
+    assertThat(map.putIfAbsent("a", 1, ofSeconds(2))).isNull();
+    assertThat(map.putIfAbsent("a", 2, ofMinutes(1))).isEqualTo(1);
+    cluster.advance(ofSeconds(5));
+    assertThat(map.containsKey("a")).isFalse();
+  }
+
+  @Test
+  void pagesShareOneRevisionToListenFrom(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, 1);
+    map.putAll(Map.of("a", 0, "eu/a", 1, "eu/b", 2, "eu/c", 3, "us/a", 4));
+    MapPage<String, Integer> first = map.pageWithPrefix("eu/", 2);
+    map.remove("eu/c");
+    MapPage<String, Integer> second = first.next();
+    assertThat(first.entries()).containsExactly(Map.entry("eu/a", 1), Map.entry("eu/b", 2));
+    assertThat(second.entries()).containsExactly(Map.entry("eu/c", 3));
+    assertThat(second.hasNext()).isFalse();
+    assertThat(map.pageAfter("eu/b", 9).entries()).containsOnlyKeys("us/a");
+    map.listen(second.revision(), heard::add);
+    cluster.advance(ofSeconds(1));
+    assertThat(heard).containsExactly(new MapChange.Remove<>(3, "eu/c", 3));
+  }
+
+  @Test
+  void putAllIsAtomicAndViewIteratesOverSeveralPages(TestCluster cluster) {
+    DistributedMap<String, Integer> map = map(cluster, 1);
+    Map<String, Integer> entries = new TreeMap<>();
+    IntStream.range(0, 129).forEach(i -> entries.put("k" + i, i));
+    assertThatThrownBy(() -> map.putAll(entries)).isInstanceOf(RejectedException.class);
+    assertThat(map.size()).isZero();
+    entries.remove("k0");
+    map.putAll(entries);
+    assertThat(map.asMap().values()).containsExactlyElementsOf(entries.values());
+    assertThat(map.remove("k1", 2)).isFalse();
+    assertThat(map.remove("k1", 1)).isTrue();
+  }
+
+  @Test
   void putsWithinOneSecondShareLease(TestCluster cluster) {
     int member = cluster.leader();
     for (int i = 0; i < 50; i++) {
       map(cluster, member).put("hot", i, ofMinutes(60));
     }
-    assertThat(cluster.member(member).store().view().leases().size()).isEqualTo(1);
+    assertThat(((EmbeddedMember) cluster.member(member)).store().view().leases().size())
+        .isEqualTo(1);
   }
 
   @Test
@@ -108,18 +154,20 @@ class MapTest {
 
   @Test
   void slowListenerContinuesUntilCompaction(TestCluster cluster) {
-    map(cluster, 1)
-        .listen(change -> {
-          heard.add(change);
-          cluster.advance(ofSeconds(1));
-        });
-    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
-    cluster.advance(ofSeconds(6));
-    assertThat(heard).hasSize(5).hasOnlyElementsOfType(MapChange.Put.class);
-    IntStream.range(0, 5).forEach(i -> map(cluster, 1).put("a", i));
-    compact(cluster, 11);
-    cluster.advance(ofSeconds(6));
-    assertThat(heard.getLast()).isEqualTo(new MapChange.Gap<>(11));
+    // Two of these changes fill the listener's buffer, which pauses its watch.
+    var large = cluster.member(1).map("m", Codec.utf8(), Codec.bytes());
+    List<MapChange<String, byte[]>> changes = new ArrayList<>();
+    large.listen(change -> {
+      changes.add(change);
+      cluster.advance(ofSeconds(1));
+    });
+    IntStream.range(0, 8).forEach(i -> large.put("a", new byte[100_000]));
+    cluster.advance(ofSeconds(9));
+    assertThat(changes).hasSize(8).hasOnlyElementsOfType(MapChange.Put.class);
+    IntStream.range(0, 8).forEach(i -> large.put("a", new byte[100_000]));
+    compact(cluster, 17);
+    cluster.advance(ofSeconds(9));
+    assertThat(changes.getLast()).isEqualTo(new MapChange.Gap<>(17));
   }
 
   @Test
@@ -145,5 +193,30 @@ class MapTest {
     assertThat(cluster.elapsed()).isEqualTo(before);
     near.put("a", "two");
     assertThat(near.get("a")).isEqualTo("two");
+  }
+
+  @Test
+  void closeWaitsForAsynchronousWrites(TestCluster cluster) {
+    Balsa client = cluster.client();
+    var write = client.map("m", Integer.class).putAsync("a", 1);
+    client.close();
+    assertThat(map(cluster, 1).get("a")).isEqualTo(1);
+    assertThat(write).isCompleted();
+  }
+
+  @Test
+  void listenIsRejectedInTransactionBody(TestCluster cluster) {
+    assertThatThrownBy(
+            () -> cluster.member(1).transaction(tx -> map(cluster, 1).listen(heard::add)))
+        .hasMessageContaining("cannot listen within a transaction");
+  }
+
+  @Test
+  void structuresNameTheirKeysAndAcceptPrimitiveTypes(TestCluster cluster) {
+    var set = cluster.member(1).set("s", long.class);
+    set.add(7L);
+    assertThat(cluster.member(1).set("s", Long.class).contains(7L)).isTrue();
+    assertThat(set.toString()).isEqualTo("set /set/s/");
+    assertThat(map(cluster, 1).toString()).isEqualTo("map m/");
   }
 }

@@ -5,27 +5,25 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.Balsa;
-import dev.balsa.CodecException;
-import dev.balsa.node.RequestException.Unknown;
+import dev.balsa.BalsaMember;
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.recipes.Delivery;
-import dev.balsa.recipes.LockLostException;
-import dev.balsa.recipes.ReplicatedQueue;
+import dev.balsa.recipes.DistributedQueue;
 import dev.balsa.testkit.BalsaTest;
 import dev.balsa.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @BalsaTest
 class QueueTest {
-  private static ReplicatedQueue<String> queue(TestCluster cluster, int member) {
+  private static DistributedQueue<String> queue(TestCluster cluster, int member) {
     return cluster.member(member).queue("q", String.class);
   }
 
@@ -47,11 +45,11 @@ class QueueTest {
     assertThat(losses).hasValue(0);
   }
 
-  private static boolean ship(Balsa member) throws InterruptedException {
+  private static boolean ship(BalsaMember member) throws InterruptedException {
     try (Delivery<String> job = member.queue("q", String.class).receive(ofSeconds(3))) {
       return job != null
           && member.transaction(tx -> {
-            member.queue("shipped", String.class).in(tx).put(job.value());
+            member.queue("shipped", String.class).within(tx).put(job.value());
             tx.done(job);
             return true;
           });
@@ -61,7 +59,7 @@ class QueueTest {
   @Test
   void elementTakesEffectOnceDespiteConsumerCrash(TestCluster cluster) throws Exception {
     int victim = LockFaultsTest.follower(cluster);
-    Balsa other = cluster.member(cluster.leader());
+    BalsaMember other = cluster.member(cluster.leader());
     List<String> all = new ArrayList<>();
     for (boolean isDone = false; !isDone; ) {
       all.add("job " + all.size());
@@ -72,7 +70,8 @@ class QueueTest {
       cluster.kill(victim);
       cluster.start(victim);
       ship(other);
-      assertThat(other.list("shipped", String.class).all()).isEqualTo(all);
+      assertThat(other.queue("shipped", String.class).asBlockingQueue())
+          .containsExactlyElementsOf(all);
     }
     assertThat(all).hasSizeGreaterThan(8);
   }
@@ -90,10 +89,10 @@ class QueueTest {
   private static void arrivesLate(TestCluster cluster, Consumer<Delivery<String>> end)
       throws Exception {
     int late = LockFaultsTest.follower(cluster);
-    ReplicatedQueue<String> other = queue(cluster, cluster.leader());
+    DistributedQueue<String> other = queue(cluster, cluster.leader());
     other.put("a");
     Delivery<String> first = queue(cluster, late).receive(Duration.ZERO);
-    cluster.cut(late);
+    cluster.isolate(late);
     cluster.advance(ofMillis(9500));
     var ending = cluster.member(late).async(Executors.callable(() -> end.accept(first)));
     Delivery<String> second = other.receive(ofSeconds(5));
@@ -111,25 +110,10 @@ class QueueTest {
       queue(cluster, slow).receive(Duration.ZERO).close();
       cluster.slowDisk(slow, ofSeconds(15));
       assertThatThrownBy(() -> queue(cluster, slow).receive(Duration.ZERO))
-          .isInstanceOf(Unknown.class);
+          .isInstanceOf(UnknownOutcomeException.class);
       cluster.slowDisk(slow, Duration.ZERO);
       assertThat(queue(cluster, cluster.leader()).receive(ofSeconds(30)).attempt()).isEqualTo(3);
     }
-  }
-
-  @Test
-  void putCostsOneRequestRegardlessOfWaiters(TestCluster cluster) {
-    Balsa member = cluster.member(cluster.leader());
-    ReplicatedQueue<String> queue = member.queue("q", String.class);
-    var takers = Stream.generate(() -> member.async(queue::take)).limit(20).toList();
-    cluster.advance(ofSeconds(1));
-    long before = member.status().appliedIndex();
-    for (int i = 0; i < 20; i++) {
-      queue.put("" + i);
-      cluster.advance(ofMillis(50));
-    }
-    assertThat(takers.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
-    assertThat(member.status().appliedIndex() - before).isLessThan(45);
   }
 
   @Test
@@ -143,14 +127,14 @@ class QueueTest {
 
   @Test
   void elementReplacingLastOneStartsAtAttemptOne(TestCluster cluster) throws Exception {
-    ReplicatedQueue<String> queue = queue(cluster, 1);
+    DistributedQueue<String> queue = queue(cluster, 1);
     queue.put("a");
     Delivery<String> job = queue.receive(Duration.ZERO);
     cluster
         .member(1)
         .transaction(tx -> {
           tx.done(job);
-          List.of("b", "c").forEach(queue.in(tx)::put);
+          List.of("b", "c").forEach(queue.within(tx)::put);
           return true;
         });
     assertThat(queue.size()).isEqualTo(2);
@@ -165,6 +149,7 @@ class QueueTest {
     cluster
         .member(1)
         .transaction(tx ->
-            assertThatThrownBy(queue(cluster, 1).in(tx)::take).hasMessageContaining("cannot wait"));
+            assertThatThrownBy(queue(cluster, 1).within(tx)::take)
+                .hasMessageContaining("cannot wait"));
   }
 }

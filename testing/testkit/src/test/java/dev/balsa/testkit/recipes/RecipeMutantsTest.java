@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;
   private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
-  private static final String HOLDS = LIBRARY + "recipes/holds/";
+  private static final String HOLDS = LIBRARY + "internal/locks/";
 
   /** A text replacement in a file, and the test that must fail with the given message. */
   record Bug(String what, String file, String search, String replace, String test, String words) {
@@ -63,9 +63,11 @@ class RecipeMutantsTest {
               "the next delivery is still held"),
           new Bug(
               "a timed-out waiter leaves its key",
-              HOLDS + "WaitQueue",
-              "own.abandon();\n        } else",
-              "return false; } else",
+              HOLDS + "Acquisition",
+              "if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
+              "if (deadline.lengthNanos() <= 2e9 && !isGuardSufficient && !queue.admits(key)) {"
+                  + " own = null; return false; }"
+                  + " if ((isGuardSufficient || awaitTurn(key)) && key.grant()) {",
               "HoldSeedsTest.lock",
               "every waiter is served"),
           new Bug(
@@ -77,29 +79,36 @@ class RecipeMutantsTest {
               "no holder writes after the next one"),
           new Bug(
               "readers and writers are ordered by key",
-              HOLDS + "WaitQueue",
+              HOLDS + "KeyMirror",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.readWriteLock",
               "holders exclude each other"),
           new Bug(
               "permits are ordered by key",
-              HOLDS + "WaitQueue",
+              HOLDS + "KeyMirror",
               "comparingLong(KeyValue::createRevision)",
               "comparing(KeyValue::key)",
               "HoldSeedsTest.semaphore",
               "holders exclude each other"),
           new Bug(
+              "tryLock of a read lock ignores writers",
+              HOLDS + "LockRecipe",
+              "List.of(hasOnlyReaders)",
+              "List.of()",
+              "HoldSeedsTest.readWriteLock",
+              "holders exclude each other"),
+          new Bug(
               "onFollower is skipped if the term ends during onLeader",
-              LIBRARY + "member/LeaderCallbacks",
+              LIBRARY + "internal/threads/LeaderCallbacks",
               "invoke(listener.listener, ready);",
               "invoke(listener.listener, ready); announcedTerm = readyTerm;",
               "HoldSeedsTest.election",
               "callbacks alternate"),
           new Bug(
               "a dead party counts",
-              LIBRARY + "recipes/DistributedBarrier",
-              "!allConfirmed ||",
+              HOLDS + "BarrierParties",
+              "!unconfirmed.isEmpty() ||",
               "",
               "HoldSeedsTest.barrier",
               "all parties waited at one moment"),
@@ -133,8 +142,8 @@ class RecipeMutantsTest {
               "at most once"),
           new Bug(
               "absent keys are not compared",
-              LIBRARY + "requests/TransactionRequests",
-              "conditions.add(Compare.absent(read.key()));",
+              LIBRARY + "internal/requests/TransactionRequests",
+              "conditions.add(Compare.absent(request.key()));",
               "",
               "DataSeedsTest.transactions",
               "sequence numbers are unique"),
@@ -147,18 +156,46 @@ class RecipeMutantsTest {
               "no entry expires early"),
           new Bug(
               "the change at the registration is skipped",
-              LIBRARY + "requests/ChangeCursor",
+              LIBRARY + "internal/member/LocalWatch",
               "afterRevision + 1",
               "afterRevision + 2",
               "DataSeedsTest.listeners",
               "a listener receives the history"),
           new Bug(
               "decoded values are cached by key only",
-              LIBRARY + "requests/DecodedValues",
+              LIBRARY + "internal/requests/DecodedValues",
               "&& known.revision() == pair.modRevision()",
               "",
               "DataSeedsTest.nearCache",
-              "reads show own writes"));
+              "reads show own writes"),
+          new Bug(
+              "client: no epoch key",
+              LIBRARY + "internal/remote/EtcdWrites",
+              "List.of(Compare.unchanged(epochKey, revision))",
+              "List.of()",
+              "ClientSeedsTest.writes",
+              "no write takes effect after a later one"),
+          new Bug(
+              "client: a resend gets a new number",
+              "engine/node/src/main/java/dev/balsa/node/sessions/SessionWindow",
+              "call.sent(responses);",
+              "if (call.attempts() > 0) { abandoned(call); add(call); } call.sent(responses);",
+              "ClientSeedsTest.writes",
+              "a write is applied at most once"),
+          new Bug(
+              "client: the TTL counts from the response",
+              LIBRARY + "internal/locks/GrantedLease",
+              "extend(sent);",
+              "extend(Renewal.sentNow(threads, sent.ttlSeconds()));",
+              "ClientSeedsTest.lateRenewals",
+              "holders exclude each other"),
+          new Bug(
+              "client: a watch resumes one revision late",
+              LIBRARY + "internal/remote/RemoteWatches",
+              "Math.max(1, delivered)",
+              "delivered + 1",
+              "ClientSeedsTest.watches",
+              "a watch delivers each change or a gap"));
 
   @TempDir Path classes;
 

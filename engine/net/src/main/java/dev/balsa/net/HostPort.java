@@ -1,0 +1,43 @@
+package dev.balsa.net;
+
+/** Parses addresses of the form {@code host:port} or {@code [IPv6 address]:port}. */
+public final class HostPort {
+  private HostPort() {}
+
+  /** Returns the host of an address, without brackets. */
+  public static String host(String address) {
+    String host = address.substring(0, colon(address));
+    if (host.startsWith("[") && host.endsWith("]")) {
+      return host.substring(1, host.length() - 1);
+    }
+    if (host.isEmpty() || host.indexOf(':') >= 0) {
+      throw bad(address);
+    }
+    return host;
+  }
+
+  /** Returns the port of an address. Its range is not checked. */
+  public static int port(String address) {
+    try {
+      return Integer.parseInt(address.substring(colon(address) + 1));
+    } catch (NumberFormatException e) {
+      throw bad(address);
+    }
+  }
+
+  private static int colon(String address) {
+    int colon = address.lastIndexOf(':');
+    if (colon < 0) {
+      throw bad(address);
+    }
+    return colon;
+  }
+
+  private static IllegalArgumentException bad(String address) {
+    return new IllegalArgumentException(
+        "\""
+            + address
+            + "\" is not a valid address; expected host:port, such as 127.0.0.1:8000 or "
+            + "[::1]:8000");
+  }
+}

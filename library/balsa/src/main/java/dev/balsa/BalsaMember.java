@@ -1,0 +1,151 @@
+package dev.balsa;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.telemetry.Metric;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster member that runs in this process. In addition to the data structures of {@link Balsa},
+ * it provides its status, membership changes, and local access to state machines.
+ *
+ * {@snippet :
+ * MemberStatus status = member.status();
+ * if (status.isHealthy() && !status.voters().contains(4L)) {
+ *   member.addVoter(4, "10.0.0.4:2380");
+ *   member.removeMember(1);
+ * }
+ * }
+ *
+ * <p>Any member can change the membership or transfer leadership; it forwards the request to the
+ * leader. Thread-safe.
+ */
+public interface BalsaMember extends Balsa {
+  /**
+   * Returns a handle for a state machine that was registered with {@link MemberBuilder#machine}.
+   *
+   * @param <C> the type of commands
+   * @param <R> the type of results
+   * @param <S> the type of snapshots
+   * @param <M> the class of the state machine
+   * @param type the class of the state machine
+   * @return a handle that applies commands and reads the state
+   * @throws IllegalArgumentException if the class was not registered
+   */
+  <C, R extends @Nullable Object, S, M extends Machine<C, R, S>> LocalMachine<M, C, R> machine(
+      Class<M> type);
+
+  /** {@return the current status of this member} Sends no request, and works after closing. */
+  MemberStatus status();
+
+  /** {@return the counters and gauges of this member} */
+  List<Metric> metrics();
+
+  /** {@return the ID and address of this member} */
+  Member self();
+
+  /** {@return the name of the cluster} */
+  String clusterName();
+
+  /** {@return the leader known to this member, if any} The result may be out of date. */
+  Optional<Member> leader();
+
+  /**
+   * {@return the voters and learners known to this member, in order of ID} During a change, this
+   * includes the members that are being added or removed.
+   */
+  List<Member> members();
+
+  /**
+   * Adds a voter or promotes a learner, and waits until it has caught up and votes. Start a new
+   * member with {@link MemberBuilder#join} first.
+   *
+   * @param id the member's ID, starting at 1
+   * @param address the member's {@code host:port}
+   * @throws IllegalArgumentException if the ID or the address is invalid
+   * @throws RejectedException if the member is already a voter, there is no leader, or the change
+   *     would endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
+   */
+  void addVoter(long id, String address);
+
+  /**
+   * Adds a learner or demotes a voter, and waits until the change is committed. A learner has all
+   * data and accepts all requests, but does not count toward the quorum.
+   *
+   * @param id the member's ID, starting at 1
+   * @param address the member's {@code host:port}
+   * @throws IllegalArgumentException if the ID or the address is invalid
+   * @throws RejectedException if the member is already a learner, there is no leader, or the change
+   *     would endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
+   */
+  void addLearner(long id, String address);
+
+  /**
+   * Removes a voter or a learner, and waits until the change is committed. The removed member stops
+   * when it learns of the change. If it is the leader, it transfers leadership first.
+   *
+   * @param id the member's ID
+   * @throws IllegalArgumentException if the ID is invalid
+   * @throws RejectedException if there is no such member, there is no leader, or the change would
+   *     endanger the quorum
+   * @throws UnknownOutcomeException if the change is not complete within a minute, the leader
+   *     fails, or the thread is interrupted
+   */
+  void removeMember(long id);
+
+  /**
+   * Transfers leadership to a voter, and waits until it is the leader.
+   *
+   * @param id the ID of the new leader
+   * @throws IllegalArgumentException if the ID is invalid
+   * @throws RejectedException if that member is not an eligible voter, there is no leader, or
+   *     another member is elected
+   * @throws UnknownOutcomeException if no new leader is seen in time, or the thread is interrupted
+   */
+  void transferLeadership(long id);
+
+  /**
+   * {@return whether this member is the leader and has applied all entries of earlier terms} It may
+   * have been deposed without knowing it; use {@link Balsa#election} for mutual exclusion.
+   */
+  boolean isLeader();
+
+  /**
+   * Waits until {@link #isLeader} is true.
+   *
+   * @param timeout the maximum time to wait
+   * @return the term, or empty if the timeout expired or the member was closed
+   * @throws InterruptedException if the thread is interrupted while waiting
+   */
+  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+
+  /**
+   * Registers a callback that runs each time {@link #isLeader} becomes true, and soon after this
+   * call if it is true already.
+   *
+   * <p>All leadership callbacks run in order on one dedicated thread. A term that ends before its
+   * callbacks begin is skipped. A slow callback delays later callbacks but not the member.
+   * Exceptions are logged.
+   *
+   * @param callback receives the term, which increases with each leader and can serve as a fencing
+   *     token
+   */
+  void onLeader(LongConsumer callback);
+
+  /**
+   * Registers a callback that runs each time this member stops being the leader, including when it
+   * closes or fails. Another member may already be the leader by then.
+   *
+   * @param callback receives the term that has ended
+   */
+  void onFollower(LongConsumer callback);
+}

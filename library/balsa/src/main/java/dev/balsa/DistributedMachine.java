@@ -1,0 +1,47 @@
+package dev.balsa;
+
+import dev.balsa.exception.CodecException;
+import dev.balsa.exception.MachineException;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends commands to a {@link Machine} that the members of the cluster run. It needs only the types
+ * of the commands and results, so it also works on a client. Thread-safe.
+ *
+ * {@snippet :
+ * record Deposit(String account, long cents) {}
+ * DistributedMachine<Deposit, Long> bank = balsa.machine("Bank", Deposit.class, Long.class);
+ * long balance = bank.apply(new Deposit("ann", 500));
+ * }
+ *
+ * @param <C> the type of commands
+ * @param <R> the type of results
+ */
+public interface DistributedMachine<C, R extends @Nullable Object> {
+  /**
+   * Applies a command exactly once on every member, and returns its result.
+   *
+   * @param command the command
+   * @return the result of {@link Machine#apply}, which may be null
+   * @throws RejectedException if the command was not applied. The reason is {@code UNSUPPORTED} if
+   *     a member lacks the state machine or runs a version that could not decode the command
+   * @throws UnknownOutcomeException if the command may or may not have been applied
+   * @throws MachineException if {@link Machine#apply} threw an exception
+   * @throws CodecException if the command cannot be encoded, in which case it is not applied, or if
+   *     it was applied and its result cannot be encoded or decoded
+   * @throws IllegalStateException if called in a transaction or by a state machine
+   */
+  R apply(C command);
+
+  /**
+   * Applies a command without blocking. The commands of one {@link Balsa} instance are applied in
+   * call order. Canceling the future does not withdraw the command.
+   *
+   * @param command the command, which is encoded before this method returns
+   * @return a future for the result, which fails with the exceptions of {@link #apply}
+   */
+  CompletableFuture<R> applyAsync(C command);
+}

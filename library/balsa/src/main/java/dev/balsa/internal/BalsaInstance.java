@@ -1,0 +1,214 @@
+package dev.balsa.internal;
+
+import dev.balsa.Balsa;
+import dev.balsa.DistributedMachine;
+import dev.balsa.codec.Codec;
+import dev.balsa.codec.TypeToken;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.data.CounterRecipe;
+import dev.balsa.internal.data.DequeRecipe;
+import dev.balsa.internal.data.IdBlocks;
+import dev.balsa.internal.data.MapRecipe;
+import dev.balsa.internal.data.MultimapRecipe;
+import dev.balsa.internal.data.SetRecipe;
+import dev.balsa.internal.data.Transactions;
+import dev.balsa.internal.data.ValueRecipe;
+import dev.balsa.internal.locks.BarrierRecipe;
+import dev.balsa.internal.locks.ElectionRecipe;
+import dev.balsa.internal.locks.LatchRecipe;
+import dev.balsa.internal.locks.LockRecipe;
+import dev.balsa.internal.locks.QueueConsumer;
+import dev.balsa.internal.locks.ReadWriteLockRecipe;
+import dev.balsa.internal.locks.RecipeContext;
+import dev.balsa.internal.locks.SemaphoreRecipe;
+import dev.balsa.internal.locks.SharedLease;
+import dev.balsa.internal.machine.MachineRecipe;
+import dev.balsa.internal.queue.QueueRecipe;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.threads.AsyncCall;
+import dev.balsa.recipes.DistributedBarrier;
+import dev.balsa.recipes.DistributedCounter;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.DistributedLatch;
+import dev.balsa.recipes.DistributedLock;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.recipes.DistributedMultimap;
+import dev.balsa.recipes.DistributedQueue;
+import dev.balsa.recipes.DistributedReadWriteLock;
+import dev.balsa.recipes.DistributedSemaphore;
+import dev.balsa.recipes.DistributedSet;
+import dev.balsa.recipes.DistributedValue;
+import dev.balsa.recipes.IdGenerator;
+import dev.balsa.recipes.LeaderElection;
+import dev.balsa.recipes.Transaction;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the recipes of a member or a client on top of its backend. */
+public abstract class BalsaInstance implements Balsa {
+  /** How long {@link #waitUntilReady} waits if its timeout leaves no time for a response. */
+  private static final Duration READY_CHECK_MAX = Duration.ofSeconds(1);
+
+  protected final Requests requests;
+  protected final RecipeContext recipes;
+
+  /**
+   * Creates an instance without sending a request.
+   *
+   * @param leasePrefix the prefix of the keys that record the leases of a member, or null for a
+   *     client
+   * @param address identifies this instance in the keys of its locks
+   */
+  protected BalsaInstance(
+      Backend backend, @Nullable Bytes leasePrefix, int leaseSeconds, String address) {
+    this.requests = new Requests(backend);
+    this.recipes =
+        new RecipeContext(requests, new SharedLease(requests, leasePrefix, leaseSeconds), address);
+  }
+
+  @Override
+  public <T> DistributedValue<T> value(String name, Class<T> type) {
+    return value(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedValue<T> value(String name, Codec<T> codec) {
+    return new ValueRecipe<>(new KeyHandle<>(requests, KeyLayout.value(name), codec));
+  }
+
+  @Override
+  public <V> DistributedMap<String, V> map(String name, Class<V> type) {
+    return map(name, Codec.utf8(), Codec.json(type));
+  }
+
+  @Override
+  public <K, V> DistributedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
+    return new MapRecipe<>(requests, KeyLayout.map(name), keys, values);
+  }
+
+  @Override
+  public <T> DistributedDeque<T> deque(String name, Class<T> type) {
+    return deque(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedDeque<T> deque(String name, Codec<T> codec) {
+    return new DequeRecipe<>(requests, KeyLayout.deque(name), codec);
+  }
+
+  @Override
+  public DistributedCounter counter(String name) {
+    return new CounterRecipe(requests, KeyLayout.counter(name));
+  }
+
+  @Override
+  public IdGenerator ids(String name) {
+    return new IdBlocks(requests, KeyLayout.ids(name));
+  }
+
+  @Override
+  public <T> DistributedSet<T> set(String name, Class<T> type) {
+    return set(name, Codec.text(type));
+  }
+
+  @Override
+  public <T> DistributedSet<T> set(String name, Codec<T> codec) {
+    return new SetRecipe<>(new MapRecipe<>(requests, KeyLayout.set(name), codec, Codec.bytes()));
+  }
+
+  @Override
+  public <V> DistributedMultimap<String, V> multimap(String name, Class<V> type) {
+    return multimap(name, Codec.utf8(), Codec.text(type));
+  }
+
+  @Override
+  public <K, V> DistributedMultimap<K, V> multimap(String name, Codec<K> keys, Codec<V> values) {
+    return new MultimapRecipe<>(requests, KeyLayout.multimap(name), keys, values);
+  }
+
+  @Override
+  public DistributedLock lock(String name) {
+    return new LockRecipe(recipes, KeyLayout.lock(name), LockRecipe.Mode.EXCLUSIVE);
+  }
+
+  @Override
+  public DistributedReadWriteLock readWriteLock(String name) {
+    return new ReadWriteLockRecipe(recipes, KeyLayout.readWriteLock(name));
+  }
+
+  @Override
+  public DistributedSemaphore semaphore(String name, int permits) {
+    return SemaphoreRecipe.open(recipes, KeyLayout.semaphore(name), permits);
+  }
+
+  @Override
+  public LeaderElection election(String name) {
+    return new ElectionRecipe(recipes, KeyLayout.election(name));
+  }
+
+  @Override
+  public DistributedLatch latch(String name, long count) {
+    return new LatchRecipe(recipes, KeyLayout.latch(name), count);
+  }
+
+  @Override
+  public DistributedBarrier barrier(String name, int parties) {
+    return new BarrierRecipe(recipes, KeyLayout.barrier(name), parties);
+  }
+
+  @Override
+  public <T> DistributedQueue<T> queue(String name, Class<T> type) {
+    return queue(name, Codec.json(type));
+  }
+
+  @Override
+  public <T> DistributedQueue<T> queue(String name, Codec<T> codec) {
+    var consumer = new QueueConsumer(recipes, KeyLayout.queue(name), KeyLayout.taken(name));
+    return new QueueRecipe<>(
+        new DequeRecipe<>(requests, KeyLayout.queue(name), codec), codec, consumer);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R transaction(Function<Transaction, R> body) {
+    return new Transactions(requests).run(body);
+  }
+
+  @Override
+  public <C, R> DistributedMachine<C, R> machine(
+      String name, Class<C> commandType, Class<R> resultType) {
+    return MachineRecipe.of(requests, name, commandType, resultType, this::machineFailure);
+  }
+
+  @Override
+  public <C, R> DistributedMachine<C, R> machine(
+      String name, TypeToken<C> commandType, TypeToken<R> resultType) {
+    return MachineRecipe.of(
+        requests, name, commandType.type(), resultType.type(), this::machineFailure);
+  }
+
+  @Override
+  public boolean waitUntilReady(Duration timeout) throws InterruptedException {
+    return awaitReady(timeout.isPositive() ? timeout : READY_CHECK_MAX);
+  }
+
+  /** Implements {@link #waitUntilReady} for a positive timeout. */
+  protected abstract boolean awaitReady(Duration timeout) throws InterruptedException;
+
+  /** Returns the exception that a state machine in this process threw at a log index, or null. */
+  protected @Nullable Throwable machineFailure(long index) {
+    return null;
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call) {
+    requests.rejectWriteInTransaction();
+    return AsyncCall.start(requests.threads(), Objects.requireNonNull(call, "call"));
+  }
+}

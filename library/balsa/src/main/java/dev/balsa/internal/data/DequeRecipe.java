@@ -1,0 +1,208 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.requests.KeyHandle;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.Requests;
+import dev.balsa.internal.requests.StoreRequests;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PutSequentialResponse;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.recipes.DistributedDeque;
+import dev.balsa.recipes.LocalRead;
+import dev.balsa.recipes.Transaction;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Stores the elements of a deque under numbered keys. */
+public final class DequeRecipe<T> implements DistributedDeque<T> {
+  /*
+   * The store numbers appended elements upward from 1. Prepended elements have a '-' before the
+   * number, which sorts before all digits, and are numbered downward from the maximum. Every write
+   * other than an append requires that no key exists beyond the end that it has read.
+   */
+
+  private final StoreRequests requests;
+  private final Bytes prefix;
+  private final Bytes frontPrefix;
+  private final Codec<T> codec;
+  private final RangeRequest all;
+
+  public DequeRecipe(StoreRequests requests, Bytes prefix, Codec<T> codec) {
+    this.requests = requests;
+    this.prefix = prefix;
+    this.frontPrefix = KeyLayout.concat(prefix, Bytes.utf8("-"));
+    this.codec = Objects.requireNonNull(codec, "codec");
+    this.all = RangeRequest.range(frontPrefix, KeyRange.prefixEnd(prefix));
+  }
+
+  @Override
+  public void addFirst(T element) {
+    Bytes value = KeyHandle.encode(codec, element);
+    long deadlineNanos = requests.cluster().deadlineNanos();
+    KeyValue first = KeyHandle.first(requests.range(end(SortOrder.ASCEND)).await());
+    while (true) {
+      long number =
+          first != null && first.key().compareTo(KeyRange.prefixEnd(frontPrefix)) < 0
+              ? Math.max(0, PutSequentialRequest.numberAbove(frontPrefix, first.key()) - 2)
+              : PutSequentialRequest.NUMBER_MAX;
+      Bytes key = PutSequentialRequest.key(frontPrefix, number);
+      List<Compare> isFirst = List.of(KeyHandle.noKeys(frontPrefix, KeyLayout.after(key)));
+      TxnResponse response = attempt(isFirst, PutRequest.of(key, value), SortOrder.ASCEND);
+      if (response.succeeded()) {
+        return;
+      }
+      first = newEnd(response, deadlineNanos);
+    }
+  }
+
+  @Override
+  public void addLast(T element) {
+    appending(element).await();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> addLastAsync(T element) {
+    return appending(element).<@Nullable Void>as(done -> null).async();
+  }
+
+  private PendingResult<?, PutSequentialResponse> appending(T element) {
+    var request = new PutSequentialRequest(prefix, KeyHandle.encode(codec, element));
+    return requests.write(request, PutSequentialResponse.class);
+  }
+
+  @Override
+  public @Nullable T peekFirst() {
+    return peek(SortOrder.ASCEND);
+  }
+
+  @Override
+  public @Nullable T peekLast() {
+    return peek(SortOrder.DESCEND);
+  }
+
+  private @Nullable T peek(SortOrder order) {
+    KeyValue end = KeyHandle.first(requests.range(end(order)).await());
+    return end == null ? null : KeyHandle.decode(codec, end);
+  }
+
+  @Override
+  public @Nullable T pollFirst() {
+    return poll(SortOrder.ASCEND);
+  }
+
+  @Override
+  public @Nullable T pollLast() {
+    return poll(SortOrder.DESCEND);
+  }
+
+  private @Nullable T poll(SortOrder order) {
+    if (requests instanceof Requests cluster) {
+      cluster.rejectWriteInTransaction();
+    }
+    long deadlineNanos = requests.cluster().deadlineNanos();
+    KeyValue end = KeyHandle.first(requests.range(end(order)).await());
+    while (end != null) {
+      T value = KeyHandle.decode(codec, end);
+      Compare isEnd =
+          order == SortOrder.ASCEND
+              ? KeyHandle.noKeys(frontPrefix, end.key())
+              : KeyHandle.noKeys(KeyLayout.after(end.key()), all.rangeEnd());
+      List<Compare> conditions = List.of(Compare.unchanged(end.key(), end.modRevision()), isEnd);
+      TxnResponse response = attempt(conditions, DeleteRangeRequest.of(end.key()), order);
+      if (response.succeeded()) {
+        return value;
+      }
+      end = newEnd(response, deadlineNanos);
+    }
+    return null;
+  }
+
+  private TxnResponse attempt(List<Compare> conditions, RequestOp change, SortOrder order) {
+    var request = new TxnRequest(conditions, List.of(change), List.of(end(order)));
+    return requests.write(request, TxnResponse.class).await();
+  }
+
+  private @Nullable KeyValue newEnd(TxnResponse failed, long deadlineNanos) {
+    requests.cluster().rejectConflictAfter(deadlineNanos, prefix);
+    return KeyHandle.first(failed.responses().getFirst().as(RangeResponse.class));
+  }
+
+  private RangeRequest end(SortOrder order) {
+    // etcd loads the whole range to sort it, unless the order is left unspecified.
+    SortOrder explicit = order == SortOrder.ASCEND ? SortOrder.NONE : order;
+    return all.sorted(RangeRequest.SortTarget.KEY, explicit).withLimit(1);
+  }
+
+  @Override
+  public List<T> all() {
+    return elements(requests.range(all).await());
+  }
+
+  @Override
+  public CompletableFuture<List<T>> allAsync() {
+    return requests.range(all).as(this::elements).async();
+  }
+
+  @Override
+  public long size() {
+    return requests.range(all.counting()).await().count();
+  }
+
+  @Override
+  public CompletableFuture<Long> sizeAsync() {
+    return requests.range(all.counting()).as(RangeResponse::count).async();
+  }
+
+  @Override
+  public long clear() {
+    return deletion().await();
+  }
+
+  @Override
+  public CompletableFuture<Long> clearAsync() {
+    return deletion().async();
+  }
+
+  private PendingResult<?, Long> deletion() {
+    return requests
+        .write(DeleteRangeRequest.prefix(prefix), DeleteRangeResponse.class)
+        .as(DeleteRangeResponse::deleted);
+  }
+
+  @Override
+  public LocalRead<List<T>> local() {
+    RangeResponse found = requests.cached(all, all, Replica.ANY_AGE).await();
+    return new LocalRead<>(elements(found), found.revision());
+  }
+
+  @Override
+  public DistributedDeque<T> within(Transaction transaction) {
+    return new DequeRecipe<>(TransactionAttempt.requests(transaction, requests), prefix, codec);
+  }
+
+  private List<T> elements(RangeResponse found) {
+    return found.kvs().stream().map(pair -> KeyHandle.decode(codec, pair)).toList();
+  }
+
+  @Override
+  public String toString() {
+    return "deque " + prefix.utf8();
+  }
+}

@@ -1,0 +1,171 @@
+package dev.balsa.internal.data;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.backend.Watch;
+import dev.balsa.internal.backend.WatchListener;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.MapChange;
+import dev.balsa.recipes.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the events of a watch to an application's listener, on a thread of its own. */
+final class MapSubscription<K, V> implements Subscription, WatchListener {
+  private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
+
+  /** The size of undelivered changes at which the watch pauses. */
+  private static final long BUFFER_BYTES_MAX = 256 << 10;
+
+  private final ApplicationThreads threads;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+  private final Function<Change, MapChange<K, V>> decoder;
+  private final Consumer<MapChange<K, V>> listener;
+  private final Signal arrived = new Signal();
+  private volatile @Nullable Watch watch;
+  private volatile boolean isClosed;
+
+  /** Decoding runs the application's codecs, so it is left to the listener's thread. */
+  private List<Supplier<MapChange<K, V>>> buffer = new ArrayList<>();
+
+  private long bufferBytes;
+
+  private MapSubscription(
+      ApplicationThreads threads,
+      Function<Change, MapChange<K, V>> decoder,
+      Consumer<MapChange<K, V>> listener) {
+    this.threads = threads;
+    this.decoder = decoder;
+    this.listener = listener;
+  }
+
+  static <K, V> Subscription start(
+      Backend backend,
+      KeyRange keys,
+      long afterRevision,
+      Function<Change, MapChange<K, V>> decoder,
+      Consumer<MapChange<K, V>> listener) {
+    var subscription = new MapSubscription<>(backend.threads(), decoder, listener);
+    Watch watch = backend.watch(keys, afterRevision, subscription);
+    subscription.watch = watch;
+    backend.threads().callbacks().execute(() -> subscription.run(watch));
+    return subscription;
+  }
+
+  @Override
+  public boolean onChanges(List<Change> changes) {
+    boolean hasRoom;
+    synchronized (this) {
+      for (Change change : changes) {
+        buffer.add(() -> decoded(change));
+        bufferBytes += sizeBytes(change.before()) + sizeBytes(change.after());
+      }
+      hasRoom = bufferBytes < BUFFER_BYTES_MAX;
+    }
+    arrived.raise();
+    return hasRoom;
+  }
+
+  private static long sizeBytes(@Nullable KeyValue pair) {
+    return pair == null ? 0 : pair.sizeBytes();
+  }
+
+  @Override
+  public void onGap(long revision) {
+    synchronized (this) {
+      buffer.add(() -> new MapChange.Gap<>(revision));
+    }
+    arrived.raise();
+  }
+
+  @Override
+  public void onFailure(RuntimeException failure) {
+    isClosed = true;
+    RuntimeException cause = Failures.convert(failure);
+    if (!(cause instanceof RejectedException rejected
+        && rejected.reason() == RejectedException.Reason.CLOSED)) {
+      LOGGER.log(System.Logger.Level.ERROR, "a listener has stopped: " + failure.getMessage());
+      terminated.completeExceptionally(cause);
+    }
+    terminated.complete(null);
+    arrived.raise();
+  }
+
+  private void run(Watch source) {
+    try (source) {
+      while (!isClosed) {
+        List<Supplier<MapChange<K, V>>> batch;
+        boolean isPaused;
+        synchronized (this) {
+          batch = buffer;
+          isPaused = bufferBytes >= BUFFER_BYTES_MAX;
+          buffer = new ArrayList<>();
+          bufferBytes = 0;
+        }
+        if (isPaused) {
+          source.resume();
+        }
+        if (batch.isEmpty()) {
+          arrived.await(Deadline.never(threads));
+        }
+        batch.forEach(this::deliver);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private MapChange<K, V> decoded(Change change) {
+    try {
+      return decoder.apply(change);
+    } catch (Throwable unreadable) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "cannot decode a change; reporting a gap to the listener: " + unreadable.getMessage());
+      return new MapChange.Gap<>(change.revision());
+    }
+  }
+
+  private void deliver(Supplier<MapChange<K, V>> change) {
+    try {
+      if (!isClosed) {
+        listener.accept(change.get());
+      }
+    } catch (Throwable thrown) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "listener threw an exception; continuing with the next change",
+          thrown);
+    }
+    // Clear any interrupt set by the listener, which would silently stop the subscription.
+    Thread.interrupted();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return threads.<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    terminated.complete(null);
+    Watch source = watch;
+    if (source != null) {
+      source.close();
+    }
+    arrived.raise();
+  }
+}

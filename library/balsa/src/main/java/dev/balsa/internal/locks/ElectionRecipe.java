@@ -1,0 +1,274 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.LeaderElection;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A participant in an election, which may campaign, observe, or both. */
+public final class ElectionRecipe implements LeaderElection {
+  private static final System.Logger LOGGER = AsyncLogger.of(LeaderElection.class);
+
+  /** How long {@link #close} waits for the callbacks. */
+  private static final long CALLBACKS_MILLIS_MAX = 1000;
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final RecipeContext context;
+  private final Bytes prefix;
+  private final LeaderCallbacks callbacks;
+  private final Signal changed = new Signal();
+  private final List<Signal> observers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable LeasedKey candidacy;
+  private volatile boolean isCampaigning;
+  private volatile boolean isClosed;
+  private volatile boolean isLeftToExpire;
+
+  /** The failure that closed this participant, or null. */
+  private volatile @Nullable Exception closeCause;
+
+  /** Whether the callback thread runs. Only a candidate that has led needs one. */
+  private boolean hasCallbackThread;
+
+  public ElectionRecipe(RecipeContext context, Bytes prefix) {
+    this.context = context;
+    this.prefix = prefix;
+    this.callbacks = new LeaderCallbacks("balsa-election", context.threads());
+  }
+
+  @Override
+  public LeaderElection campaign() {
+    return campaign(context.address());
+  }
+
+  @Override
+  public synchronized LeaderElection campaign(String value) {
+    Objects.requireNonNull(value, "value");
+    context.requests().rejectWriteInTransaction();
+    if (isCampaigning) {
+      throw new IllegalStateException("already campaigning in " + this);
+    }
+    start(() -> run(value));
+    isCampaigning = true;
+    return this;
+  }
+
+  private synchronized void start(Runnable task) {
+    if (isClosed) {
+      throw closed();
+    }
+    context.lease().requireOpen();
+    context.elections().add(this);
+    context.threads().callbacks().execute(task);
+  }
+
+  @Override
+  public void onLeader(LongConsumer listener) {
+    callbacks.onLeader(listener);
+  }
+
+  @Override
+  public void onFollower(LongConsumer listener) {
+    callbacks.onFollower(listener);
+  }
+
+  @Override
+  public void onLeaderChange(Consumer<Optional<String>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    start(() -> observe(listener));
+  }
+
+  @Override
+  public long waitUntilLeader() throws InterruptedException {
+    return waitUntilLeader(ChronoUnit.FOREVER.getDuration()).orElseThrow(this::closed);
+  }
+
+  private IllegalStateException closed() {
+    Exception cause = closeCause;
+    return new IllegalStateException(
+        this + " is closed" + (cause == null ? "" : ": " + cause.getMessage()), cause);
+  }
+
+  @Override
+  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
+    context.rejectInTransaction();
+    Retries.throwIfInterrupted();
+    if (!isCampaigning) {
+      throw new IllegalStateException("not campaigning in " + this + "; call campaign() first");
+    }
+    long token = token();
+    return token != 0 ? OptionalLong.of(token) : callbacks.await(timeout);
+  }
+
+  @Override
+  public boolean isLeader() {
+    return token() != 0;
+  }
+
+  private long token() {
+    LeasedKey own = candidacy;
+    return own != null && own.isHeld() && callbacks.term() == own.token() ? own.token() : 0;
+  }
+
+  @Override
+  public Optional<String> leader() {
+    return WaitQueue.readOldest(context, prefix).map(pair -> pair.value().utf8());
+  }
+
+  @Override
+  public void resign() {
+    callbacks.leads(0);
+    changed.raise();
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    callbacks.close(CALLBACKS_MILLIS_MAX);
+    LeasedKey own = candidacy;
+    if (own != null && callbacks.isFollowerNotified() && !isLeftToExpire) {
+      own.abandon();
+    }
+    changed.raise();
+    observers.forEach(Signal::raise);
+    context.elections().remove(this);
+  }
+
+  /**
+   * Closes the election with its member or client. Only the return of onFollower proves that a
+   * leader has stopped working, so without that callback the key is left to expire.
+   */
+  void closeWithInstance() {
+    synchronized (this) {
+      isClosed = true;
+      isLeftToExpire = callbacks.term() != 0 && !callbacks.hasFollowerListener();
+    }
+    close();
+    LeasedKey own = candidacy;
+    if (own != null && (isLeftToExpire || callbacks.isCallbackThread())) {
+      own.adopt();
+    }
+  }
+
+  private void run(String value) {
+    try {
+      while (!isClosed) {
+        try {
+          runForOneTerm(value);
+        } catch (RequestFailedException failure) {
+          if (Failures.storeError(failure) == KvError.NO_SPACE) {
+            changed.await(context.deadline(RETRY));
+          } else {
+            Retries.pauseOrThrow(failure, context.noDeadline());
+          }
+        }
+      }
+    } catch (InterruptedException | RuntimeException failure) {
+      closeAfter(failure);
+    }
+  }
+
+  private void closeAfter(Exception failure) {
+    if (!isClosed) {
+      LOGGER.log(System.Logger.Level.WARNING, "leaving " + this + ": " + failure.getMessage());
+      closeCause = failure;
+      close();
+    }
+  }
+
+  private void runForOneTerm(String value) throws InterruptedException {
+    try (WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+        KeyCreation creation = new KeyCreation(queue, value, KeyCreation.Guard.NONE)) {
+      LeasedKey own =
+          Objects.requireNonNull(creation.await(context.deadline(Duration.ZERO), changed));
+      candidacy = own;
+      while (!isClosed && own.isHeld() && !queue.admits(own)) {
+        changed.await(context.noDeadline());
+      }
+      if (!isClosed && own.grant()) {
+        lead(own);
+        if (isLeftToExpire) {
+          return;
+        }
+      }
+      own.abandon();
+      queue.throwIfFailed();
+    }
+  }
+
+  private void lead(LeasedKey own) throws InterruptedException {
+    synchronized (this) {
+      if (!hasCallbackThread) {
+        hasCallbackThread = true;
+        callbacks.start();
+      }
+      callbacks.leads(isClosed ? 0 : own.token());
+    }
+    own.whenLost(() -> callbacks.leads(0));
+    while (isLeader()) {
+      changed.await(context.noDeadline());
+    }
+    callbacks.awaitFollowerNotified();
+  }
+
+  private void observe(Consumer<Optional<String>> listener) {
+    Signal moved = new Signal();
+    observers.add(moved);
+    WaitQueue queue = WaitQueue.open(context, WaitQueue.Kind.EXCLUSIVE, prefix);
+    try (queue) {
+      queue.addObserver(moved);
+      queue.load();
+      boolean hasReported = false;
+      KeyValue reported = null;
+      while (!isClosed) {
+        queue.throwIfFailed();
+        boolean isLoaded = queue.isLoaded();
+        KeyValue leader = queue.oldest();
+        if (isLoaded && !(hasReported && Objects.equals(leader, reported))) {
+          hasReported = true;
+          reported = leader;
+          report(listener, leader);
+        } else {
+          moved.await(context.noDeadline());
+        }
+      }
+    } catch (InterruptedException | RuntimeException failure) {
+      closeAfter(failure);
+    } finally {
+      queue.removeObserver(moved);
+    }
+  }
+
+  private void report(Consumer<Optional<String>> listener, @Nullable KeyValue leader) {
+    try {
+      listener.accept(Optional.ofNullable(leader).map(pair -> pair.value().utf8()));
+    } catch (Throwable thrown) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "a listener of " + this + " threw an exception", thrown);
+    }
+    // Clear any interrupt set by the listener, which would close the election.
+    Thread.interrupted();
+  }
+
+  @Override
+  public String toString() {
+    return "election " + RecipeContext.name(prefix);
+  }
+}

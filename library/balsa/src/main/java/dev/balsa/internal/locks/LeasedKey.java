@@ -1,0 +1,292 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.LockLostException;
+import dev.balsa.exception.RequestFailedException;
+import dev.balsa.internal.requests.PendingResult;
+import dev.balsa.internal.requests.TransactionRequests;
+import dev.balsa.internal.threads.NonBlocking;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.recipes.Hold;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A key attached to the instance's lease. It starts as a waiter and becomes a hold when it is
+ * granted. Its create revision is the fencing token. Thread-safe.
+ */
+public sealed class LeasedKey implements Hold permits ReceivedElement {
+  private static final System.Logger LOGGER = AsyncLogger.of(LeasedKey.class);
+  private static final String DELETED = "its key was deleted";
+
+  final RecipeContext context;
+  private final KeyMirror mirror;
+  private final GrantedLease lease;
+  private final Bytes key;
+  private final long token;
+  private final Signal changed;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** Completes with the reason for the loss. Never completes if the key is closed first. */
+  private final CompletableFuture<String> loss = new CompletableFuture<>();
+
+  private volatile boolean isDeleted;
+
+  /**
+   * Set while the key is being deleted along with other writes, so that this is not seen as a loss.
+   */
+  private volatile boolean isDeleting;
+
+  LeasedKey(KeyMirror mirror, GrantedLease lease, Bytes key, long token, Signal changed) {
+    this.context = mirror.context;
+    this.mirror = mirror;
+    this.lease = lease;
+    this.key = key;
+    this.token = token;
+    this.changed = changed;
+  }
+
+  /** Starts treating lease expiry or deletion of the key as a loss. */
+  final void watch() {
+    lease.attach(this);
+    mirror.attach(this);
+    if (!isHeld()) {
+      unwatch();
+    } else if (lease.isClosing()) {
+      abandon();
+    }
+  }
+
+  /**
+   * Turns a waiter into a hold of the calling thread. Closing the instance does not release it.
+   *
+   * @return false if the key is no longer held or the instance is closing
+   */
+  final boolean grant() {
+    if (lease.addHolder(this) && isHeld()) {
+      return true;
+    }
+    abandon();
+    lease.removeHolder(this);
+    return false;
+  }
+
+  /** Makes the calling thread the holder, so that it does not wait for this key when closing. */
+  public final void adopt() {
+    lease.replaceHolder(this);
+  }
+
+  private void unwatch() {
+    lease.detach(this);
+    mirror.detach(this);
+  }
+
+  /** Makes the waiting thread check its condition again. */
+  final void wake() {
+    changed.raise();
+  }
+
+  /** Reports that the key no longer exists. */
+  final void onDeleted() {
+    isDeleted = true;
+    loseIfDeleted();
+  }
+
+  private void loseIfDeleted() {
+    if (isDeleted && !isDeleting) {
+      lose(DELETED);
+    }
+  }
+
+  final void lose(String reason) {
+    if (!isClosed.get() && loss.complete(reason)) {
+      unwatch();
+      lease.removeHolder(this);
+      changed.raise();
+    }
+  }
+
+  public final Bytes key() {
+    return key;
+  }
+
+  /** Returns the condition that this key exists and has not been recreated. */
+  final Compare exists() {
+    return Compare.of(key, Compare.Target.CREATE, Compare.Relation.EQUAL, token);
+  }
+
+  @Override
+  public final long token() {
+    return token;
+  }
+
+  @Override
+  public final boolean isHeld() {
+    if (!lease.isValid()) {
+      lose(Objects.requireNonNull(lease.lossReason()));
+    }
+    return !loss.isDone() && !isClosed.get();
+  }
+
+  /**
+   * Checks that the key is still held.
+   *
+   * @throws LockLostException if it is not
+   */
+  public final void requireHeld() {
+    if (!isHeld()) {
+      throw ended(loss.getNow("it was released by the application"));
+    }
+  }
+
+  /**
+   * Makes a transaction conditional on the existence of this key.
+   *
+   * @throws LockLostException if the key is no longer held
+   */
+  public final void requireIn(TransactionRequests transaction) {
+    requireHeld();
+    transaction.require(exists());
+  }
+
+  final LockLostException ended(String reason) {
+    return new LockLostException(this + " is no longer valid: " + reason);
+  }
+
+  @Override
+  public final Hold onLost(Runnable action) {
+    Objects.requireNonNull(action, "action");
+    whenLost(() ->
+        context
+            .threads()
+            .callbacks()
+            .execute(() -> {
+              try {
+                action.run();
+              } catch (Throwable thrown) {
+                LOGGER.log(
+                    System.Logger.Level.WARNING,
+                    "onLost callback of " + this + " threw an exception",
+                    thrown);
+              }
+            }));
+    return this;
+  }
+
+  /**
+   * Like {@link #onLost}, but runs the action on the thread that detects the loss. It must not
+   * block.
+   */
+  public final void whenLost(Runnable action) {
+    var unused = loss.thenRun(action);
+  }
+
+  /**
+   * Runs a request that deletes the key on success, and then marks this hold as closed.
+   *
+   * @return whether the request succeeded
+   */
+  public final boolean closeBy(BooleanSupplier request) {
+    isDeleting = true;
+    try {
+      boolean succeeded = request.getAsBoolean();
+      if (succeeded) {
+        isClosed.set(true);
+        unwatch();
+        lease.removeHolder(this);
+      }
+      return succeeded;
+    } finally {
+      isDeleting = false;
+      loseIfDeleted();
+    }
+  }
+
+  @Override
+  public final void close() {
+    // A later failure would leave a key that is neither held nor deleted.
+    NonBlocking.check();
+    if (!release()) {
+      throw ended(loss.getNow(DELETED));
+    }
+  }
+
+  /** Like {@link #close}, but returns false instead of throwing. */
+  private boolean release() {
+    boolean wasHeld = isHeld();
+    if (isClosed.getAndSet(true)) {
+      return true;
+    }
+    unwatch();
+    try {
+      return wasHeld && deletion().awaitUninterruptibly().succeeded();
+    } catch (RequestFailedException unanswered) {
+      Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+      return true;
+    } finally {
+      // Must come last, or a closing instance could revoke the lease before the deletion is
+      // applied.
+      lease.removeHolder(this);
+    }
+  }
+
+  /** Deletes the key in the background, unless it is already closed or lost. */
+  public final void abandon() {
+    if (isHeld() && !isClosed.getAndSet(true)) {
+      unwatch();
+      // Send from this thread, so that its next attempt is ordered after the deletion.
+      var unused =
+          deletion()
+              .send()
+              .whenComplete((response, failure) -> {
+                if (failure != null) {
+                  Retries.inBackground(context.threads(), lease::isValid, deletion()::await);
+                }
+              });
+      lease.removeHolder(this);
+      changed.raise();
+    }
+  }
+
+  /**
+   * Replaces the value, and retries in the background if the cluster does not respond.
+   *
+   * @throws LockLostException if the key is no longer held
+   */
+  final void rewrite(String value) {
+    requireHeld();
+    var put = ifExists(PutRequest.of(key, Bytes.utf8(value)).withLease(lease.id()));
+    try {
+      if (!put.awaitUninterruptibly().succeeded()) {
+        onDeleted();
+      }
+    } catch (RequestFailedException unanswered) {
+      Retries.inBackground(context.threads(), this::isHeld, put::await);
+    }
+    requireHeld();
+  }
+
+  private PendingResult<?, TxnResponse> deletion() {
+    return ifExists(DeleteRangeRequest.of(key));
+  }
+
+  final PendingResult<?, TxnResponse> ifExists(RequestOp write) {
+    return context.write(
+        new TxnRequest(List.of(exists()), List.of(write), List.of()), TxnResponse.class);
+  }
+
+  @Override
+  public final String toString() {
+    return "the hold " + key.utf8() + " with token " + token;
+  }
+}

@@ -1,0 +1,177 @@
+package dev.balsa.internal.locks;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.internal.threads.Signal;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.recipes.Delivery;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consumes elements from a queue.
+ *
+ * @param prefix the key prefix of the elements
+ * @param takenPrefix the key prefix of the markers for delivered elements
+ */
+public record QueueConsumer(RecipeContext context, Bytes prefix, Bytes takenPrefix) {
+  /** Requests one element, and returns null if none is available. */
+  @FunctionalInterface
+  private interface Attempt<R> {
+    @Nullable R run() throws InterruptedException;
+  }
+
+  /** Removes and returns the first available element, or null if the deadline passes. */
+  public @Nullable KeyValue take(Deadline deadline) throws InterruptedException {
+    // An interrupt must not lose an element that has been removed.
+    return await(
+        () -> element(context.write(removal(), RangeResponse.class).awaitUninterruptibly()),
+        deadline);
+  }
+
+  /** Marks and returns the first available element, or null if the deadline passes. */
+  public <T> @Nullable Delivery<T> receive(Codec<T> codec, Deadline deadline)
+      throws InterruptedException {
+    while (true) {
+      try {
+        return await(() -> mark(codec), deadline);
+      } catch (UnknownOutcomeException unknown) {
+        Retries.pauseOrThrow(unknown, deadline);
+      }
+    }
+  }
+
+  /** Returns the key that marks an element as delivered. */
+  public Bytes marker(Bytes element) {
+    return removal().marker(element);
+  }
+
+  private TakeRequest removal() {
+    return new TakeRequest(prefix, takenPrefix, 0, Bytes.EMPTY);
+  }
+
+  private static @Nullable KeyValue element(RangeResponse response) {
+    return response.kvs().isEmpty() ? null : response.kvs().getFirst();
+  }
+
+  private <T> @Nullable Delivery<T> mark(Codec<T> codec) throws InterruptedException {
+    GrantedLease lease = context.lease().get();
+    TakeRequest take =
+        new TakeRequest(prefix, takenPrefix, lease.id(), Bytes.utf8(lease.nextName()));
+    CompletableFuture<Response> response = context.requests().backend().write(take);
+    KeyValue element;
+    try {
+      element =
+          element((RangeResponse) lease.use(context.requests().result(() -> response)::await));
+    } catch (UnknownOutcomeException unknown) {
+      var unused =
+          response.whenComplete((result, failure) ->
+              Retries.inBackground(context.threads(), lease::isValid, () -> unmark(take.holder())));
+      throw unknown;
+    }
+    if (element == null) {
+      return null;
+    }
+    ReceivedElement<T> delivery = ReceivedElement.watch(context, lease, take, element, codec);
+    if (Thread.interrupted()) {
+      delivery.abandon();
+      throw new InterruptedException();
+    }
+    return delivery.grant() ? delivery : null;
+  }
+
+  /** Releases any element that was marked by a request with an unknown outcome. */
+  private void unmark(Bytes holder) {
+    // The earlier request is applied before this write or not at all. A transaction without a write
+    // operation would not do, because etcd serves it as a read.
+    Bytes unusedKey = takenPrefix;
+    context.write(DeleteRangeRequest.of(unusedKey), Response.class).await();
+    for (KeyValue marker :
+        context.read(ReadMode.LINEARIZABLE, RangeRequest.prefix(takenPrefix)).kvs()) {
+      if (marker.value().equals(holder)) {
+        Compare isUnchanged = Compare.unchanged(marker.key(), marker.modRevision());
+        TxnRequest deletion =
+            new TxnRequest(
+                List.of(isUnchanged), List.of(DeleteRangeRequest.of(marker.key())), List.of());
+        context.write(deletion, TxnResponse.class).await();
+      }
+    }
+  }
+
+  private <R> @Nullable R await(Attempt<R> attempt, Deadline deadline) throws InterruptedException {
+    while (true) {
+      Retries.throwIfInterrupted();
+      try {
+        // Without idle consumers to overtake, concurrent callers need not wait for each other.
+        boolean mayTry = deadline.hasExpired() || !context.idleConsumers().containsKey(prefix);
+        R result =
+            mayTry && count(new ReadMode.AtLeast(0), deadline).count() > 0 ? attempt.run() : null;
+        if (result == null && !deadline.hasExpired()) {
+          result = awaitIdle(attempt, deadline);
+        }
+        // Only a linearizable read can confirm that the queue is empty.
+        return result == null && count(ReadMode.LINEARIZABLE, deadline).count() > 0
+            ? attempt.run()
+            : result;
+      } catch (RejectedException failure) {
+        Retries.pauseOrThrow(failure, deadline);
+      }
+    }
+  }
+
+  private <R> @Nullable R awaitIdle(Attempt<R> attempt, Deadline deadline)
+      throws InterruptedException {
+    Signal changed = new Signal();
+    IdleConsumers idle =
+        context
+            .idleConsumers()
+            .compute(
+                prefix,
+                (same, known) -> (known == null ? new IdleConsumers() : known).add(changed));
+    try {
+      long seen = -1;
+      while (!deadline.hasExpired()) {
+        Retries.throwIfInterrupted();
+        long changes = idle.changes();
+        if (!idle.isFirst(changed) || changes == seen) {
+          changed.await(deadline);
+          continue;
+        }
+        RangeResponse elements = count(new ReadMode.AtLeast(idle.revision()), deadline);
+        R result = elements.count() > 0 ? attempt.run() : null;
+        if (result != null) {
+          return result;
+        }
+        seen = changes;
+        idle.watch(context.requests().backend(), prefix, takenPrefix, elements.revision());
+      }
+      return null;
+    } finally {
+      if (context
+              .idleConsumers()
+              .compute(prefix, (same, known) -> idle.remove(changed) ? idle : null)
+          == null) {
+        idle.close();
+      }
+    }
+  }
+
+  /** Counts the elements, which saves a write and a lease if there are none. */
+  private RangeResponse count(ReadMode mode, Deadline deadline) throws InterruptedException {
+    return Retries.until(
+        deadline, () -> context.read(mode, RangeRequest.prefix(prefix).counting()));
+  }
+}

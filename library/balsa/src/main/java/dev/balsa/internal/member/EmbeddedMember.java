@@ -1,0 +1,380 @@
+package dev.balsa.internal.member;
+
+import dev.balsa.BalsaMember;
+import dev.balsa.LocalMachine;
+import dev.balsa.Machine;
+import dev.balsa.Member;
+import dev.balsa.MemberStatus;
+import dev.balsa.core.Configuration;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.machine.MachineCommand;
+import dev.balsa.internal.machine.MachineType;
+import dev.balsa.internal.machine.MachineTypes;
+import dev.balsa.internal.requests.KeyLayout;
+import dev.balsa.internal.requests.RequestObservers;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.LeaderCallbacks;
+import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.kv.Store;
+import dev.balsa.log.directory.Identity;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.EntriesLostException;
+import dev.balsa.node.NodeObserver;
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
+import dev.balsa.node.sessions.Sessions;
+import dev.balsa.telemetry.Metric;
+import dev.balsa.telemetry.RequestObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** An embedded member, with access to its components for the server and the test kit. */
+public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
+  private static final long CALLBACKS_CLOSE_MILLIS = 1000;
+  private static final long READY_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final MemberConfig cluster;
+  private final RunningMember member;
+  private final LeaderCallbacks leadership;
+  private final LocalBackend backend;
+  private final MembershipChanges changes;
+  private final RequestObservers observers;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+
+  private EmbeddedMember(
+      MemberConfig cluster,
+      RunningMember member,
+      Leadership leadership,
+      RequestObservers observers,
+      LocalBackend backend) {
+    super(
+        backend,
+        KeyLayout.leases(member.identity().memberId()),
+        cluster.memberSettings().leaseSeconds(),
+        cluster.member(MemberId.number(member.identity().memberId())).address());
+    this.cluster = cluster;
+    this.member = member;
+    this.leadership = leadership.callbacks();
+    this.backend = backend;
+    this.changes = new MembershipChanges(member.node(), member.threads());
+    this.observers = observers;
+  }
+
+  private static EmbeddedMember create(
+      MemberConfig cluster,
+      RunningMember member,
+      Leadership leadership,
+      RequestObservers observers) {
+    var backend = new LocalBackend(member, cluster.memberSettings(), observers);
+    return new EmbeddedMember(cluster, member, leadership, observers, backend).begin();
+  }
+
+  /**
+   * Converts a linkage error caused by Netty to an exception that explains the fix.
+   *
+   * @throws LinkageError the given error, if it is unrelated to Netty
+   */
+  private static BalsaStartException explain(long member, LinkageError unusable) {
+    String what = String.valueOf(unusable.getMessage());
+    if (!what.contains("io/netty/") && !what.contains("io.netty.")) {
+      throw unusable;
+    }
+    return new BalsaStartException(
+        BalsaStartException.Kind.NETTY_INCOMPATIBLE,
+        "Member "
+            + member
+            + " cannot start: Netty is missing or incompatible ("
+            + what
+            + "). Put the same version (4.1 or 4.2) of netty-handler and "
+            + "netty-transport-classes-epoll on the class path",
+        unusable);
+  }
+
+  static EmbeddedMember start(MemberConfig cluster, long member) {
+    Leadership leadership = new Leadership(member, RealThreads.INSTANCE);
+    RequestObservers observers = new RequestObservers(RealThreads.INSTANCE);
+    MemberAssembly parts;
+    try {
+      rejectIfInterrupted(member, null);
+      parts = MemberAssembly.start(cluster, member, leadership, observers);
+    } catch (LinkageError unusable) {
+      throw explain(member, unusable);
+    } catch (BalsaStartException failed) {
+      rejectIfInterrupted(member, failed);
+      throw failed;
+    }
+    return create(cluster, parts, leadership, observers);
+  }
+
+  /**
+   * Wraps a member that is already running, for the test kit.
+   *
+   * @param observed registers an observer, which must see all events of the node
+   */
+  public static EmbeddedMember on(
+      MemberConfig cluster, RunningMember member, Consumer<NodeObserver> observed) {
+    Leadership leadership =
+        new Leadership(MemberId.number(member.identity().memberId()), member.threads());
+    RequestObservers observers = new RequestObservers(member.threads());
+    observed.accept(leadership);
+    observed.accept(observers);
+    return create(cluster, member, leadership, observers);
+  }
+
+  private EmbeddedMember begin() {
+    watch();
+    leadership.start();
+    DutyProposer.start(member, cluster.memberSettings());
+    EarlierLeases.revoke(member, KeyLayout.leases(member.identity().memberId()), recipes.lease());
+    SchemaAnnouncer.start(member, backend, cluster.part().machines());
+    return this;
+  }
+
+  /**
+   * Fails early if the thread is interrupted, because an interrupt closes any file channel that the
+   * thread uses and would make startup fail at an arbitrary point.
+   */
+  private static void rejectIfInterrupted(long member, @Nullable BalsaStartException failed) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new BalsaStartException(
+          BalsaStartException.Kind.INTERRUPTED,
+          "Member " + member + " was not started: the starting thread is interrupted",
+          failed);
+    }
+  }
+
+  /**
+   * Completes {@link #terminated} when the member stops. A fenced member is closed, and a member
+   * that has lost entries is prevented from running again.
+   */
+  private void watch() {
+    var unused =
+        CompletableFuture.allOf(
+            member
+                .fenced()
+                .whenCompleteAsync(
+                    (nothing, rejected) -> {
+                      member.threads().start("balsa-retirement", this::close);
+                      terminated.completeExceptionally(rejected);
+                    },
+                    member.threads().callbacks()),
+            member
+                .node()
+                .terminated()
+                .whenCompleteAsync(
+                    (nothing, failure) -> {
+                      recipes.stop();
+                      backend.stop();
+                      if (failure == null) {
+                        terminated.complete(null);
+                      } else if (failure.getCause() instanceof EntriesLostException lost) {
+                        member.entriesLost(lost);
+                      } else {
+                        terminated.completeExceptionally(failure);
+                      }
+                    },
+                    member.threads().callbacks()));
+  }
+
+  @Override
+  public <C, R extends @Nullable Object, S, M extends Machine<C, R, S>>
+      LocalMachine<M, C, R> machine(Class<M> type) {
+    MachineType<C, R, S> found = MachineTypes.find(cluster.part().machines(), type);
+    return new LocalMachineRecipe<>(requests, backend, member.machines(), found, type);
+  }
+
+  @Override
+  protected @Nullable Throwable machineFailure(long index) {
+    return member.machines().failure(index);
+  }
+
+  /**
+   * Checks a client's command for a state machine before it is proposed. Never blocks. The futures
+   * of accepted commands complete in call order, possibly on an internal thread.
+   *
+   * @return a future that fails with a {@code NotDone} exception if the state machine is unknown,
+   *     any member could not decode the command, or the members' schemas cannot be read
+   */
+  public CompletableFuture<?> checkCommand(MachineCommand command) {
+    return backend.commands().check(command);
+  }
+
+  @Override
+  public void onLeader(LongConsumer term) {
+    leadership.onLeader(term);
+  }
+
+  @Override
+  public void onFollower(LongConsumer term) {
+    leadership.onFollower(term);
+  }
+
+  @Override
+  public OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException {
+    return leadership.await(timeout);
+  }
+
+  @Override
+  protected boolean awaitReady(Duration timeout) throws InterruptedException {
+    ApplicationThreads threads = member.threads();
+    long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+    long deadlineNanos = threads.nanos() + timeoutNanos;
+    for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
+      if (member.node().status().witness()) {
+        if (leader().isPresent()) {
+          return true;
+        }
+        threads.await(new CompletableFuture<>(), READY_POLL_NANOS / 10);
+        continue;
+      }
+      CompletableFuture<Object> response = member.node().read(Object::new);
+      boolean ended = threads.await(response, Math.min(left, READY_POLL_NANOS));
+      if (ended && !response.isCompletedExceptionally()) {
+        return true;
+      }
+      if (member.node().status().phase() != NodeStatus.Phase.RUNNING) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return leadership.term() != 0;
+  }
+
+  @Override
+  public Optional<Member> leader() {
+    long leader = MemberId.number(member.node().status().leader());
+    return members().stream().filter(member -> member.id() == leader).findAny();
+  }
+
+  @Override
+  public Member self() {
+    return cluster.member(MemberId.number(member.identity().memberId()));
+  }
+
+  @Override
+  public List<Member> members() {
+    Configuration now = member.node().status().members().configuration();
+    if (now.isNone()) {
+      return cluster.members();
+    }
+    Map<Long, Member> members = new TreeMap<>();
+    // A simulated cluster's first configuration has no addresses.
+    for (Member each : cluster.members()) {
+      if (now.members().stream().anyMatch(id -> MemberId.isSameNumber(id, each.id()))) {
+        members.put(each.id(), each);
+      }
+    }
+    // A member that is being replaced appears twice; the later incarnation wins.
+    for (Configuration.Address each : now.addresses()) {
+      long number = MemberId.number(each.member());
+      members.put(number, Member.of(number, each.address()));
+    }
+    return List.copyOf(members.values());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return MemberGauge.metrics(member, cluster.memberSettings().store());
+  }
+
+  /** Returns whether the data directory had no log entries and no known peers at startup. */
+  boolean startedBlank() {
+    return member instanceof MemberAssembly assembly && assembly.startedBlank();
+  }
+
+  @Override
+  public void addVoter(long id, String address) {
+    changes.addVoter(Member.of(id, address));
+  }
+
+  @Override
+  public void addLearner(long id, String address) {
+    changes.addLearner(Member.of(id, address));
+  }
+
+  @Override
+  public void removeMember(long id) {
+    changes.remove(id);
+  }
+
+  @Override
+  public void transferLeadership(long id) {
+    changes.transferLeadership(id);
+  }
+
+  @Override
+  public void observe(RequestObserver observer) {
+    observers.add(observer);
+  }
+
+  @Override
+  public String clusterName() {
+    return cluster.name();
+  }
+
+  public MemberSettings memberSettings() {
+    return cluster.memberSettings();
+  }
+
+  @Override
+  public MemberStatus status() {
+    return MemberHealth.status(member, cluster.memberSettings());
+  }
+
+  /** Returns why the last snapshot failed, or null if it succeeded. */
+  public @Nullable String snapshotProblem() {
+    return member.machines().snapshotProblem();
+  }
+
+  public Identity identity() {
+    return member.identity();
+  }
+
+  /** Returns the node. Its futures complete on the member's threads, which must not be blocked. */
+  public RaftNode raftNode() {
+    return member.node();
+  }
+
+  /** Returns the local state, which the caller must not modify. */
+  public Store store() {
+    return member.store();
+  }
+
+  /** Returns the session tables, for reading. */
+  public Sessions sessions() {
+    return member.sessions();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return terminated.copy();
+  }
+
+  public TcpTransport transport() {
+    return member.transport();
+  }
+
+  @Override
+  public void close() {
+    leadership.close(CALLBACKS_CLOSE_MILLIS);
+    recipes.close();
+    requests.awaitAsyncWrites();
+    backend.close();
+    member.close();
+  }
+}

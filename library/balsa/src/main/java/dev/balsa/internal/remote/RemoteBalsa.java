@@ -1,0 +1,84 @@
+package dev.balsa.internal.remote;
+
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.BalsaInstance;
+import dev.balsa.internal.backend.Failures;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.Deadline;
+import dev.balsa.telemetry.RequestObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A client of a Balsa or etcd cluster. Thread-safe. */
+public final class RemoteBalsa extends BalsaInstance {
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final RemoteBackend backend;
+  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+
+  /** Creates a client that owns the transport. It sends no request until it is used. */
+  public RemoteBalsa(Transport transport, ApplicationThreads threads, ClientSettings settings) {
+    this(new RemoteBackend(transport, threads, settings), settings);
+  }
+
+  private RemoteBalsa(RemoteBackend backend, ClientSettings settings) {
+    super(backend, null, settings.leaseSeconds(), settings.name());
+    this.backend = backend;
+  }
+
+  public RemoteBackend backend() {
+    return backend;
+  }
+
+  @Override
+  protected boolean awaitReady(Duration timeout) throws InterruptedException {
+    Deadline deadline = Deadline.after(backend.threads(), timeout);
+    while (!deadline.hasExpired()) {
+      CompletableFuture<Boolean> ready = backend.checkReady();
+      if (!backend.threads().await(ready, deadline.remainingNanos())) {
+        return false;
+      }
+      if (!ready.isCompletedExceptionally()) {
+        return true;
+      }
+      RuntimeException failure = Failures.convert(ready.exceptionNow());
+      if (!(failure instanceof RejectedException rejected)) {
+        throw failure;
+      }
+      switch (rejected.reason()) {
+        case UNAVAILABLE, OVERLOADED ->
+            backend
+                .threads()
+                .await(new CompletableFuture<>(), Math.min(RETRY_NANOS, deadline.remainingNanos()));
+        case CLOSED -> {
+          return false;
+        }
+        default -> throw rejected;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void observe(RequestObserver observer) {
+    backend.observers().add(observer);
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Void> terminated() {
+    return backend.threads().<@Nullable Void, @Nullable Void>after(terminated, nothing -> null);
+  }
+
+  @Override
+  public void close() {
+    try {
+      recipes.close();
+      requests.awaitAsyncWrites();
+    } finally {
+      backend.close();
+      terminated.complete(null);
+    }
+  }
+}

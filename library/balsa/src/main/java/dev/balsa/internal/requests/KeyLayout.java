@@ -1,0 +1,132 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import java.util.Objects;
+
+/** Maps the names of data structures to store keys. */
+public final class KeyLayout {
+  /*
+   * A value named x uses the key "x", an entry of map m uses "m/" plus its key, and an element of
+   * deque d uses "d:" plus a number. All other kinds start with "/KIND/". Separators in names are
+   * percent-encoded, so two structures never share a key, even if they have the same name.
+   */
+
+  private static final int LENGTH_MAX = 1000;
+
+  private KeyLayout() {}
+
+  public static Bytes value(String name) {
+    return Bytes.utf8(topLevel(name));
+  }
+
+  public static Bytes map(String name) {
+    return Bytes.utf8(topLevel(name) + "/");
+  }
+
+  public static Bytes deque(String name) {
+    return Bytes.utf8(topLevel(name) + ":");
+  }
+
+  public static Bytes counter(String name) {
+    return Bytes.utf8("/counter/" + escaped(name));
+  }
+
+  public static Bytes ids(String name) {
+    return Bytes.utf8("/ids/" + escaped(name));
+  }
+
+  public static Bytes set(String name) {
+    return below("/set/", name);
+  }
+
+  public static Bytes multimap(String name) {
+    return below("/multimap/", name);
+  }
+
+  public static Bytes queue(String name) {
+    return below("/queue/", name);
+  }
+
+  public static Bytes lock(String name) {
+    return sharedWithEtcd("/lock/", name);
+  }
+
+  public static Bytes election(String name) {
+    return sharedWithEtcd("/election/", name);
+  }
+
+  public static Bytes readWriteLock(String name) {
+    return below("/rwlock/", name);
+  }
+
+  public static Bytes semaphore(String name) {
+    return below("/semaphore/", name);
+  }
+
+  public static Bytes barrier(String name) {
+    return below("/barrier/", name);
+  }
+
+  public static Bytes latch(String name) {
+    return Bytes.utf8("/latch/" + escaped(name));
+  }
+
+  /** Returns the prefix of the keys that mark queue elements as delivered. */
+  public static Bytes taken(String name) {
+    return below("/taken/", name);
+  }
+
+  /** Returns the prefix of the keys that record a member's leases. */
+  public static Bytes leases(long memberId) {
+    return below("/lease/", Long.toString(memberId));
+  }
+
+  public static Bytes concat(Bytes prefix, Bytes rest) {
+    return new ByteWriter(prefix.length() + rest.length()).raw(prefix).raw(rest).written();
+  }
+
+  /** Returns the smallest key that is greater than the given one. */
+  public static Bytes after(Bytes key) {
+    return concat(key, Bytes.wrap(new byte[1]));
+  }
+
+  private static Bytes sharedWithEtcd(String kind, String name) {
+    return name.startsWith("/") ? Bytes.utf8(checked(name) + "/") : below(kind, name);
+  }
+
+  private static Bytes below(String kind, String name) {
+    return Bytes.utf8(kind + escaped(name) + "/");
+  }
+
+  private static String topLevel(String name) {
+    return escaped(name).replace(":", "%3A");
+  }
+
+  /** Validates a name and returns it as one segment of a key. */
+  public static String escaped(String name) {
+    return checked(name).replace("%", "%25").replace("/", "%2F");
+  }
+
+  /**
+   * Returns a valid name unchanged.
+   *
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public static String checked(String name) {
+    Objects.requireNonNull(name, "name");
+    if (name.isEmpty() || name.length() > LENGTH_MAX) {
+      throw new IllegalArgumentException(
+          "a name must be 1 to "
+              + LENGTH_MAX
+              + " characters long, but its length is "
+              + name.length());
+    }
+    // UTF-8 would replace an unpaired surrogate with '?', so different names would collide.
+    if (name.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+      throw new IllegalArgumentException(
+          "invalid name \"" + name + "\": it contains an unpaired surrogate");
+    }
+    return name;
+  }
+}

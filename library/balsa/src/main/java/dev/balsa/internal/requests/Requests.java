@@ -1,0 +1,214 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.codec.Codec;
+import dev.balsa.core.Bytes;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.internal.backend.Backend;
+import dev.balsa.internal.backend.ReadMode;
+import dev.balsa.internal.backend.Replica;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of the recipes to a backend, and waits for the responses. Thread-safe. */
+public final class Requests implements StoreRequests {
+  private final Backend backend;
+  private final ApplicationThreads threads;
+  private final long timeoutNanos;
+  private final ContentionBackoff turns;
+  private final ExpiryLeases expiryLeases = new ExpiryLeases(this);
+  private final RangeCopies copies = new RangeCopies(this);
+
+  /** The threads that are running the body of a transaction. */
+  private final Set<Thread> inTransaction = ConcurrentHashMap.newKeySet();
+
+  private final Set<CompletableFuture<?>> asyncWrites = ConcurrentHashMap.newKeySet();
+
+  public Requests(Backend backend) {
+    this.backend = backend;
+    this.threads = backend.threads();
+    this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(backend.requestTimeoutMillis());
+    this.turns = new ContentionBackoff(threads);
+  }
+
+  public Backend backend() {
+    return backend;
+  }
+
+  @Override
+  public <R extends Response> PendingResult<Response, R> write(Request request, Class<R> kind) {
+    return writing(() -> send(request), kind::cast);
+  }
+
+  private CompletableFuture<Response> send(Request request) {
+    CompletableFuture<Response> response = backend.write(request);
+    return backend.replica() == null
+        ? response.thenApply(done -> copies.acknowledged(request, done))
+        : response;
+  }
+
+  private <A, R> PendingResult<A, R> writing(
+      Supplier<CompletableFuture<A>> request, Function<A, R> mapper) {
+    return new PendingResult<>(
+        request,
+        mapper,
+        call(BlockingCall.Kind.WRITE),
+        this::rejectWriteInTransaction,
+        this::track);
+  }
+
+  private BlockingCall call(BlockingCall.Kind kind) {
+    return new BlockingCall(threads, 2L * backend.requestTimeoutMillis() + 1000, kind);
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // The set compares futures by identity.
+  private void track(CompletableFuture<?> write) {
+    asyncWrites.add(write);
+    var unused = write.whenComplete((response, failure) -> asyncWrites.remove(write));
+  }
+
+  /** Waits for the pending asynchronous writes, until the request timeout or an interrupt. */
+  public void awaitAsyncWrites() {
+    CompletableFuture<?>[] pending = asyncWrites.toArray(CompletableFuture<?>[]::new);
+    try {
+      if (pending.length > 0) {
+        threads.await(CompletableFuture.allOf(pending), timeoutNanos);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Runs the body of a transaction, during which the current thread cannot write directly. */
+  public <R extends @Nullable Object> R runInTransaction(Supplier<R> body) {
+    if (!inTransaction.add(Thread.currentThread())) {
+      throw new IllegalStateException("transactions cannot be nested: use the outer transaction");
+    }
+    try {
+      return body.get();
+    } finally {
+      inTransaction.remove(Thread.currentThread());
+    }
+  }
+
+  /** Returns whether the current thread is running the body of a transaction. */
+  public boolean isInTransaction() {
+    return inTransaction.contains(Thread.currentThread());
+  }
+
+  /** Rejects a write in the body of a transaction, because a retry would repeat it. */
+  public void rejectWriteInTransaction() {
+    if (isInTransaction()) {
+      throw new IllegalStateException(
+          "this call is not part of the transaction, so a retry of the body would repeat it: use"
+              + " within(transaction), or make the call before or after the transaction");
+    }
+  }
+
+  /** Creates a write that may be applied twice; see {@link Backend#writeIdempotent}. */
+  public <R extends Response> PendingResult<Response, R> writeIdempotent(
+      Request request, Class<R> kind) {
+    return writing(() -> backend.writeIdempotent(request), kind::cast);
+  }
+
+  /** Creates a read of several ranges from one state. The response has one element per range. */
+  public PendingResult<TxnResponse, TxnResponse> read(ReadMode mode, RangeRequest... ranges) {
+    return reading(() -> backend.read(new TxnRequest(List.of(), List.of(ranges), List.of()), mode));
+  }
+
+  /** Creates a command for an application state machine. */
+  public <R> PendingResult<Bytes, R> command(String machine, Bytes command, Codec<R> responses) {
+    return writing(
+        () -> backend.apply(machine, command), result -> responses.decode(result.toArray()));
+  }
+
+  /** Creates a read of a range, which is linearizable unless it names a revision. */
+  @Override
+  public PendingResult<?, RangeResponse> range(RangeRequest range) {
+    long revision = range.revision();
+    return read(revision == 0 ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(revision), range)
+        .as(response -> {
+          // etcd does not always fill in the header of a nested response.
+          RangeResponse found = response.responses().getFirst().as(RangeResponse.class);
+          return new RangeResponse(response.revision(), found.kvs(), found.more(), found.count());
+        });
+  }
+
+  @Override
+  public PendingResult<?, RangeResponse> cached(
+      RangeRequest structure, RangeRequest range, long staleMillisMax) {
+    Replica own = backend.replica();
+    return reading(() -> (own == null ? copies.of(structure) : own).read(range, staleMillisMax));
+  }
+
+  /** Releases a client's copy of a structure. The next cached read loads it again. */
+  public void closeCopy(RangeRequest structure) {
+    copies.close(structure);
+  }
+
+  /** Wraps work that is started on the calling thread. */
+  public <T extends @Nullable Object> PendingResult<T, T> result(
+      Supplier<CompletableFuture<T>> work) {
+    return new PendingResult<>(work, value -> value, call(BlockingCall.Kind.PROTOCOL));
+  }
+
+  /** Like {@link #result}, for work that has no effect. */
+  public <T extends @Nullable Object> PendingResult<T, T> reading(
+      Supplier<CompletableFuture<T>> read) {
+    return new PendingResult<>(read, value -> value, call(BlockingCall.Kind.READ));
+  }
+
+  /** Returns the ID of a lease that lasts at least the given time and is not renewed. */
+  public long expiryLease(Duration timeToLive) {
+    return expiryLeases.outliving(timeToLive);
+  }
+
+  @Override
+  public ContentionBackoff.Permit turn(Bytes key) {
+    return turns.acquire(key);
+  }
+
+  public ContentionBackoff backoff() {
+    return turns;
+  }
+
+  @Override
+  public Requests cluster() {
+    return this;
+  }
+
+  public ApplicationThreads threads() {
+    return threads;
+  }
+
+  /** Returns the deadline for a request that starts now; see {@link #isOver}. */
+  public long deadlineNanos() {
+    return threads.nanos() + timeoutNanos;
+  }
+
+  /** Gives up on a contended key or prefix once the deadline has passed. */
+  public void rejectConflictAfter(long deadlineNanos, Bytes key) {
+    if (isOver(deadlineNanos)) {
+      throw new RejectedException(
+          RejectedException.Reason.CONFLICT,
+          "too many concurrent writes to " + key + "; it is safe to retry");
+    }
+  }
+
+  public boolean isOver(long deadlineNanos) {
+    return threads.nanos() - deadlineNanos > 0;
+  }
+}

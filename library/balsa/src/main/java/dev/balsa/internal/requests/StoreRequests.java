@@ -1,0 +1,30 @@
+package dev.balsa.internal.requests;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.responses.RangeResponse;
+import dev.balsa.kv.responses.Response;
+
+/** The destination of a data structure's requests: the cluster or a transaction. */
+public interface StoreRequests {
+  /** Creates a write request. */
+  <R extends Response> PendingResult<?, R> write(Request request, Class<R> kind);
+
+  /** Creates a linearizable read of a range in ascending or descending key order. */
+  PendingResult<?, RangeResponse> range(RangeRequest range);
+
+  /**
+   * Creates a read from memory; see {@link dev.balsa.internal.backend.Replica#read}.
+   *
+   * @param structure all keys of the data structure, which a client copies
+   */
+  PendingResult<?, RangeResponse> cached(
+      RangeRequest structure, RangeRequest range, long staleMillisMax);
+
+  /** Waits until the caller may start a read-modify-write of a key. */
+  ContentionBackoff.Permit turn(Bytes key);
+
+  /** Returns the requests of the instance, outside any transaction. */
+  Requests cluster();
+}

@@ -1,0 +1,94 @@
+package dev.balsa.recipes;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value that all members and clients of a cluster share.
+ *
+ * {@snippet :
+ * DistributedValue<Integer> limit = balsa.value("limit", Integer.class);
+ * limit.set(100);
+ * limit.update(current -> current == null ? 100 : current * 2);
+ * }
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
+ *
+ * @param <T> the type of the value
+ */
+public interface DistributedValue<T> {
+  /** {@return the value, or null if there is none} */
+  @Nullable T get();
+
+  /**
+   * Starts {@link #get} without waiting for it.
+   *
+   * @return a future for the result
+   */
+  CompletableFuture<@Nullable T> getAsync();
+
+  /**
+   * Reads the value from this process's memory. The result may be arbitrarily stale.
+   *
+   * @return the value or null, and its revision
+   */
+  LocalRead<@Nullable T> local();
+
+  /**
+   * Sets the value.
+   *
+   * @param value the new value
+   */
+  void set(T value);
+
+  /**
+   * Starts {@link #set} without waiting for it.
+   *
+   * @param value the new value
+   * @return a future that completes when the write is committed
+   */
+  CompletableFuture<@Nullable Void> setAsync(T value);
+
+  /**
+   * Atomically sets the value if it equals the expected value.
+   *
+   * @param expected the expected value, or null to expect none
+   * @param update the new value
+   * @return whether the value was set
+   */
+  boolean compareAndSet(@Nullable T expected, T update);
+
+  /**
+   * Atomically replaces the value with the result of a function.
+   *
+   * @param function receives the current value or null, and returns the new value or null to remove
+   *     it. It runs again after a conflict, so it must have no side effects. If it throws, nothing
+   *     changes and the caller gets the exception
+   * @return the new value, or null if there is none
+   */
+  @Nullable T update(UnaryOperator<@Nullable T> function);
+
+  /**
+   * Deletes the value.
+   *
+   * @return whether there was a value
+   */
+  boolean delete();
+
+  /**
+   * Starts {@link #delete} without waiting for it.
+   *
+   * @return a future for the result
+   */
+  CompletableFuture<Boolean> deleteAsync();
+
+  /**
+   * Returns a view of this value whose reads and writes are part of a transaction.
+   *
+   * @param transaction the running transaction
+   * @return the view, which is valid until the transaction's body returns
+   */
+  DistributedValue<T> within(Transaction transaction);
+}

@@ -1,0 +1,33 @@
+package dev.balsa.recipes;
+
+/**
+ * Generates positive IDs that are unique in the cluster.
+ *
+ * {@snippet :
+ * IdGenerator orderIds = balsa.ids("orders");
+ * long id = orderIds.next();
+ * }
+ *
+ * <p>Each generator reserves 1,000 IDs at a time, so keep it: most calls then send no request. Its
+ * IDs increase, and those that it does not use are skipped.
+ *
+ * <p>Instances are thread-safe. The {@linkplain dev.balsa.recipes package documentation} describes
+ * consistency, null arguments and exceptions.
+ */
+public interface IdGenerator {
+  /**
+   * Returns the next ID. This method may be called in the body of a transaction; an attempt that
+   * does not commit leaves its IDs unused.
+   *
+   * @return the ID
+   */
+  long next();
+
+  /**
+   * Deletes the generator's state from the cluster. IDs then start at 1 again, so call this method
+   * only when no process uses the generator or its IDs.
+   *
+   * @return whether the state existed
+   */
+  boolean delete();
+}

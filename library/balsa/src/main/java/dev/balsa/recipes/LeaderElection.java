@@ -1,0 +1,120 @@
+package dev.balsa.recipes;
+
+import dev.balsa.exception.RequestFailedException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Takes part in the election of one leader for a name. Each object is a separate participant, which
+ * only observes until {@link #campaign()} makes it a candidate. The oldest candidate is the leader.
+ * A candidate that loses its lease campaigns again automatically.
+ *
+ * {@snippet :
+ * LeaderElection election = balsa.election("scheduler");
+ * election.onFollower(token -> System.out.println("stopping the scheduler"));
+ * election.onLeader(token -> System.out.println("starting the scheduler with token " + token));
+ * election.campaign();
+ * }
+ *
+ * <p>Elections are thread-safe. An election without candidates stores nothing, so it need not be
+ * deleted.
+ */
+public interface LeaderElection extends AutoCloseable {
+  /**
+   * Starts campaigning in the background, with the address of this member or client as the value.
+   *
+   * @return this election
+   * @throws IllegalStateException if this participant is already campaigning or is closed
+   */
+  LeaderElection campaign();
+
+  /**
+   * Starts campaigning in the background.
+   *
+   * @param value what {@link #leader} returns while this candidate leads
+   * @return this election
+   * @throws IllegalStateException if this participant is already campaigning or is closed
+   */
+  LeaderElection campaign(String value);
+
+  /**
+   * Registers a listener that is called whenever this candidate becomes the leader, and also if it
+   * already is. One thread makes all calls in order: for each token, first {@code onLeader} and
+   * then {@code onFollower}. Exceptions are logged.
+   *
+   * @param listener receives the {@linkplain Hold#token fencing token}
+   */
+  void onLeader(LongConsumer listener);
+
+  /**
+   * Registers a listener that is called whenever this candidate stops being the leader. After a
+   * lost lease, another candidate may already lead. Register it before campaigning, so that it
+   * misses no call.
+   *
+   * @param listener receives the token of the term that has ended
+   */
+  void onFollower(LongConsumer listener);
+
+  /**
+   * Registers a listener that is called with the current leader and after each change, until this
+   * participant is closed. It has its own thread, and may skip leaders that were replaced quickly.
+   * Exceptions are logged.
+   *
+   * @param listener receives the leader's value, or empty if there is no candidate
+   * @throws IllegalStateException if this participant is closed
+   */
+  void onLeaderChange(Consumer<Optional<String>> listener);
+
+  /**
+   * Waits until this candidate is the leader.
+   *
+   * @return the fencing token
+   * @throws IllegalStateException if this participant is not campaigning, or is closed before it
+   *     leads
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  long waitUntilLeader() throws InterruptedException;
+
+  /**
+   * Waits until this candidate is the leader or a timeout elapses. The campaign continues in either
+   * case.
+   *
+   * @param timeout the maximum time to wait
+   * @return the fencing token, or empty if the timeout elapses or this participant is closed
+   * @throws IllegalStateException if this participant has not started campaigning
+   * @throws InterruptedException if the thread is interrupted on entry or while waiting
+   */
+  OptionalLong waitUntilLeader(Duration timeout) throws InterruptedException;
+
+  /**
+   * Returns whether this candidate is the leader, without sending a request.
+   *
+   * @return true if it leads, with the same certainty as {@link Hold#isHeld}
+   */
+  boolean isLeader();
+
+  /**
+   * Reads the value of the current leader.
+   *
+   * @return the value, or empty if there is no candidate
+   * @throws RequestFailedException if the request fails
+   */
+  Optional<String> leader();
+
+  /**
+   * Gives up leadership, if this candidate has it, and campaigns again behind all other candidates.
+   * Returns immediately. The next leader starts when {@code onFollower} has returned.
+   */
+  void resign();
+
+  /**
+   * Leaves the election and stops observing it. Waits up to a second for the listeners, and then
+   * interrupts an {@code onLeader} listener that is still running. The next leader starts when
+   * {@code onFollower} has returned, even if that is later. Further calls have no effect.
+   */
+  @Override
+  void close();
+}

@@ -1,0 +1,99 @@
+package dev.balsa.internal.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.ThreeMembers;
+import dev.balsa.codec.Codec;
+import dev.balsa.exception.RejectedException;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.recipes.DistributedMap;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MemberSettingsTest {
+  private static final long MIB = 1 << 20;
+
+  @Test
+  void memoryLimitsFitInHeap() {
+    for (long heapBytes = 64 * MIB; heapBytes <= 64 * 1024 * MIB; heapBytes *= 2) {
+      MemberSettings memberSettings = MemberSettings.forHeap(heapBytes);
+      // A snapshot may hold a second copy of the store.
+      long bytes =
+          2 * memberSettings.store().storeBytesMax()
+              + memberSettings.node().queues().proposalBytesMax()
+              + memberSettings.node().queues().peerBytesMax()
+              + memberSettings.consensus().recentBytesMax()
+              + memberSettings.log().tailBytesMax()
+              + memberSettings.sessions().bytesMax();
+      assertThat(bytes).as("with a heap of %d bytes", heapBytes).isLessThan(heapBytes * 3 / 4);
+    }
+  }
+
+  @Test
+  void largeHeapUsesDefaultLimits() {
+    MemberSettings memberSettings = MemberSettings.forHeap(8 * 1024 * MIB);
+    assertThat(memberSettings.store()).isEqualTo(StoreLimits.DEFAULT);
+    assertThat(memberSettings.node()).isEqualTo(NodeLimits.DEFAULT);
+  }
+
+  @Test
+  void rejectsQuotaThatExceedsHeap() {
+    MemberSettings.checkQuota(21 * MIB, 64 * MIB);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> MemberSettings.checkQuota(22 * MIB, 64 * MIB))
+        .withMessageContaining("the store quota is 23,068,672 bytes")
+        .withMessageContaining("-Xmx");
+    StoreLimits large =
+        MemberSettings.DEFAULT.store().withStoreBytes(Runtime.getRuntime().maxMemory());
+    MemberConfig cluster = MemberConfig.at("127.0.0.1:8000");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> cluster.settings(MemberSettings.DEFAULT.with(large)));
+  }
+
+  @Test
+  void leaseMustBeTwoSecondsToTenMinutes() {
+    assertThat(MemberSettings.DEFAULT.withLeaseSeconds(2).withLeaseSeconds(600).leaseSeconds())
+        .isEqualTo(600);
+    for (int seconds : new int[] {1, 601}) {
+      assertThatThrownBy(() -> MemberSettings.DEFAULT.withLeaseSeconds(seconds))
+          .hasMessageContaining("from 2 to 600");
+    }
+  }
+
+  private static MemberSettings withQuota(MemberSettings settings, long bytes) {
+    return settings.with(settings.store().withStoreBytes(bytes));
+  }
+
+  @Test
+  @SystemTest
+  void restartingOneMemberLowersAndRaisesTheQuotaOfTheCluster(@TempDir Path root) throws Exception {
+    byte[] value = new byte[1_200_000];
+    try (ThreeMembers members =
+        ThreeMembers.start(
+            root, cluster -> cluster.settings(withQuota(cluster.memberSettings(), 8 * MIB)))) {
+      EmbeddedMember writer = members.get(members.leader());
+      int follower = (int) writer.self().id() % 3 + 1;
+      DistributedMap<String, byte[]> map = writer.map("m", Codec.utf8(), Codec.bytes());
+      map.put("a", value);
+
+      members.stop(follower);
+      members.start(follower, withQuota(writer.memberSettings(), 2 * MIB));
+      Await.until("the quota is lowered", () -> writer.store().view().quotaBytes() == 2 * MIB);
+      assertThatThrownBy(() -> map.put("b", value))
+          .isInstanceOfSatisfying(
+              RejectedException.class,
+              e -> assertThat(e.reason()).isEqualTo(RejectedException.Reason.NO_SPACE));
+
+      members.stop(follower);
+      members.start(follower);
+      Await.until("the quota is raised", () -> writer.store().view().quotaBytes() == 8 * MIB);
+      map.put("b", value);
+    }
+  }
+}

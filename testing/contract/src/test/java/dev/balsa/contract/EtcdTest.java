@@ -1,0 +1,35 @@
+package dev.balsa.contract;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Runs the contracts on clients of etcd. */
+@SystemTest
+class EtcdTest extends ContractSuite {
+  private List<InetSocketAddress> servers = List.of();
+
+  @Override
+  List<InetSocketAddress> start(Path directory) throws Exception {
+    servers = ports(startServers(1, List.of(Prerequisites.program("etcd").toString()), directory));
+    return servers;
+  }
+
+  @Override
+  public boolean has(Feature feature) {
+    return false;
+  }
+
+  @Test
+  void clientThatRequiresExactlyOnceCannotConnect() {
+    assertThatThrownBy(client(servers).requireExactlyOnce()::connect)
+        .isInstanceOf(BalsaStartException.class)
+        .hasMessageContaining("the server is etcd");
+  }
+}
