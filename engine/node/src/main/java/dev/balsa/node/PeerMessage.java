@@ -147,7 +147,9 @@ public sealed interface PeerMessage {
       /** The leader rejected the change. */
       REJECTED,
       /** The change may or may not take effect. */
-      UNKNOWN
+      UNKNOWN,
+      /** The leader rejected the change because too few of the new voters have responded to it. */
+      NO_QUORUM
     }
   }
 

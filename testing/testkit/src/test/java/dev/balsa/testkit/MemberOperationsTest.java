@@ -59,6 +59,26 @@ class MemberOperationsTest {
   }
 
   @Test
+  void newLeaderWaitsToHearFromTheRemainingVoters() {
+    member.counter("hits").add(1);
+    cluster.pause(other);
+    member.transferLeadership(follower);
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(() -> member.removeMember(leader))
+        .matches(rejected -> rejected.reason() == Reason.FAILED_PRECONDITION);
+
+    var removal =
+        member.async(() -> {
+          member.removeMember(leader);
+          return member.status().voters();
+        });
+    cluster.advance(Duration.ofMillis(50));
+    cluster.resume(other);
+
+    assertThat(removal.join()).containsExactlyInAnyOrder((long) follower, (long) other);
+  }
+
+  @Test
   void changeWithoutALeaderIsRejected() {
     cluster.isolate(follower);
     cluster.advance(Duration.ofSeconds(5));

@@ -17,7 +17,7 @@ final class ChangeCodec {
       List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP);
 
   private static final List<Outcome> OUTCOMES =
-      List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN);
+      List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN, Outcome.NO_QUORUM);
 
   private ChangeCodec() {}
 

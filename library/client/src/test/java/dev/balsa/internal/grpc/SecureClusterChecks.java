@@ -47,7 +47,6 @@ import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.testing.Await;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +89,7 @@ abstract class SecureClusterChecks {
     port = startServer();
     root =
         new EtcdClient(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+            InetSocketAddress.createUnresolved("127.0.0.1", port),
             ClientSettings.DEFAULT
                 .withRequestTimeout(Await.TIMEOUT)
                 .withTls(TlsSockets.context(file("ca.crt"), file("root.crt"), file("root.key"))));
