@@ -169,7 +169,8 @@ interface MapContract extends Deployment {
     other.put("a", 1);
     try (NearCache<String, Integer> near =
         first().map(name, Integer.class).near(Duration.ofHours(1))) {
-      assertThat(near.get("a")).isEqualTo(1);
+      // Another instance's write may legally be missing for up to an hour.
+      Await.until("the cache has the entry", () -> near.entries().equals(Map.of("a", 1)));
       near.put("b", 2);
       assertThat(near.get("b")).isEqualTo(2);
       other.remove("a");
