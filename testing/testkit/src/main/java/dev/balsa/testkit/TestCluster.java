@@ -222,7 +222,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a client, as {@link Balsa#connect} does, in a simulated process of its own.
+   * Starts a client, as {@link Balsa#connect} does, in a separate simulated process.
    *
    * @return a new client, which connects to any member and fails over to the others
    */

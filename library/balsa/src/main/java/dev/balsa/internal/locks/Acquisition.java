@@ -34,7 +34,7 @@ final class Acquisition {
   /**
    * Creates an acquisition, which takes over closing the queue.
    *
-   * @param isGuardSufficient whether the guard creates the key only if it is admitted at once
+   * @param isGuardSufficient whether the guard creates the key only if it is admitted immediately
    */
   Acquisition(
       WaitQueue queue,

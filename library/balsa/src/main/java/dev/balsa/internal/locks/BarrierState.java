@@ -39,7 +39,7 @@ record BarrierState(KeyValue pair, int parties, NavigableMap<Long, Long> rounds)
     return round == null || isNewerThan(partyRevision) ? 0 : round.getValue();
   }
 
-  /** Returns the value after one more round, without the earlier rounds that nobody needs. */
+  /** Returns the value after one more round, omitting earlier rounds that no party needs. */
   Bytes next(long lastPartyRevision, Set<Long> neededRounds) {
     StringBuilder value = new StringBuilder().append(parties);
     rounds.forEach((revision, round) -> {

@@ -85,7 +85,7 @@ public final class ReceivedElement<T> extends LeasedKey implements Delivery<T> {
       close();
       return;
     }
-    // The marker moves to a lease that nobody renews, and disappears when that lease expires.
+    // The marker moves to a lease that is never renewed, and is deleted when it expires.
     long timer = context.threads().randomId();
     long seconds = delay.getSeconds() + (delay.getNano() > 0 ? 1 : 0);
     var move = ifExists(PutRequest.of(key(), Bytes.utf8("delayed")).withLease(timer));

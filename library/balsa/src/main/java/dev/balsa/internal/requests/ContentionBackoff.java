@@ -22,7 +22,7 @@ public final class ContentionBackoff {
    * the loser. A call that loses touches the key: it rewrites the same value. The last writer then
    * finds another version than it expects, and after its next success it pauses for a random time:
    * up to four times the duration of its attempt, and less if it has lost rounds itself. Each time
-   * it finds only touches, nobody has won during its pause, so it doubles the pause. The threads of
+   * it finds only touches, no other process has won during its pause, so it doubles the pause. The threads of
    * a process take turns, so that they pause together.
    *
    * Only fairness depends on this. A call that waits too long proceeds without its turn, so

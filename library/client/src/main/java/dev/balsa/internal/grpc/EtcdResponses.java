@@ -43,7 +43,7 @@ final class EtcdResponses {
     return txn(txn, txn.getHeader().getRevision());
   }
 
-  /** A nested transaction has no revision of its own. */
+  /** Converts a response. A nested transaction uses the revision of the outer one. */
   private static TxnResponse txn(dev.balsa.etcd.rpc.TxnResponse txn, long revision) {
     return new TxnResponse(
         revision,
