@@ -65,13 +65,11 @@ groups:
         annotations:
           summary: A membership change has been in progress for 30 minutes.
           action: "Run 'balsa member list' and 'balsa explain'."
-      - alert: BalsaClientsRefused
-        expr: >-
-          rate(balsa_client_over_requests_total[5m]) + rate(balsa_client_over_bytes_total[5m])
-          + rate(balsa_client_over_share_total[5m]) > 0
+      - alert: BalsaClientLimitReached
+        expr: rate(balsa_limit_reached_total[5m]) > 0
         for: 10m
         labels:
           severity: info
         annotations:
-          summary: "The member at {{ $labels.instance }} is rejecting requests from clients that exceed their rate limits."
+          summary: "Clients of the member at {{ $labels.instance }} keep reaching the {{ $labels.limit }} limit."
           action: Check its log to identify the clients.

@@ -173,6 +173,12 @@ enum Flag {
       "0",
       "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small "
           + "heap. The cluster uses the smallest quota of any member."),
+  MEMORY_BUDGET_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum memory for all client connections, requests, responses and watchers; 0 for a "
+          + "quarter of the heap."),
   AUTO_COMPACTION_MODE(
       TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(

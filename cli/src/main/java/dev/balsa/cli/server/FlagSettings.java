@@ -131,10 +131,16 @@ final class FlagSettings {
 
   static ServerSettings server(Flags flags) {
     return ServerSettings.DEFAULT
+        .withMemoryBytes(memoryBytes(flags))
         .with(rates(flags))
         .withCapacityFor(requestBytes(flags), requestMillis(flags))
         .with(services(flags))
         .with(grpc(flags));
+  }
+
+  private static long memoryBytes(Flags flags) {
+    long bytes = flags.bytes(Flag.MEMORY_BUDGET_BYTES, 0, Runtime.getRuntime().maxMemory());
+    return bytes == 0 ? ServerSettings.DEFAULT.memoryBytes() : bytes;
   }
 
   private static RateLimits rates(Flags flags) {

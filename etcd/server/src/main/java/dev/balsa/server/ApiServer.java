@@ -11,6 +11,8 @@ import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.limits.OpenFiles;
+import dev.balsa.server.memory.MemoryBudget;
+import dev.balsa.server.memory.MemoryMonitor;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
@@ -56,6 +58,8 @@ public final class ApiServer implements AutoCloseable {
   private final ServerSettings settings;
   private final WorkerPool workers;
   private final ClientLimits clientLimits;
+  private final MemoryBudget memory;
+  private final MemoryMonitor monitor;
   private final HttpPort port;
   private final List<HttpPort> metricsPorts = new CopyOnWriteArrayList<>();
   private final List<Certificates> certificates = new CopyOnWriteArrayList<>();
@@ -77,6 +81,8 @@ public final class ApiServer implements AutoCloseable {
             settings.rates(),
             nanoClock,
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
+    this.memory = new MemoryBudget(settings.memoryBytes(), clientLimits.tracker(), nanoClock);
+    this.monitor = MemoryMonitor.start(memory);
     this.workers = new WorkerPool(id, clientLimits);
     this.services = new EtcdServices(member, settings, workers, clientLimits, certificates);
     this.bodies = bodies(settings);
@@ -277,5 +283,6 @@ public final class ApiServer implements AutoCloseable {
     metricsPorts.forEach(HttpPort::close);
     certificates.forEach(Certificates::close);
     workers.close();
+    monitor.close();
   }
 }

@@ -229,6 +229,7 @@ public final class TestServer implements AutoCloseable {
       ReplyLimits replies, ConnectionLimits connections, Timeouts timeouts) {
     return new ServerSettings(
         TestSettings.SERVER.threads(),
+        TestSettings.SERVER.memoryBytes(),
         TestSettings.SERVER.requests(),
         replies,
         connections,

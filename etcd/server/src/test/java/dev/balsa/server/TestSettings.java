@@ -46,6 +46,7 @@ public final class TestSettings {
     WatchSettings watches = base.services().watches();
     return new ServerSettings(
             1,
+            base.memoryBytes(),
             base.requests(),
             base.replies(),
             base.connections(),

@@ -9,6 +9,8 @@ import java.util.Set;
  *
  * @param threads the number of event loops; 1 to 64; the default is half the number of processors,
  *     between 1 and 8
+ * @param memoryBytes the budget for all heap and direct memory that clients hold; 64 KiB to 1 TiB;
+ *     the default is a quarter of the heap
  * @param requests the limits on request sizes
  * @param replies the limits on response sizes
  * @param connections the limits on connections
@@ -19,6 +21,7 @@ import java.util.Set;
  */
 public record ServerSettings(
     int threads,
+    long memoryBytes,
     RequestLimits requests,
     ReplyLimits replies,
     ConnectionLimits connections,
@@ -48,6 +51,7 @@ public record ServerSettings(
 
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
+    Check.range("memoryBytes", memoryBytes, 64 * KIB, 1024 * GIB);
   }
 
   /**
@@ -137,6 +141,7 @@ public record ServerSettings(
     long share = Math.max(heapBytes / HEAP_DIVISOR, BODY_BYTES_DEFAULT);
     return new ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
+        heapBytes / 4,
         new RequestLimits(BODY_BYTES_DEFAULT, Math.min(128 * MIB, share), 16 * KIB, 100),
         new ReplyLimits(
             Math.clamp(share / 2, Math.min(64 * MIB, share), GIB / 2), Math.min(GIB, share)),
@@ -156,10 +161,16 @@ public record ServerSettings(
             ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2))));
   }
 
+  /** Returns a copy with the given memory budget. */
+  public ServerSettings withMemoryBytes(long bytes) {
+    return new ServerSettings(
+        threads, bytes, requests, replies, connections, timeouts, rates, grpc, services);
+  }
+
   /** Returns a copy with the given request limits. */
   public ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, newRequests, replies, connections, timeouts, rates, grpc, services);
+        threads, memoryBytes, newRequests, replies, connections, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given authentication settings. */
@@ -170,13 +181,13 @@ public record ServerSettings(
   /** Returns a copy with the given rate limits. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, newRates, grpc, services);
+        threads, memoryBytes, requests, replies, connections, timeouts, newRates, grpc, services);
   }
 
   /** Returns a copy with the given gRPC settings. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, newGrpc, services);
+        threads, memoryBytes, requests, replies, connections, timeouts, rates, newGrpc, services);
   }
 
   /** Returns a copy with the given watch settings. */
@@ -197,7 +208,7 @@ public record ServerSettings(
   /** Returns a copy with the given service settings. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, grpc, newServices);
+        threads, memoryBytes, requests, replies, connections, timeouts, rates, grpc, newServices);
   }
 
   /**
@@ -221,6 +232,6 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(threads, larger, replies, connections, longer, rates, grpc, services);
+    return new ServerSettings(threads, memoryBytes, larger, replies, connections, longer, rates, grpc, services);
   }
 }

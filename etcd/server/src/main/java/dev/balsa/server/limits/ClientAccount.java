@@ -4,18 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One client's rate limits and its shares of the quotas. Thread-safe. */
 public final class ClientAccount {
-  enum Rate {
-    REQUESTS,
-    BYTES
-  }
-
   /**
    * The delay imposed on a rate-limited client.
    *
-   * @param rate the rate that was exceeded
+   * @param limit the rate that was exceeded
    * @param nanos the time until the next request is accepted
    */
-  record Wait(Rate rate, long nanos) {}
+  record Wait(Limit limit, long nanos) {}
 
   private final String name;
   private final TokenBucket requests;
@@ -39,7 +34,8 @@ public final class ClientAccount {
     this.bytes = bytes;
   }
 
-  String name() {
+  /** Returns the client's address, or the subject of its certificate. */
+  public String name() {
     return name;
   }
 
@@ -50,10 +46,10 @@ public final class ClientAccount {
     long forBytes = bytes.waitNanos(nowNanos);
     long forRequests = requests.waitNanos(nowNanos);
     if (forBytes > 0 && forBytes >= forRequests) {
-      return new Wait(Rate.BYTES, forBytes);
+      return new Wait(Limit.BYTE_RATE, forBytes);
     }
     if (forRequests > 0) {
-      return new Wait(Rate.REQUESTS, forRequests);
+      return new Wait(Limit.REQUEST_RATE, forRequests);
     }
     requests.take(1);
     return null;

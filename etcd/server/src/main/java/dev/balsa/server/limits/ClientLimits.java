@@ -1,6 +1,5 @@
 package dev.balsa.server.limits;
 
-import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
 import java.util.Iterator;
@@ -23,15 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClientLimits {
   private final RateLimits limits;
   private final LongSupplier nanoClock;
-  private final Consumer<String> log;
+  private final LimitTracker tracker;
   private final Map<String, ClientAccount> accounts = new LinkedHashMap<>(16, 0.75f, true);
   private final ClientAccount overflow;
   private final ClientAccount exempt;
   private final LongAdder requests = new LongAdder();
-  private final LongAdder overRequests = new LongAdder();
-  private final LongAdder overBytes = new LongAdder();
-  private final LongAdder overShare = new LongAdder();
-  private final LogRateLimiter lines = new LogRateLimiter();
 
   /**
    * Creates limits with no tracked clients.
@@ -42,7 +37,7 @@ public final class ClientLimits {
   public ClientLimits(RateLimits limits, LongSupplier nanoClock, Consumer<String> log) {
     this.limits = limits;
     this.nanoClock = nanoClock;
-    this.log = log;
+    this.tracker = new LimitTracker(nanoClock, log);
     long now = nanoClock.getAsLong();
     this.overflow = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
@@ -55,6 +50,11 @@ public final class ClientLimits {
         name,
         new TokenBucket(limits.requestsPerSecond(), limits.requestsBurst(), now),
         new TokenBucket(limits.bytesPerSecond(), limits.bytesBurst(), now));
+  }
+
+  /** Returns the tracker of all limits of this server. */
+  public LimitTracker tracker() {
+    return tracker;
   }
 
   /** Returns the account of the given client, creating it if needed. */
@@ -99,20 +99,12 @@ public final class ClientLimits {
       return null;
     }
     String limit =
-        switch (wait.rate()) {
-          case REQUESTS -> {
-            overRequests.increment();
-            yield limits.requestsPerSecond()
-                + " requests per second (requestsPerSecond, --client-rate)";
-          }
-          case BYTES -> {
-            overBytes.increment();
-            yield limits.bytesPerSecond() + " bytes per second (bytesPerSecond, --client-bytes)";
-          }
-        };
+        wait.limit() == Limit.REQUEST_RATE
+            ? limits.requestsPerSecond() + " requests per second (requestsPerSecond, --client-rate)"
+            : limits.bytesPerSecond() + " bytes per second (bytesPerSecond, --client-bytes)";
     int seconds = seconds(wait.nanos());
     String over = "client " + client.name() + " is over its limit of " + limit;
-    logRateLimited(over + "; retry allowed in " + seconds + " s");
+    tracker.reached(wait.limit(), client.name(), "rejected its requests for " + seconds + " s");
     return ApiError.of(
             ApiError.RESOURCE_EXHAUSTED,
             "balsa: "
@@ -133,9 +125,8 @@ public final class ClientLimits {
       case ACQUIRED -> null;
       case FULL -> ApiError.busy();
       case OVER_SHARE -> {
-        overShare.increment();
         String over = "client " + client.name() + " holds more than its fair share of " + what;
-        logRateLimited(over + "; request rejected");
+        tracker.reached(Limit.MEMORY, client.name(), "rejected a request");
         yield ApiError.of(
                 ApiError.RESOURCE_EXHAUSTED,
                 "balsa: this member is busy, and "
@@ -144,13 +135,6 @@ public final class ClientLimits {
             .retryAfter(1);
       }
     };
-  }
-
-  private void logRateLimited(String text) {
-    String line = lines.pass(text, nanoClock.getAsLong());
-    if (line != null) {
-      log.accept(line);
-    }
   }
 
   /** Returns the number of individually tracked clients. */
@@ -163,22 +147,5 @@ public final class ClientLimits {
   /** Returns the number of requests that were subject to rate limits. */
   public long requests() {
     return requests.sum();
-  }
-
-  /** Returns the number of requests rejected by the request rate limit. */
-  public long overRequests() {
-    return overRequests.sum();
-  }
-
-  /** Returns the number of requests rejected by the byte rate limit. */
-  public long overBytes() {
-    return overBytes.sum();
-  }
-
-  /**
-   * Returns the number of requests rejected because the client exceeded its fair share of a quota.
-   */
-  public long overShare() {
-    return overShare.sum();
   }
 }

@@ -14,6 +14,8 @@ import dev.balsa.node.NodeStatus;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.transport.HttpExchange;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -61,6 +63,7 @@ public final class MetricsService {
     }
     links(out);
     clients(out);
+    limits(out);
     certificates(out);
     etcd.writeTo(out);
     return out.toString();
@@ -123,18 +126,20 @@ public final class MetricsService {
         sessions.resultBytes());
     out.counter(
         "balsa_client_requests_total", "Requests subject to rate limits.", clientLimits.requests());
-    out.counter(
-        "balsa_client_over_requests_total",
-        "Requests rejected by a client's request rate limit.",
-        clientLimits.overRequests());
-    out.counter(
-        "balsa_client_over_bytes_total",
-        "Requests rejected by a client's byte rate limit.",
-        clientLimits.overBytes());
-    out.counter(
-        "balsa_client_over_share_total",
-        "Requests rejected because a client exceeded its fair share of a quota.",
-        clientLimits.overShare());
+  }
+
+  private void limits(PrometheusText out) {
+    LimitTracker tracker = clientLimits.tracker();
+    out.family("balsa_limit_reached_total", "counter", "Times that a client reached a limit.");
+    for (Limit limit : Limit.values()) {
+      out.sample("balsa_limit_reached_total", label(limit), tracker.count(limit));
+    }
+    Map<Limit, LimitTracker.Gauge> gauges = tracker.gauges();
+    out.family("balsa_limit_usage", "gauge", "The usage of a limit, in the unit of its flag.");
+    gauges.forEach((limit, gauge) ->
+        out.sample("balsa_limit_usage", label(limit), gauge.usage().getAsLong()));
+    out.family("balsa_limit_max", "gauge", "The value of a limit, in the unit of its flag.");
+    gauges.forEach((limit, gauge) -> out.sample("balsa_limit_max", label(limit), gauge.max()));
   }
 
   private void certificates(PrometheusText out) {
@@ -161,6 +166,10 @@ public final class MetricsService {
             expiries.merge(labels, each.getNotAfter().toInstant().getEpochSecond(), Math::min);
           }
         });
+  }
+
+  private static String label(Limit limit) {
+    return PrometheusText.label("limit", limit.label());
   }
 
   private static String label(long peer) {

@@ -32,7 +32,7 @@ class ClientLimitsTest {
     assertThat(isAllowed(clientLimits, "a")).isFalse();
     assertThat(isAllowed(clientLimits, "b")).isTrue();
     assertThat(clientLimits.requests()).isEqualTo(3);
-    assertThat(clientLimits.overRequests()).isEqualTo(1);
+    assertThat(clientLimits.tracker().count(Limit.REQUEST_RATE)).isEqualTo(1);
   }
 
   @Test
@@ -104,7 +104,7 @@ class ClientLimitsTest {
     assertThat(over.message())
         .contains("client b is over its limit of 65536 bytes per second", "--client-bytes", "4 s");
     assertThat(over.headers()).containsEntry("Retry-After", "4");
-    assertThat(wide.overBytes()).isEqualTo(1);
+    assertThat(wide.tracker().count(Limit.BYTE_RATE)).isEqualTo(1);
   }
 
   @Test
@@ -115,7 +115,7 @@ class ClientLimitsTest {
       isAllowed(clientLimits, "a");
     }
     assertThat(logged).hasSize(1);
-    assertThat(logged.getFirst()).contains("client a is over", "retry allowed in 1 s");
+    assertThat(logged.getFirst()).contains("client a reached", "--client-rate", "for 1 s");
     nowNanos += TimeUnit.SECONDS.toNanos(10);
     isAllowed(clientLimits, "a");
     isAllowed(clientLimits, "a");

@@ -178,7 +178,7 @@ class RateLimitTest {
       assertThat(third.receive().status())
           .as("a client that holds nothing is admitted")
           .isEqualTo(200);
-      assertThat(get(third, "/metrics").body()).contains("balsa_client_over_share_total 1\n");
+      assertThat(get(third, "/metrics").body()).contains("balsa_limit_reached_total{limit=\"memory\"} 1\n");
     }
   }
 
@@ -192,9 +192,9 @@ class RateLimitTest {
       assertThat(get(http, "/metrics").body())
           .contains("balsa_clients 1\n")
           .contains("balsa_client_requests_total 5\n")
-          .contains("balsa_client_over_requests_total 3\n")
-          .contains("balsa_client_over_bytes_total 0\n")
-          .contains("balsa_client_over_share_total 0\n")
+          .contains("balsa_limit_reached_total{limit=\"request_rate\"} 3\n")
+          .contains("balsa_limit_reached_total{limit=\"byte_rate\"} 0\n")
+          .contains("balsa_limit_reached_total{limit=\"memory\"} 0\n")
           .doesNotContain("127.0.0.1");
     }
   }

@@ -9,6 +9,7 @@ import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.kv.KvService;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.transport.HttpExchange;
 import dev.balsa.server.transport.JsonCall;
@@ -62,7 +63,7 @@ class WorkerPoolTest {
       assertThat(responseStatus()).isEqualTo(429);
       // Half of the slots, plus the tasks that have already started.
       assertThat(taken).isBetween(512, 514);
-      assertThat(clientLimits.overShare()).isEqualTo(1);
+      assertThat(clientLimits.tracker().count(Limit.MEMORY)).isEqualTo(1);
       workers.run(exchange(other, ""), done::countDown);
       done.await();
       go.countDown();

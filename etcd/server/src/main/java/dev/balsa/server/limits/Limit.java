@@ -1,0 +1,34 @@
+package dev.balsa.server.limits;
+
+import java.util.Locale;
+
+/** The limits that clients can reach. Each has a row in docs/server/limits.md. */
+public enum Limit {
+  /** The memory budget, or a client's share of it. */
+  MEMORY("--memory-budget-bytes"),
+
+  /** The heap or direct memory that the JVM actually has left. */
+  HEAP("-Xmx"),
+
+  /** A client's request rate. */
+  REQUEST_RATE("--client-rate"),
+
+  /** A client's byte rate. */
+  BYTE_RATE("--client-bytes");
+
+  private final String flag;
+
+  Limit(String flag) {
+    this.flag = flag;
+  }
+
+  /** Returns the flag that changes this limit. */
+  public String flag() {
+    return flag;
+  }
+
+  /** Returns the name of this limit in metrics and log messages. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,77 @@
+package dev.balsa.server.limits;
+
+import dev.balsa.log.LogRateLimiter;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Counts and logs the occasions on which clients reach a {@link Limit}. Thread-safe. */
+public final class LimitTracker {
+  /** The current usage of a limit and its maximum, in the limit's unit. */
+  public record Gauge(LongSupplier usage, long max) {}
+
+  private record Counter(LongAdder count, LogRateLimiter lines) {}
+
+  private final Map<Limit, Counter> counters = new EnumMap<>(Limit.class);
+  private final SortedMap<Limit, Gauge> gauges = new ConcurrentSkipListMap<>();
+  private final LongSupplier nanoClock;
+  private final Consumer<String> log;
+
+  /**
+   * Creates a tracker.
+   *
+   * @param log receives at most one message per limit every ten seconds
+   */
+  public LimitTracker(LongSupplier nanoClock, Consumer<String> log) {
+    this.nanoClock = nanoClock;
+    this.log = log;
+    for (Limit limit : Limit.values()) {
+      counters.put(limit, new Counter(new LongAdder(), new LogRateLimiter()));
+    }
+  }
+
+  /**
+   * Records that a client has reached a limit.
+   *
+   * @param action what the server did about it, such as "closed a connection"
+   */
+  public void reached(Limit limit, String client, String action) {
+    Counter counter = counter(limit);
+    counter.count().increment();
+    String text =
+        "client " + client + " reached the " + limit.label() + " limit (" + limit.flag() + "): ";
+    String line = counter.lines().pass(text + action, nanoClock.getAsLong());
+    if (line != null) {
+      log.accept(line);
+    }
+  }
+
+  /** Returns how often a limit has been reached. */
+  public long count(Limit limit) {
+    return counter(limit).count().sum();
+  }
+
+  private Counter counter(Limit limit) {
+    return Objects.requireNonNull(counters.get(limit));
+  }
+
+  /**
+   * Publishes the usage of a limit.
+   *
+   * @param usage called on any thread
+   */
+  public void register(Limit limit, LongSupplier usage, long max) {
+    gauges.put(limit, new Gauge(usage, max));
+  }
+
+  /** Returns the registered gauges in the order of their limits. */
+  public Map<Limit, Gauge> gauges() {
+    return new TreeMap<>(gauges);
+  }
+}

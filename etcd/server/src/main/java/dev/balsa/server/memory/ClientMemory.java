@@ -1,0 +1,18 @@
+package dev.balsa.server.memory;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/** The memory of all connections of one client. Guarded by the budget. */
+final class ClientMemory {
+  final String name;
+  final Usage usage = new Usage();
+  final SequencedSet<MemoryAccount> accounts = new LinkedHashSet<>();
+
+  /** The accounts that have waiting reservations, in round-robin order. */
+  final SequencedSet<MemoryAccount> waiting = new LinkedHashSet<>();
+
+  ClientMemory(String name) {
+    this.name = name;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.balsa.server.memory;
+
+/**
+ * The rule that decides whether a reservation may grow.
+ *
+ * <p>A client may hold at most as much as remains free afterward, which is how network switches
+ * share memory among their queues. One client can reach half of a pool, two can reach a third each,
+ * and some always remains for the next. The exceptions let a connection that holds little proceed
+ * although other connections of its client hold a lot, and let any client receive one response of
+ * the maximum size.
+ */
+record FairShare(long capacity) {
+  /** The size up to which a reservation may use the headroom. */
+  static final int SMALL_BYTES = 64 << 10;
+
+  long reservationBytesMax() {
+    return capacity / 8 * 3;
+  }
+
+  /** Returns the memory that large reservations must leave free. */
+  private long headroom() {
+    return capacity / 16;
+  }
+
+  /** Returns the lowest limit at which small requests, such as deletions, are still served. */
+  long limitMin(Usage all) {
+    return all.of(Use.STATE) + 2 * headroom();
+  }
+
+  /**
+   * Returns whether a reservation may grow.
+   *
+   * @param limit the capacity, or less if the JVM is short of memory
+   */
+  boolean allows(Reservation reservation, long delta, Usage all, long limit) {
+    Usage account = reservation.account.usage;
+    Usage client = reservation.account.client.usage;
+    long free = limit - all.total() - delta;
+    if (reservation.use == Use.STATE) {
+      // State is never returned voluntarily, so it must leave room for requests and responses.
+      long stateFree = capacity / 2 - all.of(Use.STATE) - delta;
+      return free >= 0
+          && (client.of(Use.STATE) + delta <= stateFree
+              || (account.of(Use.STATE) + delta <= SMALL_BYTES && stateFree >= headroom()));
+    }
+    boolean withinShare = client.buffers() + delta <= free;
+    if (reservation.bytes + delta <= SMALL_BYTES) {
+      return withinShare
+          || (account.of(reservation.use) + delta <= 4 * SMALL_BYTES && free >= headroom() / 2);
+    }
+    // Only the same use counts here, or a client's requests could block their own responses.
+    boolean first = client.of(reservation.use) - reservation.bytes <= headroom();
+    return free >= headroom() && (withinShare || first);
+  }
+}
