@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.cli.output.Faq;
+import dev.balsa.server.limits.Limit;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -36,6 +37,20 @@ final class ReferenceTest {
                   .map(ReferenceTest::row)));
     }
     check("flags.md", tables.toString());
+  }
+
+  @Test
+  void everyLimitIsDocumentedWithAnExistingFlag() throws IOException {
+    String page = Files.readString(Sources.root().resolve("docs/server/limits.md"));
+    for (Limit limit : Limit.values()) {
+      assertThat(page.lines())
+          .as("the row of %s in docs/server/limits.md", limit)
+          .anyMatch(row ->
+              row.startsWith("| `" + limit.label() + "` |") && row.contains(limit.flag()));
+      if (limit.flag().startsWith("--")) {
+        assertThat(Stream.of(Flag.values()).map(Flag::toString)).contains(limit.flag());
+      }
+    }
   }
 
   @Test

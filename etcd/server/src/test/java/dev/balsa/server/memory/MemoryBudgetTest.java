@@ -1,0 +1,244 @@
+package dev.balsa.server.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+  private static final long MIB = 1 << 20;
+  private static final long CAPACITY = 64 * MIB;
+
+  private final List<String> logged = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+  private long nowNanos = 5;
+  private final ClientLimits clients =
+      new ClientLimits(RateLimits.DEFAULT, () -> nowNanos, logged::add);
+  private final MemoryBudget budget = new MemoryBudget(CAPACITY, clients.tracker(), () -> nowNanos);
+
+  /** Opens a connection whose name starts with the letter of its client. */
+  private MemoryAccount connect(String name) {
+    return budget.open(clients.of(name.substring(0, 1)), reason -> events.add("closed " + name));
+  }
+
+  /** Takes as many pieces as the budget allows. */
+  private static List<Reservation> fill(MemoryAccount account, Use use, long pieceBytes) {
+    List<Reservation> held = new ArrayList<>();
+    for (Reservation next = account.newReservation(use);
+        next.tryResize(pieceBytes);
+        next = account.newReservation(use)) {
+      next.awaitClient(use == Use.RESPONSE);
+      held.add(next);
+    }
+    return held;
+  }
+
+  private boolean ask(MemoryAccount account, long bytes, String name) {
+    return account.newReservation(Use.RESPONSE).resize(bytes, () -> events.add("granted " + name));
+  }
+
+  private void pass(long nanos) {
+    nowNanos += nanos;
+    budget.tick();
+  }
+
+  @Test
+  void oneClientCannotDelayTheLargestResponseOfAnother() {
+    fill(connect("a"), Use.RESPONSE, MIB);
+
+    assertThat(budget.usedBytes()).isEqualTo(CAPACITY / 2);
+    assertThat(ask(connect("b"), budget.reservationBytesMax(), "b")).isTrue();
+    assertThat(logged).singleElement().asString().contains("client a", "--memory-budget-bytes");
+    assertThat(clients.tracker().count(Limit.MEMORY)).isEqualTo(1);
+  }
+
+  @Test
+  void aLightConnectionProceedsAlthoughItsClientHoldsItsShare() {
+    MemoryAccount heavy = connect("a1");
+    fill(heavy, Use.STATE, 4096);
+    fill(heavy, Use.RESPONSE, MIB);
+    fill(heavy, Use.REQUEST, 4096);
+
+    MemoryAccount light = connect("a2");
+    for (Use use : Use.values()) {
+      assertThat(light.newReservation(use).tryResize(16 << 10)).as("%s", use).isTrue();
+    }
+  }
+
+  @Test
+  void requestsCannotBlockTheirOwnResponses() {
+    MemoryAccount account = connect("a");
+    fill(account, Use.REQUEST, MIB);
+
+    assertThat(ask(account, 2 * MIB, "a")).isTrue();
+  }
+
+  @Test
+  void stateLeavesRoomForTheLargestResponse() {
+    for (char client = 'a'; client < 'z'; client++) {
+      fill(connect(client + ""), Use.STATE, 1024);
+    }
+
+    assertThat(ask(connect("z"), budget.reservationBytesMax(), "z")).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ask(connect("z"), budget.reservationBytesMax() + 1, "z"));
+  }
+
+  @Test
+  void aClientWithoutRoomForStateDisplacesTheLargestHolder() {
+    for (char client = 'a'; client < 'z'; client++) {
+      fill(connect(client + ""), Use.STATE, 1024);
+    }
+    Reservation watcher = connect("z").newReservation(Use.STATE);
+    assertThat(watcher.tryResize(4096)).isFalse();
+
+    pass(1);
+
+    assertThat(events).containsExactly("closed a");
+    assertThat(watcher.tryResize(4096)).isTrue();
+  }
+
+  @Test
+  void aClientAtItsShareOfStateDisplacesNoOne() {
+    fill(connect("a"), Use.STATE, 1024);
+
+    pass(1);
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void waitingConnectionsAreServedInTurn() {
+    List<Reservation> held = fill(connect("a0"), Use.RESPONSE, MIB);
+    MemoryAccount busy = connect("a1");
+    ask(busy, MIB, "first");
+    ask(busy, MIB, "second");
+    ask(connect("a2"), MIB, "other");
+
+    held.subList(0, 3).forEach(Reservation::release);
+
+    assertThat(events).containsExactly("granted first", "granted other", "granted second");
+  }
+
+  @Test
+  void aReleasedWaiterIsNotGranted() {
+    MemoryAccount holder = connect("a0");
+    fill(holder, Use.RESPONSE, MIB);
+    Reservation waiter = connect("a1").newReservation(Use.RESPONSE);
+    waiter.resize(MIB, () -> events.add("granted"));
+
+    waiter.release();
+    holder.close();
+
+    assertThat(events).isEmpty();
+    assertThat(budget.usedBytes()).isZero();
+  }
+
+  @Test
+  void aStalledConnectionIsClosedOnlyIfAnotherWaits() {
+    fill(connect("a1"), Use.RESPONSE, MIB);
+    pass(10 * MemoryBudget.STALL_NANOS);
+    ask(connect("a2"), 4 * MIB, "a2");
+    pass(MemoryBudget.STALL_NANOS - 1);
+    assertThat(events).isEmpty();
+
+    pass(1);
+
+    assertThat(events).containsExactly("closed a1", "granted a2");
+  }
+
+  @Test
+  void progressOnOtherStreamsProtectsAReservationOnlyForAWhile() {
+    MemoryAccount reader = connect("a1");
+    fill(reader, Use.RESPONSE, MIB);
+    ask(connect("a2"), 4 * MIB, "a2");
+    long start = nowNanos;
+
+    for (int tick = 0; tick < 1000 && events.isEmpty(); tick++) {
+      reader.transferred(MemoryBudget.PROGRESS_BYTES);
+      pass(MemoryBudget.STALL_NANOS);
+    }
+
+    assertThat(events).containsExactly("closed a1", "granted a2");
+    assertThat(nowNanos - start).isGreaterThan(MemoryBudget.AWAIT_NANOS_MAX);
+  }
+
+  @Test
+  void aClientNeverLosesMemoryToOneThatHoldsMore() {
+    Reservation slow = connect("b").newReservation(Use.RESPONSE);
+    slow.tryResize(MIB);
+    slow.awaitClient(true);
+    MemoryAccount greedy = connect("a");
+    fill(greedy, Use.REQUEST, MIB);
+    greedy.newReservation(Use.REQUEST).resize(MIB, () -> events.add("granted"));
+
+    pass(10 * MemoryBudget.STALL_NANOS);
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void exceedingTheBudgetCancelsTheOldestViewOfTheLargestClient() {
+    connect("b").newReservation(Use.RESPONSE).forceResize(10 * MIB);
+    MemoryAccount reader = connect("a");
+    for (int i = 0; i < 3; i++) {
+      String name = "canceled " + i;
+      reader.newReservation(Use.VIEW, reason -> events.add(name)).forceResize(20 * MIB);
+    }
+
+    assertThat(events).containsExactly("canceled 0");
+    assertThat(budget.usedBytes()).isEqualTo(50 * MIB);
+  }
+
+  @Test
+  void aClosedAccountHoldsNothing() {
+    MemoryAccount account = connect("a");
+    Reservation reservation = account.newReservation(Use.REQUEST);
+    reservation.forceResize(CAPACITY + 1);
+    assertThat(events).containsExactly("closed a");
+
+    reservation.forceResize(2 * CAPACITY);
+    reservation.release();
+
+    assertThat(account.newReservation(Use.STATE).tryResize(1)).isFalse();
+    assertThat(budget.usedBytes()).isZero();
+  }
+
+  @Test
+  void randomUseStaysWithinTheBudgetAndLeaksNothing() {
+    Random random = new Random(1);
+    List<MemoryAccount> accounts = new ArrayList<>();
+    List<Reservation> reservations = new ArrayList<>();
+    for (int step = 0; step < 20_000; step++) {
+      if (step % 50 == 0) {
+        accounts.add(connect((char) ('a' + random.nextInt(4)) + "" + step));
+      }
+      MemoryAccount account = accounts.get(Math.max(0, accounts.size() - 1 - random.nextInt(30)));
+      Use use = Use.values()[random.nextInt(4)];
+      reservations.add(
+          random.nextBoolean() ? account.newReservation(use) : account.newReservation(use, _ -> {}));
+      Reservation any = reservations.get(Math.max(0, step - random.nextInt(200)));
+      long bytes = random.nextLong(1L << random.nextInt(25));
+      switch (random.nextInt(20)) {
+        case 0 -> account.close();
+        case 1 -> any.forceResize(bytes);
+        case 2 -> pass(MemoryBudget.STALL_NANOS / 5);
+        case 3, 4, 5 -> any.awaitClient(random.nextBoolean());
+        case 6, 7, 8 -> any.release();
+        default -> any.resize(bytes, () -> {});
+      }
+      assertThat(budget.usedBytes()).isBetween(0L, CAPACITY);
+    }
+    assertThat(events).isNotEmpty();
+
+    reservations.reversed().forEach(Reservation::release);
+
+    assertThat(budget.usedBytes()).isZero();
+  }
+}
