@@ -8,11 +8,22 @@ import dev.balsa.kv.codec.AuthCodec;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.codec.RequestCodec;
 import dev.balsa.kv.codec.ResponseCodec;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.node.CommandClass;
 
 /**
  * Encodes and decodes requests as log commands, and responses as results of {@link Store#apply}.
@@ -106,6 +117,30 @@ public final class Commands {
     Request request = RequestCodec.read(in);
     in.end();
     return request;
+  }
+
+  /** Returns the class of the command for a request. */
+  public static CommandClass classify(Request request) {
+    return switch (request) {
+      case TickRequest tick -> CommandClass.PERIODIC;
+      case LeaseRenewRequest renewal -> CommandClass.PERIODIC;
+      case AuthRequest.TokenRenew renewal -> CommandClass.PERIODIC;
+      case AuthRequest.Authenticate login -> CommandClass.CONTROL;
+      case QuotaRequest quota -> CommandClass.CONTROL;
+      case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.DEACTIVATE ->
+          CommandClass.CLEANUP;
+      case LeaseRevokeRequest revocation -> CommandClass.CLEANUP;
+      case CompactionRequest compaction -> CommandClass.CLEANUP;
+      case RequestOp op when !hasPut(op) -> CommandClass.CLEANUP;
+      default -> CommandClass.ORDINARY;
+    };
+  }
+
+  private static boolean hasPut(RequestOp op) {
+    return op instanceof PutRequest
+        || (op instanceof TxnRequest txn
+            && (txn.success().stream().anyMatch(Commands::hasPut)
+                || txn.failure().stream().anyMatch(Commands::hasPut)));
   }
 
   /** Returns whether the first byte is a different format version. */

@@ -12,6 +12,7 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,6 +117,11 @@ public final class Store implements StateMachine {
     } catch (MalformedBytesException malformed) {
       return malformed.getMessage();
     }
+  }
+
+  @Override
+  public CommandClass classify(Bytes command) {
+    return Commands.classify(Commands.decode(command).request());
   }
 
   /** Returns {@link #view}, in constant time. */

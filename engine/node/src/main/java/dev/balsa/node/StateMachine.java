@@ -40,6 +40,14 @@ public interface StateMachine {
   }
 
   /**
+   * Returns the class of a command that {@link #rejection} accepts. Must be fast, thread-safe and
+   * free of side effects.
+   */
+  default CommandClass classify(Bytes command) {
+    return CommandClass.ORDINARY;
+  }
+
+  /**
    * Captures the current state for a snapshot (§7). No command is applied until this method
    * returns, so it should run in constant time: return an immutable view rather than a copy.
    *

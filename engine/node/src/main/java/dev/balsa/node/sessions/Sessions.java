@@ -2,6 +2,7 @@ package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.sessions.SessionResult.Done;
@@ -112,6 +113,17 @@ public final class Sessions implements StateMachine {
     } catch (IllegalArgumentException malformed) {
       return malformed.getMessage();
     }
+  }
+
+  @Override
+  public CommandClass classify(Bytes command) {
+    return switch (SessionCommand.decode(command)) {
+      case SessionCommand.Plain plain -> machine.classify(plain.command());
+      case SessionCommand.Numbered numbered -> machine.classify(numbered.command());
+      case SessionCommand.KeepAlive alive -> CommandClass.PERIODIC;
+      case SessionCommand.Open open -> CommandClass.CONTROL;
+      case SessionCommand.Close close -> CommandClass.CLEANUP;
+    };
   }
 
   private Bytes once(Entry entry, SessionCommand.Numbered command) {

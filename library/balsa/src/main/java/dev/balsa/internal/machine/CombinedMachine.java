@@ -10,6 +10,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -153,6 +154,13 @@ public final class CombinedMachine implements StateMachine {
     }
     MachineType<?, ?, ?> type = types.get(command.machine());
     return type == null ? missing(command.machine()) : type.rejection(command.command());
+  }
+
+  @Override
+  public CommandClass classify(Bytes command) {
+    return SchemaAnnouncement.decode(command) != null || MachineCommand.decode(command) != null
+        ? CommandClass.ORDINARY
+        : store.classify(command);
   }
 
   private static String missing(String name) {

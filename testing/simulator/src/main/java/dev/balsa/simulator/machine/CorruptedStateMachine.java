@@ -2,6 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
@@ -45,6 +46,11 @@ final class CorruptedStateMachine implements StateMachine {
   @Override
   public @Nullable String rejection(Bytes command) {
     return machine.rejection(command);
+  }
+
+  @Override
+  public CommandClass classify(Bytes command) {
+    return machine.classify(command);
   }
 
   @Override
