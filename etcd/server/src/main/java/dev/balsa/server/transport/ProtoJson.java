@@ -10,6 +10,8 @@ import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -49,11 +51,12 @@ public final class ProtoJson {
   void read(Bytes json, Message.Builder into) throws InvalidProtocolBufferException {
     String text = utf8(json);
     boolean isEmpty;
+    List<Replacement> unwrapped = new ArrayList<>();
     // JsonFormat accepts malformed JSON and has no configurable depth limit, so Jackson goes first.
     try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
       isEmpty = parser.nextToken() == null || parser.hasToken(JsonToken.VALUE_NULL);
       if (!isEmpty) {
-        checkMessage(parser, into.getDescriptorForType());
+        checkMessage(parser, into.getDescriptorForType(), unwrapped);
       }
       if (parser.nextToken() != null) {
         throw new InvalidProtocolBufferException("invalid JSON: more than one value");
@@ -65,15 +68,29 @@ public final class ProtoJson {
           "invalid JSON" + where + ": " + e.getOriginalMessage());
     }
     if (!isEmpty) {
-      PARSER.merge(text, into);
+      PARSER.merge(unwrapped.isEmpty() ? text : replace(text, unwrapped), into);
     }
+  }
+
+  /** New text for the characters from {@code start}, inclusive, to {@code end}, exclusive. */
+  private record Replacement(int start, int end, String text) {}
+
+  private static String replace(String text, List<Replacement> replacements) {
+    StringBuilder result = new StringBuilder(text.length());
+    int copied = 0;
+    for (Replacement each : replacements) {
+      result.append(text, copied, each.start()).append(each.text());
+      copied = each.end();
+    }
+    return result.append(text, copied, text.length()).toString();
   }
 
   /**
    * Rejects input that {@link JsonFormat} accepts and etcd does not: unknown enum names, and arrays
-   * in the place of single values.
+   * in the place of single values. Collects the base64 values with line breaks, which only etcd
+   * accepts.
    */
-  private static void checkMessage(JsonParser parser, Descriptor type)
+  private static void checkMessage(JsonParser parser, Descriptor type, List<Replacement> unwrapped)
       throws InvalidProtocolBufferException {
     if (!parser.isExpectedStartObjectToken()) {
       throw new InvalidProtocolBufferException("expected an object for " + type.getName());
@@ -83,10 +100,10 @@ public final class ProtoJson {
       if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
         parser.skipChildren();
       } else if (!field.isRepeated()) {
-        checkValue(parser, field);
+        checkValue(parser, field, unwrapped);
       } else if (parser.isExpectedStartArrayToken()) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          checkValue(parser, field);
+          checkValue(parser, field, unwrapped);
         }
       } else {
         throw new InvalidProtocolBufferException("expected an array for " + field.getName());
@@ -94,10 +111,11 @@ public final class ProtoJson {
     }
   }
 
-  private static void checkValue(JsonParser parser, FieldDescriptor field)
+  private static void checkValue(
+      JsonParser parser, FieldDescriptor field, List<Replacement> unwrapped)
       throws InvalidProtocolBufferException {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-      checkMessage(parser, field.getMessageType());
+      checkMessage(parser, field.getMessageType(), unwrapped);
     } else if (parser.currentToken().isStructStart()) {
       throw new InvalidProtocolBufferException("expected a single value for " + field.getName());
     } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
@@ -105,6 +123,16 @@ public final class ProtoJson {
         && field.getEnumType().findValueByName(parser.getString()) == null) {
       throw new InvalidProtocolBufferException(
           "unknown value \"" + parser.getString() + "\" for " + field.getName());
+    } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
+        && parser.hasToken(JsonToken.VALUE_STRING)) {
+      int start = (int) parser.currentTokenLocation().getCharOffset();
+      String value = parser.getString();
+      String joined = value.replace("\n", "").replace("\r", "");
+      // A quote or a backslash is invalid in base64, and would change the meaning of the JSON.
+      if (joined.length() < value.length() && !joined.contains("\"") && !joined.contains("\\")) {
+        int end = (int) parser.currentLocation().getCharOffset();
+        unwrapped.add(new Replacement(start, end, '"' + joined + '"'));
+      }
     }
   }
 

@@ -26,6 +26,17 @@ class ProtoJsonTest {
         .withMessageContaining(message);
   }
 
+  @Test
+  void ignoresLineBreaksInBase64() throws InvalidProtocolBufferException {
+    String longKey = "YWJj\\n".repeat(20_000);
+    RangeRequest request =
+        read("{\"key\" : \"" + longKey + "\", \"limit\":3,\"range_end\":\"Y\\r\\u000aQ==\\n\"}");
+    assertThat(request.getKey().toStringUtf8()).isEqualTo("abc".repeat(20_000));
+    assertThat(request.getLimit()).isEqualTo(3);
+    assertThat(request.getRangeEnd().toStringUtf8()).isEqualTo("a");
+    assertRejected("{\"key\":\"YQ==\\n\\\",\\\"limit\\\":\\\"1\"}", "");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
