@@ -91,7 +91,7 @@ public final class ApiServer implements AutoCloseable {
         new JsonLimits(
             new ProtoJson(settings.requests().jsonDepthMax()), fields, bodies, clientLimits);
     this.router = router(Router.Scope.ALL);
-    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, bodies);
+    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, memory, bodies);
     this.port =
         new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));
   }
@@ -141,7 +141,7 @@ public final class ApiServer implements AutoCloseable {
     return port.listen(
         address,
         new HttpPipeline(
-            settings, port.connections(), paths, clientLimits, hosts, loaded, bodies, rpc));
+            settings, port.connections(), paths, clientLimits, hosts, loaded, memory, bodies, rpc));
   }
 
   private static boolean requiresCertificate(Security security) {
@@ -251,6 +251,7 @@ public final class ApiServer implements AutoCloseable {
             clientLimits,
             hosts,
             certificates(security),
+            memory,
             bodies(small),
             null));
   }

@@ -8,6 +8,8 @@ import com.google.protobuf.TextFormat;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.limits.LimitTracker;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
@@ -29,8 +31,13 @@ final class DirectCall extends Call {
   private volatile boolean closed;
 
   DirectCall(RpcMethod method, @Nullable String token, ClientAccount client, EventExecutor loop) {
-    super(method, client, loop);
+    super(method, client, budget().open(client, reason -> {}), loop);
     this.token = token;
+  }
+
+  private static MemoryBudget budget() {
+    return new MemoryBudget(
+        TestSettings.SERVER.memoryBytes(), new LimitTracker(() -> 0, line -> {}), () -> 0);
   }
 
   /** Starts the call with its only request or, for a bidirectional stream, its first requests. */

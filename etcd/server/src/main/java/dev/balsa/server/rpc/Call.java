@@ -7,6 +7,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.memory.MemoryAccount;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +46,9 @@ public abstract class Call extends Exchange {
   private boolean halfClosed;
   private boolean ended;
 
-  protected Call(RpcMethod method, ClientAccount client, EventExecutor executor) {
-    super(client, executor);
+  protected Call(
+      RpcMethod method, ClientAccount client, MemoryAccount memory, EventExecutor executor) {
+    super(client, memory, executor);
     this.method = method;
     method.started.increment();
   }

@@ -7,6 +7,7 @@ import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.memory.MemoryAccount;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +24,13 @@ public abstract class Exchange {
 
   protected final RequestLifecycle lifecycle;
   private final ClientAccount client;
+  private final MemoryAccount memory;
   private final EventExecutor executor;
 
-  protected Exchange(ClientAccount client, EventExecutor executor) {
+  protected Exchange(ClientAccount client, MemoryAccount memory, EventExecutor executor) {
     this.lifecycle = new RequestLifecycle();
     this.client = client;
+    this.memory = memory;
     this.executor = executor;
   }
 
@@ -35,12 +38,18 @@ public abstract class Exchange {
   protected Exchange(Exchange delegate) {
     this.lifecycle = delegate.lifecycle;
     this.client = delegate.client;
+    this.memory = delegate.memory;
     this.executor = delegate.executor;
   }
 
   /** Returns the client's account. */
   public final ClientAccount client() {
     return client;
+  }
+
+  /** Returns the memory account of the connection, which is closed with the connection. */
+  public final MemoryAccount memory() {
+    return memory;
   }
 
   /** Returns the connection's event loop, which must never be blocked. */

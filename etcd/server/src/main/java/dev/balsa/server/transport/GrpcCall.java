@@ -85,6 +85,7 @@ final class GrpcCall extends Call {
         method.isAdmin()
             ? server.clientLimits.exempt()
             : server.clientLimits.of(connection.clientName),
+        connection.memory,
         connection.channel.eventLoop());
     this.server = server;
     this.connection = connection;

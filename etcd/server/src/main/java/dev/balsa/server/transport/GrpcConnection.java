@@ -2,18 +2,21 @@ package dev.balsa.server.transport;
 
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
+import dev.balsa.server.memory.MemoryAccount;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 /** The state shared by the calls of one connection. Confined to the connection's event loop. */
 final class GrpcConnection {
   final Channel channel;
+  final MemoryAccount memory;
   final String clientName;
   final @Nullable String commonName;
   private final Connections.Admitted admitted;
   private int calls;
 
-  GrpcConnection(Channel channel, Connections.Admitted admitted) {
+  GrpcConnection(Channel channel, Connections.Admitted admitted, MemoryAccount memory) {
+    this.memory = memory;
     this.channel = channel;
     this.admitted = admitted;
     this.clientName = ClientName.of(channel);

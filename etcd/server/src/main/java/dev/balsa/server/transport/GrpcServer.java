@@ -5,8 +5,11 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.memory.MemoryAccount;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
@@ -68,6 +71,7 @@ public final class GrpcServer implements AutoCloseable {
   final MethodTable methods;
   final RaftNode node;
   final ClientLimits clientLimits;
+  private final MemoryBudget budget;
   final FairQuota bodies;
   final FairQuota calls;
   final RequestFields fields;
@@ -88,7 +92,9 @@ public final class GrpcServer implements AutoCloseable {
       ServerSettings settings,
       MethodTable methods,
       ClientLimits clientLimits,
+      MemoryBudget budget,
       FairQuota bodies) {
+    this.budget = budget;
     this.methods = methods;
     this.node = member.node();
     this.clientLimits = clientLimits;
@@ -107,7 +113,10 @@ public final class GrpcServer implements AutoCloseable {
    */
   public void serve(Channel channel, Connections.Admitted admitted, Runnable installed) {
     List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
-    GrpcConnection connection = new GrpcConnection(channel, admitted);
+    MemoryAccount memory =
+        budget.open(clientLimits.of(ClientName.of(channel)), reason -> Connections.abort(channel));
+    channel.closeFuture().addListener(closed -> memory.close());
+    GrpcConnection connection = new GrpcConnection(channel, admitted, memory);
     connections.put(ends, connection);
     channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
     started()

@@ -7,6 +7,7 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientName;
+import dev.balsa.server.memory.MemoryAccount;
 import dev.balsa.server.rpc.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -67,10 +68,11 @@ public final class HttpExchange extends Exchange {
       ChannelHandlerContext context,
       Request request,
       ClientAccount client,
+      MemoryAccount memory,
       HttpVersion version,
       boolean keepAlive,
       Runnable onSent) {
-    super(client, context.executor());
+    super(client, memory, context.executor());
     this.context = context;
     this.request = request;
 

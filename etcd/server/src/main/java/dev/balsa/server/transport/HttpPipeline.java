@@ -9,6 +9,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.memory.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
@@ -34,6 +35,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private final ClientLimits clientLimits;
   private final AllowedHosts hosts;
   private final @Nullable Certificates certificates;
+  private final MemoryBudget budget;
   private final FairQuota bodies;
   private final @Nullable GrpcServer grpc;
   private final LogRateLimiter rejections = new LogRateLimiter();
@@ -49,6 +51,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       ClientLimits clientLimits,
       AllowedHosts hosts,
       @Nullable Certificates certificates,
+      MemoryBudget budget,
       FairQuota bodies,
       @Nullable GrpcServer grpc) {
     this.settings = settings;
@@ -57,6 +60,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     this.clientLimits = clientLimits;
     this.hosts = hosts;
     this.certificates = certificates;
+    this.budget = budget;
     this.bodies = bodies;
     this.grpc = grpc;
   }
@@ -134,6 +138,6 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
         .addLast(
             new IdleStateHandler(
                 true, 0, settings.timeouts().writeTimeoutMillis(), 0, TimeUnit.MILLISECONDS))
-        .addLast(new RequestReader(settings, bodies, routes, clientLimits, hosts, admitted));
+        .addLast(new RequestReader(settings, budget, bodies, routes, clientLimits, hosts, admitted));
   }
 }

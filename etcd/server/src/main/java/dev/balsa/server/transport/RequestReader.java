@@ -8,6 +8,8 @@ import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.memory.MemoryAccount;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.transport.HttpExchange.Request;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -64,6 +66,8 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private final ServerSettings settings;
+  private final MemoryBudget budget;
+  private @Nullable MemoryAccount memory;
   private final FairQuota bodies;
   private final Routes routes;
   private final ClientLimits clientLimits;
@@ -83,12 +87,14 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
 
   public RequestReader(
       ServerSettings settings,
+      MemoryBudget budget,
       FairQuota bodies,
       Routes routes,
       ClientLimits clientLimits,
       AllowedHosts hosts,
       Connections.Admitted connection) {
     this.settings = settings;
+    this.budget = budget;
     this.bodies = bodies;
     this.routes = routes;
     this.clientLimits = clientLimits;
@@ -316,7 +322,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   /** Returns an exchange for a response that does not depend on the request. */
   private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
     Request nothing = new Request("", "", Map.of(), Bytes.EMPTY);
-    return new HttpExchange(ctx, nothing, client, HttpVersion.HTTP_1_1, keepAlive, onSent);
+    return new HttpExchange(ctx, nothing, client, memory(ctx), HttpVersion.HTTP_1_1, keepAlive, onSent);
   }
 
   private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
@@ -326,7 +332,19 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
     Request parsed =
         new Request(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
-    return new HttpExchange(ctx, parsed, client, request.protocolVersion(), keepAlive, onSent);
+    return new HttpExchange(ctx, parsed, client, memory(ctx), request.protocolVersion(), keepAlive, onSent);
+  }
+
+  private MemoryAccount memory(ChannelHandlerContext ctx) {
+    if (memory == null) {
+      MemoryAccount opened =
+          budget.open(
+              clientLimits.of(ClientName.of(ctx.channel())),
+              reason -> Connections.abort(ctx.channel()));
+      ctx.channel().closeFuture().addListener(closed -> opened.close());
+      memory = opened;
+    }
+    return memory;
   }
 
   private HttpRequest head() {

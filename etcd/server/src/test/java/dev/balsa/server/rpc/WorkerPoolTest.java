@@ -11,6 +11,7 @@ import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.transport.HttpExchange;
 import dev.balsa.server.transport.JsonCall;
 import dev.balsa.server.transport.JsonLimits;
@@ -29,12 +30,14 @@ import org.junit.jupiter.api.Test;
 class WorkerPoolTest {
   private final ClientLimits clientLimits =
       new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
+  private final MemoryBudget budget = new MemoryBudget(64 << 20, clientLimits.tracker(), () -> 0);
   private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
 
   private HttpExchange exchange(ClientAccount client, String body) {
     ChannelHandlerContext context = channel.pipeline().firstContext();
     HttpExchange.Request asked = new HttpExchange.Request("POST", "/", Map.of(), Bytes.utf8(body));
-    return new HttpExchange(context, asked, client, HttpVersion.HTTP_1_1, true, () -> {});
+    return new HttpExchange(
+        context, asked, client, budget.open(client, reason -> {}), HttpVersion.HTTP_1_1, true, () -> {});
   }
 
   private int responseStatus() {
