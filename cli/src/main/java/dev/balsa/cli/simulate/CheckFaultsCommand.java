@@ -9,6 +9,7 @@ import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.history.Checkers;
 import dev.balsa.faults.history.History;
+import dev.balsa.faults.random.RandomWorkload;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
 import dev.balsa.faults.workload.Workload;
@@ -20,9 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,14 +48,31 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  balsa check-faults",
       "  balsa check-faults --faults kill,partition,membership",
+      "  balsa check-faults --workload random --heap 128m --seconds 1200",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
       "Exit codes: 1 a check failed, or a member exited or did not recover. In that "
           + "case the data, logs and history are kept."
     })
 public final class CheckFaultsCommand implements Callable<Integer> {
-  /** Members and clients keep all events in memory. */
-  private static final int SECONDS_MAX = 600;
+  /** The values of {@code --workload}. */
+  enum Clients {
+    /** Members and clients keep all events in memory, which limits the time. */
+    BASIC(600),
+    /** The keys that detect lost writes must fit in the smallest quota. */
+    RANDOM(3600);
+
+    private final int secondsMax;
+
+    Clients(int secondsMax) {
+      this.secondsMax = secondsMax;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   private static final int MEMBERS = 3;
   private static final int VIOLATIONS_SHOWN = 5;
@@ -62,10 +80,24 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
+      names = "--workload",
+      paramLabel = "NAME",
+      description =
+          "basic: small requests, with every event checked. random: legal requests of all kinds "
+              + "and sizes, which fill the store (default: ${DEFAULT-VALUE}).")
+  private Clients workload = Clients.BASIC;
+
+  @Option(
+      names = "--heap",
+      paramLabel = "SIZE",
+      description = "Heap size of each member, as for java -Xmx (default: ${DEFAULT-VALUE}).")
+  private String heap = "256m";
+
+  @Option(
       names = "--seed",
       paramLabel = "NUMBER",
       description =
-          "Seed for the order and duration of the faults; process timing is not "
+          "Seed for the faults and the workload; process timing is not "
               + "reproducible (default: random).")
   private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
@@ -73,8 +105,8 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "SECONDS",
       description =
-          "How long to inject faults, at most 600; each kind occurs at least once"
-              + " (default: ${DEFAULT-VALUE}).")
+          "How long to inject faults, at most 600, or 3600 with the random workload; each kind"
+              + " occurs at least once (default: ${DEFAULT-VALUE}).")
   private int seconds = 60;
 
   @Option(
@@ -86,44 +118,41 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   @Option(
       names = "--program",
       paramLabel = "FILE",
-      description =
-          "The 'balsa' executable that runs the members (default: the current executable, "
-              + "with a 256 MB "
-              + "heap).")
+      description = "The 'balsa' executable that runs the members (default: this one).")
   private @Nullable Path program;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
+  private final List<String> faults = new ArrayList<>();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Check.range("--seconds", seconds, 1, SECONDS_MAX);
+    Check.range("--seconds", seconds, 1, workload.secondsMax);
     List<Fault> kinds = Fault.parse(faultNames, MEMBERS);
+    MemberCommand command = memberCommand();
     PrintWriter err = spec.commandLine().getErr();
-    Launch launch = program == null ? Launch.current() : Launch.of(List.of(program.toString()));
     Path directory = Files.createTempDirectory("balsa-faults-");
     err.println("Seed " + seed + ". Starting three members in " + directory);
-    List<String> faults = new ArrayList<>();
-    Consumer<String> progress =
-        fault -> {
-          faults.add(fault);
-          err.println("Fault " + faults.size() + ": " + fault);
-        };
     History history;
-    MemberCommand command = MemberCommand.etcd(launch.with("etcd"));
+    List<CheckResult> results;
     try (LocalCluster cluster = LocalCluster.createWithProxies(MEMBERS, command, directory)) {
-      history =
+      FaultRun run =
           new FaultRun(cluster, seed)
-              .workloads(
-                  Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
               .faults(kinds)
-              .pace(Duration.ofMillis(2500), Duration.ofSeconds(5))
-              .onFault(progress)
-              .run(Duration.ofSeconds(seconds));
+              .onFault(fault -> {
+                faults.add(fault);
+                err.println("Fault " + faults.size() + ": " + fault);
+              });
+      history = run.history();
+      results =
+          switch (workload) {
+            case BASIC -> runBasic(run);
+            case RANDOM -> runRandom(run, cluster, err);
+          };
     }
-    List<CheckResult> results = Checkers.all(history);
     boolean passed = results.stream().allMatch(CheckResult::passed);
-    spec.commandLine().getOut().println(json ? json(passed, faults, results) : text(results));
+    spec.commandLine().getOut().println(json ? json(passed, results) : text(results));
     if (passed) {
       FileTrees.delete(directory);
       return ExitCode.DONE.number();
@@ -131,6 +160,43 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     history.save(directory.resolve("history.txt"));
     err.println("The data, the logs and history.txt are in " + directory);
     return ExitCode.FAILED.number();
+  }
+
+  /** Returns a command that starts members through the launcher, with a server's JVM options. */
+  private MemberCommand memberCommand() {
+    if (!heap.matches("[1-9][0-9]*[mMgG]")) {
+      throw new IllegalArgumentException("--heap must be a size such as 128m or 1g, not " + heap);
+    }
+    String launcher =
+        program == null ? System.getProperty("balsa.launcher", "balsa") : program.toString();
+    return MemberCommand.etcd(
+        Launch.of(List.of(launcher)).with("etcd"),
+        List.of(),
+        (process, _) ->
+            process
+                .environment()
+                .merge("BALSA_JAVA_OPTS", "-Xmx" + heap, (old, added) -> old + " " + added));
+  }
+
+  private List<CheckResult> runBasic(FaultRun run) throws IOException, InterruptedException {
+    run.workloads(Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
+        .pace(Duration.ofMillis(2500), Duration.ofSeconds(5));
+    return Checkers.all(run.run(Duration.ofSeconds(seconds)));
+  }
+
+  private List<CheckResult> runRandom(FaultRun run, LocalCluster cluster, PrintWriter err)
+      throws IOException, InterruptedException {
+    RandomWorkload random = new RandomWorkload(err::println);
+    // A leak needs time to grow, so restarts are rarer.
+    run.workloads(random).pace(Duration.ofSeconds(30), Duration.ofSeconds(5));
+    try {
+      return random.restartAndCheck(cluster, run.run(Duration.ofSeconds(seconds)));
+    } finally {
+      err.println("Completed:");
+      random.counts().completed().forEach((kind, count) -> err.printf("%10s %s%n", count, kind));
+      err.println("Errors:");
+      random.counts().errors().forEach((error, count) -> err.printf("%10s %s%n", count, error));
+    }
   }
 
   private static String text(List<CheckResult> results) {
@@ -148,7 +214,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return String.join("\n", lines);
   }
 
-  private String json(boolean passed, List<String> faults, List<CheckResult> results) {
+  private String json(boolean passed, List<CheckResult> results) {
     JsonWriter judges = new JsonWriter();
     for (CheckResult each : results) {
       List<String> violations = each.violations().stream().map(JsonWriter::quoted).toList();

@@ -182,7 +182,8 @@ public final class Checkers {
     return new CheckResult("leases", history.promisedNanos.size(), "leases", violations);
   }
 
-  private static CheckResult locks(History history) {
+  /** Checks that no two clients held the lock at the same time. */
+  public static CheckResult locks(History history) {
     List<LockHold> holds =
         history.holds.stream().sorted(Comparator.comparingLong(LockHold::fromNanos)).toList();
     List<String> violations = new ArrayList<>();

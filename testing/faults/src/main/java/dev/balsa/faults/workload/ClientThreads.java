@@ -6,6 +6,7 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.history.History;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class ClientThreads implements AutoCloseable {
   private final List<Runnable> finalSteps = new ArrayList<>();
   private final AtomicBoolean writing = new AtomicBoolean(true);
   private final AtomicBoolean observing = new AtomicBoolean(true);
+  private volatile boolean expectsOverload;
 
   /** Prepares two connections to each member: with and without Balsa's extensions. */
   public ClientThreads(LocalCluster cluster, History history, SplittableRandom seeds) {
@@ -47,17 +49,29 @@ public final class ClientThreads implements AutoCloseable {
     }
   }
 
-  LocalCluster cluster() {
+  /** Returns the cluster of the run. */
+  public LocalCluster cluster() {
     return cluster;
   }
 
-  History history() {
+  /** Returns the history of the run. */
+  public History history() {
     return history;
   }
 
   /** Returns a new generator, for one thread. */
-  RandomGenerator random() {
+  public RandomGenerator random() {
     return seeds.split();
+  }
+
+  /** Returns the shared connection to a member, without Balsa's extensions. */
+  public EtcdClient client(long id) {
+    return clients.get(Math.toIntExact(2 * (id - 1)));
+  }
+
+  /** Accepts {@code RESOURCE_EXHAUSTED} in all workloads, because one of them exceeds limits. */
+  public void expectOverload() {
+    expectsOverload = true;
   }
 
   EtcdClient anyMember(RandomGenerator random) {
@@ -65,7 +79,7 @@ public final class ClientThreads implements AutoCloseable {
   }
 
   /** Repeats a step with a random member and a random pause, until {@link #stopWriters}. */
-  void start(Duration maxPause, Consumer<EtcdClient> step) {
+  public void start(Duration maxPause, Consumer<EtcdClient> step) {
     writers.add(repeat(writing, maxPause, step));
   }
 
@@ -88,7 +102,7 @@ public final class ClientThreads implements AutoCloseable {
             try {
               step.accept(anyMember(random));
             } catch (ClientException e) {
-              if (!isCausedByFault(e)) {
+              if (!isExpected(e)) {
                 history.unexpectedErrors.add(e.toString());
               }
               pauseNanos += BACKOFF.toNanos();
@@ -103,10 +117,19 @@ public final class ClientThreads implements AutoCloseable {
         .start(loop);
   }
 
+  boolean isExpected(ClientException failure) {
+    return isCausedByFault(failure)
+        || (expectsOverload && failure.code() == Status.Code.RESOURCE_EXHAUSTED);
+  }
+
   /** Returns whether a lost member, an expired lease or a demotion explains a failure. */
   static boolean isCausedByFault(ClientException failure) {
-    return failure.isTransient()
-        || EXPECTED_REJECTIONS.stream().anyMatch(failure.reason()::endsWith);
+    return failure.isTransient() || isExpectedRejection(failure.reason());
+  }
+
+  /** Returns whether an expired lease or a demotion explains an error message. */
+  public static boolean isExpectedRejection(String reason) {
+    return EXPECTED_REJECTIONS.stream().anyMatch(reason::endsWith);
   }
 
   /** Stops the clients that write, after their current request. */

@@ -32,7 +32,7 @@ public final class Requests {
   }
 
   /** Returns a linearizable read of all keys with a prefix, whose last character is ASCII. */
-  static RangeRequest.Builder prefix(String prefix) {
+  public static RangeRequest.Builder prefix(String prefix) {
     int last = prefix.length() - 1;
     String end = prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
     return get(prefix).toBuilder().setRangeEnd(ByteString.copyFromUtf8(end));

@@ -45,7 +45,7 @@ final class UniqueWriter {
     } catch (ClientException e) {
       history.writes.add(new Write(List.of(key), value, Requests.outcome(e), 0));
       // Throwing would start a backoff, and the other members should keep their load.
-      if (ClientThreads.isCausedByFault(e)) {
+      if (threads.isExpected(e)) {
         return;
       }
       throw e;
