@@ -1,5 +1,6 @@
 package dev.balsa.cli.server;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.core.Configuration;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
@@ -12,6 +13,7 @@ import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.config.WatchSettings;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
 
@@ -25,6 +27,9 @@ final class FlagSettings {
   static MemberSettings member(Flags flags) {
     int election = electionMillis(flags);
     int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
+    if (!flags.isLab()) {
+      new HeapPlan(configuredHeapBytes(), requestBytes(flags)).check();
+    }
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(requestBytes(flags));
     StoreLimits store = base.store();
     boolean unlimitedHistory =
@@ -49,6 +54,14 @@ final class FlagSettings {
                 store.responseBytesMax(),
                 store.visitedKeysMax(),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
+  }
+
+  /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */
+  private static long configuredHeapBytes() {
+    return Long.parseLong(
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption("MaxHeapSize")
+            .getValue());
   }
 
   private static SnapshotLimits snapshots(Flags flags) {
@@ -122,9 +135,9 @@ final class FlagSettings {
                   Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
     }
     if (asked == 0) {
-      return FormDefault.LARGEST_QUOTA.of(flags)
-          ? Math.min(StoreLimits.DEFAULT.storeBytesMax(), most)
-          : MemberSettings.DEFAULT.store().storeBytesMax();
+      return flags.isLab()
+          ? MemberSettings.DEFAULT.store().storeBytesMax()
+          : new HeapPlan(heapBytes, requestBytes(flags)).quotaBytes();
     }
     return asked < 0 ? most : asked;
   }

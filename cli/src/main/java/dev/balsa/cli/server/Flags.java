@@ -74,6 +74,10 @@ public final class Flags {
     return flags;
   }
 
+  boolean isLab() {
+    return isLab;
+  }
+
   /** Reads the arguments that remain after the lab's own. Variables do not affect a lab. */
   static Flags ofLab(List<String> arguments) {
     Flags flags = new Flags();

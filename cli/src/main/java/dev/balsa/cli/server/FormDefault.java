@@ -30,9 +30,6 @@ record FormDefault<T>(T named, T numbered) {
   static final FormDefault<Integer> KEY_BYTES_MAX =
       new FormDefault<>(1 << 20, StoreLimits.DEFAULT.keyBytesMax());
 
-  /** True if the quota is the largest that fits, rather than a quarter of the heap. */
-  static final FormDefault<Boolean> LARGEST_QUOTA = new FormDefault<>(true, false);
-
   /** True if compaction is left to clients, rather than keeping a few minutes of history. */
   static final FormDefault<Boolean> UNLIMITED_HISTORY = new FormDefault<>(true, false);
 

@@ -64,7 +64,7 @@ class HostileEnvironmentTest {
 
   @Test
   void fullMemberRejectsNewKeysButKeepsServingAndRestarts() throws Exception {
-    MemberCommand command = node("export BALSA_JAVA_OPTS=-Xmx64m");
+    MemberCommand command = node("export BALSA_JAVA_OPTS=-Xmx128m");
     String value = "v".repeat(50 * KIB);
     try (LocalCluster cluster = LocalCluster.start(1, command, directory)) {
       EtcdClient client = cluster.client(1);
@@ -79,7 +79,7 @@ class HostileEnvironmentTest {
           .hasMessageContaining("database space exceeded");
       assertThat(written.get()).isGreaterThan(20);
       assertThat(client.call(Rpc.RANGE, get("data/0").build()).getCount()).isOne();
-      // This is twice the heap, so old revisions must be compacted.
+      // This is the size of the heap, so old revisions must be compacted.
       for (int i = 0; i < 128 * KIB / 50; i++) {
         client.call(Rpc.PUT, put("data/" + i % written.get(), value));
       }

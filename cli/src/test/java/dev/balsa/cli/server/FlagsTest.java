@@ -136,7 +136,7 @@ class FlagsTest {
 
   @Test
   void quotaFitsHeap() throws IOException {
-    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 300 << 20)).isEqualTo(100 << 20);
+    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 128 << 20)).isEqualTo(24 << 20);
     assertThat(FlagSettings.quotaBytes(flags("--name=a"), 17L << 30)).isEqualTo(2L << 30);
     assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes -1"), 17L << 30))
         .isEqualTo(8L << 30);

@@ -61,7 +61,10 @@ class NumberedFlagsTest {
   @Test
   void defaultsMatchLibrary() throws Exception {
     ServerConfig config = numbered("--client 127.0.0.1:2");
-    assertThat(config.cluster().memberSettings()).isEqualTo(MemberSettings.DEFAULT);
+    MemberSettings member = config.cluster().memberSettings();
+    long libraryQuota = MemberSettings.DEFAULT.store().storeBytesMax();
+    assertThat(member.with(member.store().withStoreBytes(libraryQuota)))
+        .isEqualTo(MemberSettings.DEFAULT);
     assertThat(config.settings()).isEqualTo(ServerSettings.DEFAULT);
     assertThat(config.cluster().name()).isEqualTo(MemberConfig.NAME_DEFAULT);
     assertThat(config.cluster().network().security()).isEqualTo(new Security.LoopbackOnly());

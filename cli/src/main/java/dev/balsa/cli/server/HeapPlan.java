@@ -1,0 +1,74 @@
+package dev.balsa.cli.server;
+
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.kv.StoreLimits;
+
+/**
+ * Divides the heap of a server, so that it suffices when every consumer is at its limit at the same
+ * time. docs/server/limits.md has the table.
+ *
+ * @param heapBytes the maximum heap size
+ * @param requestBytes the maximum size of a request
+ */
+public record HeapPlan(long heapBytes, int requestBytes) {
+  /** The smallest heap with which a server starts. */
+  public static final long HEAP_BYTES_MIN = 128 << 20;
+
+  /** The smallest default quota with which a server starts. */
+  private static final long QUOTA_BYTES_MIN = 16 << 20;
+
+  /** The heap that an idle server needs, including the collector's partly filled pages. */
+  private static final long BASE_BYTES = 16 << 20;
+
+  /** The clients' memory budget is the heap size divided by this value. */
+  private static final int CLIENT_HEAP_DIVISOR = 4;
+
+  /**
+   * The heap that a byte of the quota needs, in percent: 200 while a snapshot is written or
+   * installed, and 25 for what has separate limits or exceeds the quota (users, roles, tokens and
+   * the history of deletions).
+   */
+  private static final int STORE_PERCENT = 225;
+
+  private static final long STEP_BYTES = 16 << 20;
+
+  /** Returns the default quota: what the other consumers leave for the store, up to 2 GiB. */
+  long quotaBytes() {
+    long left = heapBytes - heapBytes / CLIENT_HEAP_DIVISOR - BASE_BYTES - queueBytes();
+    return Math.min(StoreLimits.DEFAULT.storeBytesMax(), left * 100 / STORE_PERCENT >> 20 << 20);
+  }
+
+  /** Returns the memory for commands on their way to the store, and for session results. */
+  private long queueBytes() {
+    MemberSettings settings = MemberSettings.forHeap(heapBytes).withCommandBytes(requestBytes);
+    return settings.node().queues().proposalBytesMax()
+        + settings.node().queues().peerBytesMax()
+        + settings.consensus().uncommittedBytesMax()
+        + Math.max(settings.consensus().recentBytesMax(), settings.log().tailBytesMax())
+        + settings.sessions().bytesMax() / 2
+        // One command is being received, and one is being applied.
+        + 2L * requestBytes;
+  }
+
+  /**
+   * Checks that a server can run with this heap.
+   *
+   * @throws IllegalArgumentException if the heap is too small
+   */
+  void check() {
+    long needed = HEAP_BYTES_MIN;
+    while (new HeapPlan(needed, requestBytes).quotaBytes() < QUOTA_BYTES_MIN) {
+      needed += STEP_BYTES;
+    }
+    if (heapBytes < needed) {
+      String reason =
+          needed == HEAP_BYTES_MIN
+              ? ""
+              : " with %s=%d".formatted(Flag.MAX_REQUEST_BYTES, requestBytes);
+      throw new IllegalArgumentException(
+          ("the maximum heap is %d MiB, but a server needs at least %d MiB%s; add memory, or set "
+                  + "BALSA_JAVA_OPTS=-Xmx%dm")
+              .formatted(heapBytes >> 20, needed >> 20, reason, needed >> 20));
+    }
+  }
+}
