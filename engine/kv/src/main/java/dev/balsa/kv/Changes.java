@@ -21,12 +21,14 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -195,22 +197,25 @@ final class Changes {
         budget);
   }
 
+  /**
+   * Deleted keys do not count as visited, because a deletion must always be possible, and it costs
+   * no more than the puts that created the keys.
+   */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-    List<KeyValue> gone = new ArrayList<>();
-    draft
-        .tree()
-        .scan(
-            request.keys(),
-            pair -> {
-              budget.visit();
-              return gone.add(pair);
-            });
-    if (request.prevKv()) {
-      gone.forEach(budget::addToResponse);
-    }
-    gone.forEach(draft::delete);
+    Tree tree = draft.tree();
+    PairList.Builder previous = new PairList.Builder();
+    tree.scan(
+        request.keys(),
+        pair -> {
+          if (request.prevKv()) {
+            budget.addToResponse(pair);
+            previous.add(pair);
+          }
+          draft.delete(pair);
+          return true;
+        });
     return new DeleteRangeResponse(
-        draft.revision(), gone.size(), request.prevKv() ? gone : List.of());
+        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */

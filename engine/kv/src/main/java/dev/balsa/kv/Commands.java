@@ -35,7 +35,7 @@ public final class Commands {
    * whenever the previous version would decode a command differently or not at all, so that members
    * with the same format reject the same bytes.
    */
-  static final int FORMAT = 3;
+  static final int FORMAT = 4;
 
   private Commands() {}
 
@@ -54,11 +54,21 @@ public final class Commands {
    * are checked when the command is applied.
    */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
+    return encode(request, limits, caller, 0);
+  }
+
+  /**
+   * Encodes a request like {@link #encode(Request, StoreLimits, Caller)}, with a response of
+   * unlimited size.
+   *
+   * @param waiterId the ID of a waiter registered with {@link Store#waiters}, or 0 for none
+   */
+  public static Bytes encode(Request request, StoreLimits limits, Caller caller, long waiterId) {
     KvError error = limits.check(request);
     if (error != null) {
       throw new KvException(error);
     }
-    Bytes encoded = encode(command(request, limits, caller));
+    Bytes encoded = encode(command(request, limits, caller, waiterId));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -72,6 +82,7 @@ public final class Commands {
     out.varint(command.responseBytesMax());
     out.varint(command.visitedKeysMax());
     out.varint(command.historyBytesMax());
+    out.varint(command.waiterId());
     AuthCodec.writeCaller(command.caller(), out);
     RequestCodec.write(command.request(), out);
     return out.written();
@@ -90,6 +101,7 @@ public final class Commands {
             in.varint("responseBytesMax"),
             in.varint("visitedKeysMax"),
             in.varint("historyBytesMax"),
+            in.varint("waiterId"),
             AuthCodec.readCaller(in),
             RequestCodec.read(in));
     in.end();
@@ -178,12 +190,13 @@ public final class Commands {
     return in;
   }
 
-  static Command command(Request request, StoreLimits limits, Caller caller) {
+  static Command command(Request request, StoreLimits limits, Caller caller, long waiterId) {
     return new Command(
         limits.storeBytesMax(),
         limits.responseBytesMax(),
         limits.visitedKeysMax(),
         limits.historyBytesMax(),
+        waiterId,
         caller,
         request);
   }

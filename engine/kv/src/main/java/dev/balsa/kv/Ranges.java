@@ -1,18 +1,17 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.tree.Tree;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a {@link RangeRequest} against a tree. */
@@ -36,21 +35,29 @@ final class Ranges {
     }
     // No list can be longer, and doubling this value cannot overflow.
     long limit = request.limit() > 0 ? Math.min(request.limit(), Integer.MAX_VALUE) : count;
-    List<KeyValue> pairs;
-    boolean more;
+    PairList.Builder pairs = new PairList.Builder();
+    Consumer<KeyValue> add =
+        pair -> {
+          budget.addToResponse(pair, request.keysOnly());
+          pairs.add(pair);
+        };
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
       TopPairs best = best(tree, request, limit, budget);
-      pairs = best.sorted();
-      more = best.offered() > limit;
-    } else {
-      pairs = byKey(tree, request, (int) Math.min(limit, count), budget);
-      more = count > limit;
+      best.sorted().forEach(add);
+      return new RangeResponse(
+          revision, pairs.build(request.keysOnly(), false), best.offered() > limit, count);
     }
-    if (request.keysOnly()) {
-      pairs.replaceAll(KeyValue::withoutValue);
-    }
-    pairs.forEach(budget::addToResponse);
-    return new RangeResponse(revision, pairs, more, count);
+    int wanted = (int) Math.min(limit, count);
+    boolean descending = request.sortOrder() == SortOrder.DESCEND;
+    tree.scan(
+        descending ? tree.lastOf(request.keys(), wanted) : request.keys(),
+        pair -> {
+          budget.visit();
+          add.accept(pair);
+          return pairs.size() < wanted;
+        });
+    return new RangeResponse(
+        revision, pairs.build(request.keysOnly(), descending), count > limit, count);
   }
 
   /** The fast path for single-key reads, which need no counting or sorting. */
@@ -59,10 +66,10 @@ final class Ranges {
     if (pair == null || request.countOnly() || !isWithin(pair, request)) {
       return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
     }
-    KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
     budget.visit();
-    budget.addToResponse(shown);
-    return new RangeResponse(revision, List.of(shown), false, 1);
+    budget.addToResponse(pair, request.keysOnly());
+    return new RangeResponse(
+        revision, List.of(request.keysOnly() ? pair.withoutValue() : pair), false, 1);
   }
 
   /**
@@ -92,25 +99,6 @@ final class Ranges {
           return !firstKeysSuffice || best.offered() <= limit;
         });
     return best;
-  }
-
-  private static List<KeyValue> byKey(
-      Tree tree, RangeRequest request, int wanted, RequestBudget budget) {
-    boolean descending = request.sortOrder() == SortOrder.DESCEND;
-    KeyRange range = request.keys();
-    List<KeyValue> pairs = new ArrayList<>();
-    tree.scan(
-        descending ? tree.lastOf(range, wanted) : range,
-        pair -> {
-          budget.visit();
-          pairs.add(pair);
-          budget.expectPairs(pairs.size());
-          return pairs.size() < wanted;
-        });
-    if (descending) {
-      Collections.reverse(pairs);
-    }
-    return pairs;
   }
 
   private static boolean isBounded(RangeRequest request) {

@@ -42,7 +42,10 @@ public final class RequestBudget {
 
   /** Returns the budget of a command, which is the same on every member. */
   static RequestBudget of(Command command) {
-    long responseBytesMax = Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
+    long responseBytesMax =
+        command.waiterId() != 0
+            ? Long.MAX_VALUE
+            : Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
     return new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
   }
 
@@ -85,8 +88,16 @@ public final class RequestBudget {
    * @throws KvException if the response becomes too large
    */
   void addToResponse(KeyValue pair) {
-    responseBytes += pair.sizeBytes();
+    addToResponse(pair, false);
+  }
+
+  void addToResponse(KeyValue pair, boolean keyOnly) {
+    responseBytes += pair.sizeBytes() - (keyOnly ? pair.valueLength() : 0);
     checkResponseSize(responseBytes);
+  }
+
+  long responseBytes() {
+    return responseBytes;
   }
 
   /**

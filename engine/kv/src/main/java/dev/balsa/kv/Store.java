@@ -11,6 +11,8 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.ResponseWaiters;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
+  private final ResponseWaiters waiters = new ResponseWaiters();
   private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
 
@@ -53,12 +56,18 @@ public final class Store implements StateMachine {
     return capacity.quotaBytesMax();
   }
 
+  /** Returns the callers on this member that wait for responses of unlimited size. */
+  public ResponseWaiters waiters() {
+    return waiters;
+  }
+
   /**
    * Applies a command created by {@link Commands#encode}. A malformed command in this format yields
    * {@link KvError#MALFORMED}.
    *
    * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
-   *     {@link StoreLimits#responseBytesMax()}
+   *     {@link StoreLimits#responseBytesMax()}. If the command has a {@linkplain #waiters waiter},
+   *     a large response goes there, and the result omits its pairs
    * @throws MalformedBytesException if the command has a different format; members that support
    *     that format apply it, so this member must not skip it
    */
@@ -71,13 +80,18 @@ public final class Store implements StateMachine {
     Response response;
     try {
       Command command = Commands.decode(entry.payload());
-      StoreView.Trial done =
-          new Changes(view, RequestBudget.of(command)).apply(command, entry.index());
+      RequestBudget budget = RequestBudget.of(command);
+      StoreView.Trial done = new Changes(view, budget).apply(command, entry.index());
       StoreView after = done.after();
       if (after.sizeBytes() > Math.max(view.sizeBytes(), capacityBytes())) {
         capacity.check(after.sizeBytes(), StoreQuota.quotaBytes(command, after.control()));
       }
       response = done.response();
+      if (command.waiterId() != 0
+          && budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX
+          && response instanceof ResponseOp large) {
+        response = waiters.deliver(command.waiterId(), large);
+      }
       view = after;
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {

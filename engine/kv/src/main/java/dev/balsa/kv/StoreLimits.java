@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
  *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
  *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
- * @param responseBytesMax the maximum size of a command's response, as measured by {@link
- *     KeyValue#sizeBytes}. Every member computes the response, and a command that exceeds the limit
- *     is rejected entirely. 0 to 16 MiB; the default is 4 MiB
- * @param visitedKeysMax the maximum number of keys that one request may visit. Each KiB of a
- *     compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes a few
- *     tenths of a second
+ * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
+ *     {@link KeyValue#sizeBytes}. A command that exceeds it is rejected entirely, unless it has a
+ *     {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4 MiB
+ * @param visitedKeysMax the maximum number of keys that one request may read or compare. Each KiB
+ *     of a compared value counts as one more key. 1 to 2^31; the default is 1,000,000, which takes
+ *     a few tenths of a second
  * @param historyBytesMax the maximum memory for past revisions, beyond which a write compacts the
  *     oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs
  *     and leases, down to 1/16 of the quota, and never causes a rejection. With {@link

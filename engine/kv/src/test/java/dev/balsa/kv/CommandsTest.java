@@ -33,11 +33,12 @@ class CommandsTest {
     Command put = Fixtures.command(300, Fixtures.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
         .isEqualTo(
-            "03"
+            "04"
                 + "ac02"
                 + "80808002"
                 + "c0843d"
                 + "80808020"
+                + "00"
                 + "00"
                 + "01"
                 + "016b"
@@ -46,7 +47,7 @@ class CommandsTest {
                 + "00");
     Response response = new PutResponse(2, null);
     assertThat(HexFormat.of().formatHex(Commands.encodeResponse(response).toArray()))
-        .isEqualTo("03" + "01" + "02" + "00");
+        .isEqualTo("04" + "01" + "02" + "00");
   }
 
   @Test
@@ -114,7 +115,7 @@ class CommandsTest {
   void rejectsDeepNestingWithoutStackOverflow() {
     byte[] deep = new byte[300_000];
     deep[0] = Commands.FORMAT;
-    for (int i = 6; i < deep.length; i += 3) {
+    for (int i = 7; i < deep.length; i += 3) {
       deep[i] = 4;
       if (i + 2 < deep.length) {
         deep[i + 2] = 1;
@@ -128,11 +129,11 @@ class CommandsTest {
   @Test
   void checksDeclaredLengthBeforeAllocating() {
     Bytes huge =
-        Bytes.wrap(HexFormat.of().parseHex("03" + "00000000" + "00" + "01" + "ffffffff07"));
+        Bytes.wrap(HexFormat.of().parseHex("04" + "0000000000" + "00" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("declares 2147483647");
-    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("03" + "ffffffffffffffffffff01"));
+    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("04" + "ffffffffffffffffffff01"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(endless))
         .withMessageContaining("more than 64 bits");
@@ -142,7 +143,7 @@ class CommandsTest {
   void rejectsOtherFormat() {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {1, 0, 1})))
-        .withMessageContaining("has format 1, but this version supports format 3 only");
+        .withMessageContaining("has format 1, but this version supports format 4 only");
   }
 
   @Test

@@ -212,6 +212,6 @@ public final class Fixtures {
   }
 
   static Command command(Request request, StoreLimits limits) {
-    return Commands.command(request, limits, Caller.TRUSTED);
+    return Commands.command(request, limits, Caller.TRUSTED, 0);
   }
 }

@@ -62,7 +62,7 @@ class RequestBudgetTest {
   }
 
   @Test
-  void everyKindOfWorkIsCounted() {
+  void everyKindOfWorkButDeletionIsCounted() {
     fill(100);
     Bytes first = bytes("k");
     Compare all =
@@ -72,13 +72,12 @@ class RequestBudgetTest {
             range("k", "\0"),
             sorted(SortTarget.MOD, SortOrder.NONE, 0),
             sorted(SortTarget.KEY, SortOrder.DESCEND, 0),
-            Fixtures.delete("k", "\0"),
             new TxnRequest(List.of(all), List.of(), List.of()))) {
       assertThat(within(99, wide)).as("%s", wide).isEqualTo(TOO_MANY);
     }
     assertThat(within(1, range("k", "\0").counting())).isInstanceOf(RangeResponse.class);
     assertThat(within(6, range("k", "\0").withLimit(5))).isInstanceOf(RangeResponse.class);
-    assertThat(within(101, Fixtures.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
+    assertThat(within(1, Fixtures.delete("k", "\0"))).isInstanceOf(DeleteRangeResponse.class);
   }
 
   @Test

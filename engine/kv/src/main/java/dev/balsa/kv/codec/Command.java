@@ -11,6 +11,8 @@ import dev.balsa.kv.requests.Request;
  * @param responseBytesMax see {@link dev.balsa.kv.StoreLimits#responseBytesMax()}
  * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
  * @param historyBytesMax see {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
+ * @param waiterId the ID of the {@link dev.balsa.kv.responses.ResponseWaiters.Waiter} that receives
+ *     a large response, which {@code responseBytesMax} then does not limit; or 0
  * @param caller the requester's credentials
  * @param request the request
  */
@@ -19,5 +21,6 @@ public record Command(
     long responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax,
+    long waiterId,
     Caller caller,
     Request request) {}

@@ -15,6 +15,6 @@ public record DeleteRangeResponse(long revision, long deleted, List<KeyValue> pr
     implements ResponseOp {
   /** Copies the list. */
   public DeleteRangeResponse {
-    prevKvs = List.copyOf(prevKvs);
+    prevKvs = PairList.copyOf(prevKvs);
   }
 }

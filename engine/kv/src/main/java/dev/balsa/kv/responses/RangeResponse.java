@@ -16,6 +16,6 @@ public record RangeResponse(long revision, List<KeyValue> kvs, boolean more, lon
     implements ResponseOp {
   /** Copies the list. */
   public RangeResponse {
-    kvs = List.copyOf(kvs);
+    kvs = PairList.copyOf(kvs);
   }
 }

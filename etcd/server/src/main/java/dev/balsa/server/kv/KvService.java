@@ -127,10 +127,9 @@ public final class KvService {
   }
 
   private void propose(Call call, Request request, Reservation reservation) {
-    store.propose(
+    store.write(
         call,
         request,
-        ResponseOp.class,
         response -> {
           call.applied();
           respondToWrite(call, response, reservation);

@@ -10,10 +10,13 @@ import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
@@ -22,6 +25,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -63,16 +67,38 @@ public final class StoreAccess {
       rejectIfCorrupt();
     }
     return propose(
-        call,
-        command,
-        encoded -> {
-          Response response = Commands.decodeResponse(encoded);
-          if (response instanceof ErrorResponse rejected) {
-            call.reject(ApiError.of(rejected.error()));
-          } else {
-            then.accept(type.cast(response));
-          }
-        });
+        call, command, encoded -> complete(call, Commands.decodeResponse(encoded), type, then));
+  }
+
+  private static <R extends Response> void complete(
+      Call call, Response response, Class<R> type, Consumer<R> then) {
+    if (response instanceof ErrorResponse rejected) {
+      call.reject(ApiError.of(rejected.error()));
+    } else {
+      then.accept(type.cast(response));
+    }
+  }
+
+  /**
+   * Proposes a write like {@link #propose(Call, Request, Class, Consumer)}, without a limit on the
+   * size of its response. A large response refers to the store's pairs instead of copying them.
+   */
+  public void write(Call call, Request request, Consumer<ResponseOp> then) {
+    if (request instanceof PutRequest put && !put.prevKv()) {
+      var _ = propose(call, request, ResponseOp.class, then);
+      return;
+    }
+    long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    Bytes command = Commands.encode(request, member.limits(), call.caller(), id);
+    rejectIfCorrupt();
+    Waiter waiter = member.store().waiters().register(id);
+    Consumer<Bytes> respond =
+        result -> {
+          ResponseOp large = waiter.response();
+          Response response = large != null ? large : Commands.decodeResponse(result);
+          complete(call, response, ResponseOp.class, then);
+        };
+    var _ = propose(call, command, respond).whenComplete((_, _) -> waiter.close());
   }
 
   /** Proposes a log entry on behalf of a call, and passes its result to {@code then}. */

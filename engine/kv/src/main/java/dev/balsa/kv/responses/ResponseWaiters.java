@@ -1,0 +1,86 @@
+package dev.balsa.kv.responses;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes large responses to the callers that wait for them on this member, without encoding them.
+ * The result of such a command, which every member computes, is the response without its pairs.
+ * Thread-safe.
+ */
+public final class ResponseWaiters {
+  /** A response whose pairs exceed this size goes to its waiter. */
+  public static final int INLINE_BYTES_MAX = 2048;
+
+  private final Map<Long, Waiter> waiters = new ConcurrentHashMap<>();
+
+  /** Creates an instance without waiters. */
+  public ResponseWaiters() {}
+
+  /**
+   * Registers a waiter, which the caller must close once its proposal has completed.
+   *
+   * @param id a positive number that no other outstanding command in the cluster has; a random
+   *     number suffices
+   */
+  public Waiter register(long id) {
+    Waiter waiter = new Waiter(id);
+    waiters.put(id, waiter);
+    return waiter;
+  }
+
+  /** Passes a response to its waiter, if that is on this member, and returns it without pairs. */
+  public ResponseOp deliver(long id, ResponseOp response) {
+    Waiter waiter = waiters.get(id);
+    if (waiter != null) {
+      waiter.response = response;
+    }
+    return withoutPairs(response);
+  }
+
+  private static ResponseOp withoutPairs(ResponseOp response) {
+    return switch (response) {
+      case PutResponse put -> new PutResponse(put.revision(), null);
+      case RangeResponse range ->
+          new RangeResponse(range.revision(), List.of(), range.more(), range.count());
+      case DeleteRangeResponse delete ->
+          new DeleteRangeResponse(delete.revision(), delete.deleted(), List.of());
+      case TxnResponse txn ->
+          new TxnResponse(
+              txn.revision(),
+              txn.succeeded(),
+              txn.responses().stream().map(ResponseWaiters::withoutPairs).toList());
+    };
+  }
+
+  /** A caller that waits for the response to one command. */
+  public final class Waiter implements AutoCloseable {
+    private final long id;
+    private volatile @Nullable ResponseOp response;
+
+    private Waiter(long id) {
+      this.id = id;
+    }
+
+    /** Returns the ID to include in the command. */
+    public long id() {
+      return id;
+    }
+
+    /**
+     * Returns the response once the command has been applied, or null if the command's result is
+     * the entire response. The response retains its pairs even after they are compacted.
+     */
+    public @Nullable ResponseOp response() {
+      return response;
+    }
+
+    /** Stops waiting. A response that has been delivered remains available. */
+    @Override
+    public void close() {
+      waiters.remove(id, this);
+    }
+  }
+}
