@@ -50,7 +50,7 @@ class OneWriteInFlightTest {
   void commandsWaitForWriteButReadsDoNot() {
     lead(requests);
     requests.add(proposal("own", 5000 * MILLIS), events);
-    requests.add(2, new ForwardedProposal(77, commands("passed on")), events);
+    requests.add(0, 2, new ForwardedProposal(77, commands("passed on")), events);
     requests.add(query("r", 5000 * MILLIS), events);
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(2));
@@ -82,7 +82,7 @@ class OneWriteInFlightTest {
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     lead(requests);
     for (int i = 0; i < 100; i++) {
-      requests.add(2, new ForwardedProposal(i, commands("x".repeat(1000))), events);
+      requests.add(0, 2, new ForwardedProposal(i, commands("x".repeat(1000))), events);
     }
     // The rest go to the core, which rejects those beyond its limits.
     assertThat(events).hasSizeBetween(30, 50);

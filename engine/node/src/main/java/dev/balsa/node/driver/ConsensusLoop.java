@@ -157,7 +157,7 @@ final class ConsensusLoop implements Agent {
   private void handle(long nowNanos, long from, PeerMessage message) {
     switch (message) {
       case PeerMessage.Consensus consensus -> events.add(new Event.Received(consensus.message()));
-      case PeerMessage.ForwardedProposal request -> requests.add(from, request, events);
+      case PeerMessage.ForwardedProposal request -> requests.add(nowNanos, from, request, events);
       case PeerMessage.ForwardedRead request -> requests.add(from, request, events);
       case PeerMessage.ForwardedProposalResponse response ->
           requests.handleResponse(nowNanos, response);
@@ -232,7 +232,10 @@ final class ConsensusLoop implements Agent {
       case Effect.SendSnapshot send -> snapshotter.add(new SnapshotterMessage.Send(send.to()));
       case Effect.RestoreSnapshot restore ->
           toApplier.add(new ApplierMessage.Restore(restore.meta()));
-      case Effect.Commit commit -> toApplier.add(new ApplierMessage.Committed(commit.index()));
+      case Effect.Commit commit -> {
+        requests.committed(commit.index());
+        toApplier.add(new ApplierMessage.Committed(commit.index()));
+      }
       case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex());
       case Effect.Proposed proposed ->
           requests.proposed(proposed.id(), proposed.firstIndex(), proposed.term());

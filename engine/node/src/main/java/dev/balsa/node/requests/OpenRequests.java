@@ -54,8 +54,9 @@ public final class OpenRequests {
    * have no side effects and are always retried.
    *
    * A leader keeps one write in flight. Commands that arrive in the meantime, local or forwarded,
-   * wait here and form the next write; concurrent writes used more CPU and were no faster. If the
-   * disk hangs, the number of bytes waiting here is limited, and the core rejects the rest.
+   * wait here and form the next write; concurrent writes used more CPU and were no faster. They also
+   * wait while the log has too many uncommitted bytes. The number of bytes waiting here is limited,
+   * and the core rejects the rest.
    */
 
   /** The minimum interval between scans for expired requests. */
@@ -91,6 +92,7 @@ public final class OpenRequests {
   private final StateMachine stateMachine;
   private final List<ApplierMessage> toApplier;
   private final WaitingRequests waiting;
+  private final HeldProposals held;
   private final OpenChanges changes;
   private final Map<Long, Open> byId = new LinkedHashMap<>();
   private boolean isLeader;
@@ -100,10 +102,6 @@ public final class OpenRequests {
   /** True if this member is the leader and has a write in flight. */
   private boolean writeInFlight;
 
-  /** Forwarded commands that are waiting for the current write to finish. */
-  private final List<Event.Propose> forwarded = new ArrayList<>();
-
-  private long forwardedBytes;
   private long expiryNanos = Long.MAX_VALUE;
 
   /**
@@ -125,7 +123,8 @@ public final class OpenRequests {
     this.ids = ids;
     this.stateMachine = stateMachine;
     this.toApplier = toApplier;
-    this.waiting = new WaitingRequests(settings, transport, this::register);
+    this.held = new HeldProposals(settings);
+    this.waiting = new WaitingRequests(settings, transport, this::register, held);
     this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
   }
 
@@ -156,7 +155,7 @@ public final class OpenRequests {
   }
 
   /** Adds forwarded commands. Rejects them if this member could not apply them. */
-  public void add(long from, ForwardedProposal request, List<Event> events) {
+  public void add(long nowNanos, long from, ForwardedProposal request, List<Event> events) {
     if (request.commands().isEmpty()) {
       return;
     }
@@ -165,14 +164,14 @@ public final class OpenRequests {
     if (request.commands().stream().anyMatch(command -> stateMachine.rejection(command) != null)) {
       transport.send(from, open.rejected(Rejection.UNREADABLE, HardState.NONE));
     } else {
-      Event.Propose event = new Event.Propose(register(open), request.commands(), from);
-      long bytes = request.memoryBytes();
-      if (writeInFlight && forwardedBytes + bytes <= settings.consensus().uncommittedBytesMax()) {
-        forwarded.add(event);
-        forwardedBytes += bytes;
-      } else {
-        events.add(event);
-      }
+      held.add(nowNanos, new Event.Propose(register(open), request.commands(), from), events);
+      release(nowNanos, events);
+    }
+  }
+
+  private void release(long nowNanos, List<Event> events) {
+    if (!writeInFlight) {
+      held.release(nowNanos, !isLeader || diskFull, events);
     }
   }
 
@@ -200,19 +199,22 @@ public final class OpenRequests {
 
   /** Sends the queued commands and reads to the leader, if it is reachable. */
   public void dispatch(long nowNanos, List<Event> events) {
-    if (!writeInFlight && !forwarded.isEmpty()) {
-      events.addAll(forwarded);
-      forwarded.clear();
-      forwardedBytes = 0;
-    }
+    release(nowNanos, events);
     if (diskFull && !isLeader) {
       fail(waiting.take(Proposal.class::isInstance), RequestErrors.ownDiskFull());
     }
     waiting.dispatch(nowNanos, isLeader, leader, writeInFlight, events);
+    release(nowNanos, events);
+  }
+
+  /** Called when the commit index advances. */
+  public void committed(long index) {
+    held.committed(index);
   }
 
   /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
+    held.appended(id, firstIndex);
     switch (byId.remove(id)) {
       case Proposals own ->
           toApplier.add(new ApplierMessage.Appended(firstIndex, term, own.batch()));
@@ -245,6 +247,7 @@ public final class OpenRequests {
    */
   public void rejected(long nowNanos, long id, Rejection rejection, long leaderHint) {
     long self = settings.member();
+    held.rejected(id);
     switch (byId.remove(id)) {
       case Proposals own -> rejected(nowNanos, remaining(own.batch()), List.of(), rejection);
       case Reads own -> rejected(nowNanos, List.of(), own.batch(), rejection);
@@ -310,6 +313,7 @@ public final class OpenRequests {
   /** Called when this member's role changes. */
   public void changed(long nowNanos, Effect.RoleChanged effect) {
     isLeader = effect.role() == RoleName.LEADER;
+    held.roleChanged();
     leaderChanged(nowNanos);
   }
 

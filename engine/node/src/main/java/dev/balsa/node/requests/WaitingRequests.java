@@ -29,6 +29,7 @@ final class WaitingRequests {
   private final NodeSettings settings;
   private final Transport transport;
   private final ToLongFunction<OpenRequests.Open> ids;
+  private final HeldProposals held;
   private final List<Proposal> proposals = new ArrayList<>();
   private final List<Query<?>> reads = new ArrayList<>();
 
@@ -42,12 +43,17 @@ final class WaitingRequests {
    * Creates an empty queue.
    *
    * @param ids registers requests when they are sent to a leader, and returns their ID
+   * @param held receives the commands if this member is the leader
    */
   WaitingRequests(
-      NodeSettings settings, Transport transport, ToLongFunction<OpenRequests.Open> ids) {
+      NodeSettings settings,
+      Transport transport,
+      ToLongFunction<OpenRequests.Open> ids,
+      HeldProposals held) {
     this.settings = settings;
     this.transport = transport;
     this.ids = ids;
+    this.held = held;
   }
 
   void add(Proposal proposal) {
@@ -122,18 +128,19 @@ final class WaitingRequests {
     }
     long to = isLeader ? settings.member() : leader;
     if (!writeInFlight) {
-      propose(to, isLeader, events);
+      propose(nowNanos, to, isLeader, events);
     }
     read(false, to, isLeader, events);
     read(true, to, isLeader, events);
   }
 
-  private void propose(long to, boolean isLeader, List<Event> events) {
+  private void propose(long nowNanos, long to, boolean isLeader, List<Event> events) {
     for (List<@Nullable Proposal> batch : batches()) {
       List<Bytes> commands = OpenRequests.remaining(batch).stream().map(Proposal::command).toList();
       long id = ids.applyAsLong(new Proposals(to, batch));
       if (isLeader) {
-        events.add(new Event.Propose(id, commands));
+        held.add(nowNanos, new Event.Propose(id, commands), events);
+        held.release(nowNanos, false, events);
       } else {
         transport.send(to, new ForwardedProposal(id, commands));
       }

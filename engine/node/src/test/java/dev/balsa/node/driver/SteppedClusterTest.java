@@ -4,6 +4,7 @@ import static dev.balsa.node.Requests.assertNotDone;
 import static dev.balsa.node.Requests.assertResult;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.Requests.resultOf;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -287,6 +288,22 @@ class SteppedClusterTest {
       CompletableFuture<List<String>> read = cluster.follower().read();
       cluster.until("the others respond", read::isDone);
       assertThat(resultOf(read)).isIn(List.of(), List.of("a"));
+    }
+  }
+
+  @Test
+  void commandsBeyondUncommittedLimitWaitInOrder() {
+    try (SteppedCluster cluster = cluster(3)) {
+      cluster.leader();
+      // Each member submits 40,000 bytes, and the leader's limit is 65,536.
+      List<List<CompletableFuture<Bytes>>> writes =
+          cluster.members.values().stream()
+              .map(each -> each.node().proposeAll(nCopies(10, Bytes.utf8("x".repeat(4000)))))
+              .toList();
+      cluster.settle();
+      for (List<CompletableFuture<Bytes>> own : writes) {
+        assertThat(own.stream().map(each -> Long.valueOf(resultOf(each).utf8()))).isSorted();
+      }
     }
   }
 
