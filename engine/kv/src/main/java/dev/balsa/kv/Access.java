@@ -140,11 +140,17 @@ public record Access(StoreView view, Caller caller) {
     return AuthState.found(user, ifUnknown);
   }
 
-  /** Checks that the caller has READ or WRITE permission for all keys of a lease. */
+  /**
+   * Checks that the caller has READ or WRITE permission for all keys of a lease. Every keepalive
+   * and every put with the lease needs this check, so it visits only one key per permitted range.
+   */
   public void checkLease(Permission.Type type, long lease) {
     if (!isUnchecked() && !user(KvError.PERMISSION_DENIED).has(AuthState.ROOT)) {
-      for (Bytes key : view.leases().keys(lease)) {
-        checkRange(type, KeyRange.of(key, Bytes.EMPTY));
+      Bytes key = view.leases().ceilingKey(lease, Bytes.EMPTY);
+      while (key != null) {
+        checkSignedSince(view.auth().revision());
+        Bytes end = AuthState.found(around(user(), type, key), KvError.PERMISSION_DENIED).to();
+        key = end == null ? null : view.leases().ceilingKey(lease, end);
       }
     }
   }

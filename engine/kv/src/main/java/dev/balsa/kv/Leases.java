@@ -62,6 +62,18 @@ public final class Leases {
     return found == null ? List.of() : found.keys.keys();
   }
 
+  /** Returns the number of keys of a lease, or 0 if the lease does not exist. */
+  public int keyCount(long id) {
+    WithKeys found = byId.get(id);
+    return found == null ? 0 : found.keys.size();
+  }
+
+  /** Returns the first key of a lease at or after the given key, or null if there is none. */
+  @Nullable Bytes ceilingKey(long id, Bytes from) {
+    WithKeys found = byId.get(id);
+    return found == null ? null : found.keys.ceiling(from);
+  }
+
   /** Returns the earliest lease that has expired at the log time, or null. */
   @Nullable Lease due(long logTimeMillis) {
     Lease next = byExpiry.first();

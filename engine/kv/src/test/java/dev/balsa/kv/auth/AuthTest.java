@@ -125,6 +125,23 @@ final class AuthTest {
   }
 
   @Test
+  void leaseCheckFindsForbiddenKeyBetweenPermittedRanges() {
+    grantWrite("z");
+    done(
+        new AuthRequest.RoleGrantPermission(
+            "r0", new Permission(Permission.Type.WRITE, utf8("b"), utf8("m"))));
+    done(new LeaseGrantRequest(7, 60));
+    List.of("b", "c", "l", "z").forEach(key -> done(put(key, 7)));
+    Request renewal = new LeaseRenewRequest(List.of(7L));
+    for (String forbidden : List.of("a", "m", "y", "z\0")) {
+      assertNull(submit(ANN, renewal));
+      done(put(forbidden, 7));
+      assertEquals(KvError.PERMISSION_DENIED, submit(ANN, renewal), forbidden);
+      done(DeleteRangeRequest.of(utf8(forbidden)));
+    }
+  }
+
+  @Test
   void rootCannotBeLockedOutAndOnlyRootAdministers() {
     for (Request request :
         List.of(
