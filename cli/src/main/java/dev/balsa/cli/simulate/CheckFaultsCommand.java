@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Spec;
       "  balsa check-faults",
       "  balsa check-faults --faults kill,partition,membership",
       "  balsa check-faults --workload random --heap 128m --seconds 1200",
+      "  balsa check-faults --workload hostile --etcd etcd",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
       "Exit codes: 1 a check failed, or a member exited or did not recover. In that "
@@ -58,14 +60,20 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   /** The values of {@code --workload}. */
   enum Clients {
     /** Members and clients keep all events in memory, which limits the time. */
-    BASIC(600),
+    BASIC(60, 600, "256m"),
     /** The keys that detect lost writes must fit in the smallest quota. */
-    RANDOM(3600);
+    RANDOM(60, 3600, "256m"),
+    /** The time is that of one attack, and the heap is the smallest that is supported. */
+    HOSTILE(3, 600, "128m");
 
+    private final int seconds;
     private final int secondsMax;
+    private final String heap;
 
-    Clients(int secondsMax) {
+    Clients(int seconds, int secondsMax, String heap) {
+      this.seconds = seconds;
       this.secondsMax = secondsMax;
+      this.heap = heap;
     }
 
     @Override
@@ -84,14 +92,17 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "basic: small requests, with every event checked. random: legal requests of all kinds "
-              + "and sizes, which fill the store (default: ${DEFAULT-VALUE}).")
+              + "and sizes, which fill the store. hostile: instead of faults, one client attacks "
+              + "each limit while another must be served (default: ${DEFAULT-VALUE}).")
   private Clients workload = Clients.BASIC;
 
   @Option(
       names = "--heap",
       paramLabel = "SIZE",
-      description = "Heap size of each member, as for java -Xmx (default: ${DEFAULT-VALUE}).")
-  private String heap = "256m";
+      description =
+          "Heap size of each member, as for java -Xmx (default: 256m; 128m with the hostile "
+              + "workload).")
+  private @Nullable String heapSize;
 
   @Option(
       names = "--seed",
@@ -106,14 +117,17 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description =
           "How long to inject faults, at most 600, or 3600 with the random workload; each kind"
-              + " occurs at least once (default: ${DEFAULT-VALUE}).")
-  private int seconds = 60;
+              + " occurs at least once (default: 60). With the hostile workload, how long each"
+              + " attack lasts (default: 3).")
+  private @Nullable Integer duration;
 
   @Option(
       names = "--faults",
       paramLabel = "LIST",
       description = "Comma-separated faults: " + Fault.NAMES + " (default: ${DEFAULT-VALUE}).")
   private String faultNames = "kill,kill-all,pause,partition,cut-link";
+
+  @Mixin private HostileCheck hostile;
 
   @Option(
       names = "--program",
@@ -128,9 +142,14 @@ public final class CheckFaultsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Check.range("--seconds", seconds, 1, workload.secondsMax);
+    Check.range("--seconds", seconds(), 1, workload.secondsMax);
     List<Fault> kinds = Fault.parse(faultNames, MEMBERS);
     MemberCommand command = memberCommand();
+    if (workload == Clients.HOSTILE) {
+      return hostile.run(MEMBERS, command, Duration.ofSeconds(seconds()), json, spec.commandLine());
+    } else if (hostile.hasOptions()) {
+      throw new IllegalArgumentException("--attacks and --etcd require --workload hostile");
+    }
     PrintWriter err = spec.commandLine().getErr();
     Path directory = Files.createTempDirectory("balsa-faults-");
     err.println("Seed " + seed + ". Starting three members in " + directory);
@@ -145,11 +164,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
                 err.println("Fault " + faults.size() + ": " + fault);
               });
       history = run.history();
-      results =
-          switch (workload) {
-            case BASIC -> runBasic(run);
-            case RANDOM -> runRandom(run, cluster, err);
-          };
+      results = workload == Clients.RANDOM ? runRandom(run, cluster, err) : runBasic(run);
     }
     boolean passed = results.stream().allMatch(CheckResult::passed);
     spec.commandLine().getOut().println(json ? json(passed, results) : text(results));
@@ -162,8 +177,13 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return ExitCode.FAILED.number();
   }
 
+  private int seconds() {
+    return duration == null ? workload.seconds : duration;
+  }
+
   /** Returns a command that starts members through the launcher, with a server's JVM options. */
   private MemberCommand memberCommand() {
+    String heap = heapSize == null ? workload.heap : heapSize;
     if (!heap.matches("[1-9][0-9]*[mMgG]")) {
       throw new IllegalArgumentException("--heap must be a size such as 128m or 1g, not " + heap);
     }
@@ -181,7 +201,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   private List<CheckResult> runBasic(FaultRun run) throws IOException, InterruptedException {
     run.workloads(Workload.registers(8), Workload.leases(8), Workload.locks(4), Workload.watches(4))
         .pace(Duration.ofMillis(2500), Duration.ofSeconds(5));
-    return Checkers.all(run.run(Duration.ofSeconds(seconds)));
+    return Checkers.all(run.run(Duration.ofSeconds(seconds())));
   }
 
   private List<CheckResult> runRandom(FaultRun run, LocalCluster cluster, PrintWriter err)
@@ -190,7 +210,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     // A leak needs time to grow, so restarts are rarer.
     run.workloads(random).pace(Duration.ofSeconds(30), Duration.ofSeconds(5));
     try {
-      return random.restartAndCheck(cluster, run.run(Duration.ofSeconds(seconds)));
+      return random.restartAndCheck(cluster, run.run(Duration.ofSeconds(seconds())));
     } finally {
       err.println("Completed:");
       random.counts().completed().forEach((kind, count) -> err.printf("%10s %s%n", count, kind));
