@@ -179,6 +179,12 @@ enum Flag {
       "0",
       "Maximum memory for all client connections, requests, responses and watchers; 0 for a "
           + "quarter of the heap."),
+  WRITE_WINDOW_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Size of the writes in flight beyond which further writes wait; 0 for 1/256 of the heap, at "
+          + "most 4MiB. A larger window adds throughput on slow links, and latency under load."),
   AUTO_COMPACTION_MODE(
       TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(

@@ -200,7 +200,13 @@ final class FlagSettings {
         flags.isOn(Flag.ENABLE_EVENTS)
             ? ServiceSettings.Events.ENABLED
             : ServiceSettings.Events.DISABLED,
-        sessions(flags));
+        sessions(flags),
+        writeWindowBytes(flags));
+  }
+
+  private static long writeWindowBytes(Flags flags) {
+    long bytes = size(flags, Flag.WRITE_WINDOW_BYTES);
+    return bytes == 0 ? ServerSettings.DEFAULT.services().writeWindowBytes() : bytes;
   }
 
   private static SessionLimits sessions(Flags flags) {

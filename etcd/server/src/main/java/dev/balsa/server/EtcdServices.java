@@ -46,7 +46,7 @@ final class EtcdServices implements AutoCloseable {
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
-    StoreAccess store = new StoreAccess(member);
+    StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker());
     new SnapshotService(store, workers).addTo(methods);
     ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);
     new KvService(member, store, settings, workers, replies).addTo(methods);
@@ -66,7 +66,10 @@ final class EtcdServices implements AutoCloseable {
     methods.intercept(new AuthGate(member, store, settings.services().auth(), workers));
     AuthService auth =
         new AuthService(
-            member.identity().memberId(), store, settings.services().auth(), clientLimits);
+            member.identity().memberId(),
+            store,
+            settings.services().auth(),
+            clientLimits.tracker());
     auth.addTo(methods);
     closers.add(auth::close);
     gate.awaitLoaded();

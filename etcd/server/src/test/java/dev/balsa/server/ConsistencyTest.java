@@ -87,10 +87,8 @@ class ConsistencyTest {
         .filter(row -> row.user().equals("root") && !WITHOUT_LOGIN.contains(row.method()));
   }
 
-  /** Lease renewals are the exception: see {@link #revokedTokenRenewsLeaseAtMostOnce}. */
   static Stream<Row> rowsWithCurrentPermissions() throws IOException {
-    return rowsWithLogin()
-        .filter(row -> row.level() != Level.LOCAL && !row.method().equals("Lease/LeaseKeepAlive"));
+    return rowsWithLogin().filter(row -> row.level() != Level.LOCAL);
   }
 
   @Test
@@ -253,22 +251,6 @@ class ConsistencyTest {
       stale.catchUp();
       assertThat(response(stale, row, call)).isEqualTo("error: etcdserver: " + error);
       assertThat(call.failure()).isEqualTo(Outcome.NOT_DONE);
-    }
-  }
-
-  /**
-   * The renewals of many users share one entry, so only the member checks their permissions.
-   * Applying the renewal makes it catch up.
-   */
-  @Test
-  void revokedTokenRenewsLeaseAtMostOnce() {
-    try (StaleMember stale = new StaleMember(true).fallBehind(Cause.LAGGING_FOLLOWER)) {
-      DirectCall call = stale.call("Lease/LeaseKeepAlive", "former", List.of("ID:2"));
-      stale.catchUp();
-      response(stale, call, 1);
-      call.write("ID:2");
-      response(stale, call, 2);
-      assertThat(call.responses()).last().isEqualTo("error: etcdserver: invalid auth token");
     }
   }
 

@@ -71,6 +71,7 @@ final class StaleMember implements AutoCloseable {
   final SteppedCluster cluster = new SteppedCluster(16 << 10, 1, 2, 3);
   final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
   final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
+  final ServedMember served;
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
   private final WorkerPool workers = new WorkerPool(1, limits);
   private final List<DirectCall> calls = new ArrayList<>();
@@ -81,7 +82,7 @@ final class StaleMember implements AutoCloseable {
     cluster.start(3, SteppedCluster.Kind.LOW_PRIORITY);
     cluster.elect(1);
     oldHistory(authEnabled);
-    ServedMember served =
+    served =
         new ServedMember(
             () -> new Identity(7, 1, 1, 1),
             member.node(),

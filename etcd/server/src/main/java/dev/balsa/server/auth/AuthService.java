@@ -47,7 +47,6 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.Permission;
-import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
@@ -55,12 +54,11 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.jwt.JsonWebTokens;
-import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.WorkerPool;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -80,20 +78,19 @@ public final class AuthService implements AutoCloseable {
   private final StoreAccess store;
   private final AuthSettings settings;
   private final Passwords passwords;
-  private final WorkerPool hashers;
+  private final PasswordThreads hashers;
   private final LogRateLimiter lines = new LogRateLimiter();
 
   /**
    * Creates the service. Passwords are hashed on dedicated threads, a quarter of the cores, so that
    * a flood of logins does not delay other requests.
    */
-  public AuthService(
-      long member, StoreAccess store, AuthSettings settings, ClientLimits clientLimits) {
+  public AuthService(long member, StoreAccess store, AuthSettings settings, LimitTracker tracker) {
     this.store = store;
     this.settings = settings;
     this.passwords = new Passwords(settings.bcryptCost());
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
-    this.hashers = new WorkerPool("balsa-" + member + "-passwords", threads, clientLimits);
+    this.hashers = new PasswordThreads(member, threads, tracker);
   }
 
   public void addTo(MethodTable methods) {
@@ -202,13 +199,14 @@ public final class AuthService implements AutoCloseable {
           String password = Passwords.significant(request.getPassword());
           hashers.run(
               call,
-              () ->
-                  call.run(() -> {
-                    if (!passwords.matches(password, user.passwordHash(), System.nanoTime())) {
-                      throw failedLogin(JsonWriter.quoted(user.name()));
-                    }
-                    issueToken(call, user, authRevision);
-                  }));
+              user.name(),
+              () -> {
+                if (!passwords.matches(password, user.passwordHash(), System.nanoTime())) {
+                  hashers.failed(call);
+                  throw failedLogin(JsonWriter.quoted(user.name()));
+                }
+                issueToken(call, user, authRevision);
+              });
         });
   }
 
@@ -239,14 +237,14 @@ public final class AuthService implements AutoCloseable {
       call.respond(response.setHeader(store.header()).build());
       return;
     }
-    Request login =
+    AuthRequest.Authenticate login =
         new AuthRequest.Authenticate(
             user.name(),
             user.passwordRevision(),
             Secrets.sha256(token),
             settings.tokenTtlSeconds() * 1000);
     call.when(
-        store.propose(login),
+        store.login(call, login),
         done ->
             call.respond(
                 response
@@ -300,7 +298,7 @@ public final class AuthService implements AutoCloseable {
       throw new ApiException(
           ApiError.of(ApiError.UNKNOWN, "bcrypt: password length exceeds 72 bytes"));
     }
-    hashers.run(call, () -> call.run(() -> then.accept(passwords.hash(password))));
+    hashers.run(call, "", () -> then.accept(passwords.hash(password)));
   }
 
   private void grantPermission(Call call, AuthRoleGrantPermissionRequest request) {

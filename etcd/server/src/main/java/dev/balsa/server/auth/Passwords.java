@@ -43,7 +43,8 @@ final class Passwords {
 
   /**
    * Verifies a password. A wrong password always costs a full bcrypt run, so the cache does not
-   * speed up guessing.
+   * speed up guessing. For the same reason the cache must not be checked before a login waits for
+   * its turn: the absence of a quick response would reveal a wrong guess.
    */
   boolean matches(String password, Bytes hash, long nowNanos) {
     Bytes proof = Secrets.sha256(salt + password);

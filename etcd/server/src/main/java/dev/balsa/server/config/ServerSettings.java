@@ -158,7 +158,8 @@ public record ServerSettings(
             AuthSettings.DEFAULT,
             Set.of(),
             ServiceSettings.Events.DISABLED,
-            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2))));
+            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2)),
+            Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB)));
   }
 
   /** Returns a copy with the given memory budget. */

@@ -23,6 +23,9 @@ import java.util.Set;
  * @param events whether {@code /events} is served; disabled by default
  * @param sessions the limits of the {@code balsa.Session} sessions that this member opens; by
  *     default, 10,000 sessions, whose results may use 1/32 of the heap, at most 256 MiB
+ * @param writeWindowBytes the total size of the writes that this member has proposed but not yet
+ *     applied, beyond which writes wait; 64 KiB to 1 GiB; the default is 1/256 of the heap, at most
+ *     4 MiB. The server uses at most half of the node's queue
  */
 public record ServiceSettings(
     int learnersMax,
@@ -33,7 +36,8 @@ public record ServiceSettings(
     AuthSettings auth,
     Set<String> hosts,
     Events events,
-    SessionLimits sessions) {
+    SessionLimits sessions,
+    long writeWindowBytes) {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -53,6 +57,7 @@ public record ServiceSettings(
 
   public ServiceSettings {
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
+    Check.range("writeWindowBytes", writeWindowBytes, 64 << 10, 1 << 30);
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
   }
@@ -72,7 +77,8 @@ public record ServiceSettings(
         newAuth,
         newHosts,
         events,
-        sessions);
+        sessions,
+        writeWindowBytes);
   }
 
   ServiceSettings with(Events newEvents) {
@@ -85,13 +91,23 @@ public record ServiceSettings(
         auth,
         hosts,
         newEvents,
-        sessions);
+        sessions,
+        writeWindowBytes);
   }
 
   /** Returns a copy with the given session limits. */
   public ServiceSettings with(SessionLimits newLimits) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, events, newLimits);
+        learnersMax,
+        gateway,
+        origins,
+        latencyHistograms,
+        watches,
+        auth,
+        hosts,
+        events,
+        newLimits,
+        writeWindowBytes);
   }
 
   /** Returns session limits with the given number of sessions and total size of their results. */

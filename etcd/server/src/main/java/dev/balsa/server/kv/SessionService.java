@@ -28,6 +28,7 @@ import dev.balsa.server.rpc.ReplyBudget;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are
@@ -56,13 +57,7 @@ public final class SessionService {
   public void addTo(MethodTable methods) {
     methods.add("Session/Open", OpenSessionRequest.getDefaultInstance(), (call, _) -> open(call));
     methods.add("Session/Execute", ExecuteRequest.getDefaultInstance(), this::execute);
-    methods.add(
-        "Session/KeepAlive",
-        KeepSessionAliveRequest.getDefaultInstance(),
-        (call, alive) ->
-            propose(
-                call,
-                entries.keepAlive(id(call, alive.getSession()), alive.getAcknowledgedBelow())));
+    methods.add("Session/KeepAlive", KeepSessionAliveRequest.getDefaultInstance(), this::keepAlive);
     methods.add(
         "Session/Close",
         CloseSessionRequest.getDefaultInstance(),
@@ -99,6 +94,7 @@ public final class SessionService {
     store.propose(
         call,
         entries.open(id(call, secret)),
+        null,
         result -> {
           if (SessionResult.decode(result) instanceof SessionResult.Opened) {
             call.respond(
@@ -116,6 +112,14 @@ public final class SessionService {
                         + " client sessions; close unused clients, or raise --max-sessions"));
           }
         });
+  }
+
+  private void keepAlive(Call call, KeepSessionAliveRequest request) {
+    store.keepAlive(
+        call,
+        entries.keepAlive(id(call, request.getSession()), request.getAcknowledgedBelow()),
+        result ->
+            call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build()));
   }
 
   private void execute(Call call, ExecuteRequest command) {
@@ -136,17 +140,17 @@ public final class SessionService {
     store.rejectIfCorrupt();
     Reservation reservation = replies.newReservation(call);
     long bytes = ResponseBudget.needed(request, member.store().view(), responseBytesMax);
-    if (replies.reserve(call, reservation, bytes, () -> propose(call, entry, reservation))) {
-      propose(call, entry, reservation);
+    if (replies.reserve(call, reservation, bytes, () -> propose(call, entry, request, reservation))) {
+      propose(call, entry, request, reservation);
     }
   }
 
   private void propose(Call call, Bytes entry) {
-    propose(call, entry, replies.newReservation(call));
+    propose(call, entry, null, replies.newReservation(call));
   }
 
-  private void propose(Call call, Bytes entry, Reservation reservation) {
-    store.propose(call, entry, result -> respond(call, result, reservation));
+  private void propose(Call call, Bytes entry, @Nullable Request request, Reservation reservation) {
+    store.propose(call, entry, request, result -> respond(call, result, reservation));
   }
 
   /** If the call times out while it waits for memory, its outcome is unknown, and it is resent. */

@@ -36,7 +36,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
   public void onRequest(LeaseKeepAliveRequest request) {
     pending++;
     authorizing = true;
-    // The renewals of many users share one entry, so the store cannot check them.
+    // The store checks again, but would reject all renewals of this caller that share the entry.
     Consumer<Access> rule = access -> access.checkLease(Permission.Type.WRITE, request.getID());
     store.access(
         call,
@@ -44,9 +44,9 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
         rule,
         rule.andThen(permitted -> {
           authorizing = false;
-          renewals.add(request.getID(), this);
+          renewals.add(call.client(), this, request.getID(), permitted.caller());
         }));
-    if (authorizing || pending >= PENDING_MAX || renewals.isFull()) {
+    if (authorizing || pending >= PENDING_MAX || renewals.isFull(this)) {
       call.pauseRequests();
     }
   }

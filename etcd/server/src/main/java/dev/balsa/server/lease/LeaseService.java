@@ -103,14 +103,18 @@ public final class LeaseService {
   }
 
   private KeepAliveCall keepAlive(Call call) {
-    return new KeepAliveCall(
-        call,
-        store,
-        renewals.computeIfAbsent(
-            call.executor(),
-            loop ->
-                new RenewalQueue(
-                    store::propose, loop, task -> pause(loop, task), renewalsPerEntry)));
+    RenewalQueue queue = renewals.computeIfAbsent(call.executor(), this::newQueue);
+    KeepAliveCall stream = new KeepAliveCall(call, store, queue);
+    call.onEnd(() -> queue.cancel(stream));
+    return stream;
+  }
+
+  private RenewalQueue newQueue(EventExecutor loop) {
+    return new RenewalQueue(
+        (request, caller) -> store.renew(loop, request, caller),
+        loop,
+        task -> pause(loop, task),
+        renewalsPerEntry);
   }
 
   /**

@@ -10,6 +10,12 @@ public enum Limit {
   /** The heap or direct memory that the JVM actually has left. */
   HEAP("-Xmx"),
 
+  /** The bytes and the estimated work of the writes that are proposed but not yet applied. */
+  WRITE_WINDOW("--write-window-bytes"),
+
+  /** The threads that hash passwords. */
+  PASSWORD_THREADS("--bcrypt-cost"),
+
   /** A client's request rate. */
   REQUEST_RATE("--client-rate"),
 

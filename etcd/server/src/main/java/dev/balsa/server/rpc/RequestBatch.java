@@ -3,12 +3,17 @@ package dev.balsa.server.rpc;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
+import dev.balsa.node.NanoClock;
 import dev.balsa.node.driver.RaftNode;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +22,27 @@ import org.jspecify.annotations.Nullable;
  * often a sync and extra messages. Confined to its event loop.
  */
 final class RequestBatch {
+  /** How often readers that are no longer needed are removed from unfinished reads. */
+  static final long SWEEP_NANOS = 100_000_000;
+
+  private record Reader(BooleanSupplier isOpen, BiConsumer<StoreView, @Nullable Throwable> then) {}
+
   private final RaftNode node;
   private final Store store;
   private final Executor loop;
   private final List<Bytes> commands = new ArrayList<>();
   private final List<CompletableFuture<Bytes>> results = new ArrayList<>();
-  private final List<BiConsumer<StoreView, @Nullable Throwable>> readers = new ArrayList<>();
+  private final NanoClock clock;
+  private final Set<List<Reader>> reading = Collections.newSetFromMap(new IdentityHashMap<>());
+  private List<Reader> readers = new ArrayList<>();
+  private long sweptNanos;
 
-  RequestBatch(RaftNode node, Store store, Executor loop) {
+  RequestBatch(RaftNode node, Store store, Executor loop, NanoClock clock) {
     this.node = node;
     this.store = store;
     this.loop = loop;
+    this.clock = clock;
+    this.sweptNanos = clock.nanos();
   }
 
   /** Adds a command to the batch. See {@link RaftNode#propose}. */
@@ -58,19 +73,39 @@ final class RequestBatch {
   /**
    * Passes a linearizable view, or the failure, to a reader on the event loop. The shared read
    * starts after this call.
+   *
+   * @param isOpen returns false once the reader may be dropped
    */
-  void read(BiConsumer<StoreView, @Nullable Throwable> reader) {
+  void read(BooleanSupplier isOpen, BiConsumer<StoreView, @Nullable Throwable> reader) {
     if (readers.isEmpty()) {
       loop.execute(this::readAll);
     }
-    readers.add(reader);
+    readers.add(new Reader(isOpen, reader));
   }
 
   private void readAll() {
-    List<BiConsumer<StoreView, @Nullable Throwable>> waiting = List.copyOf(readers);
-    readers.clear();
+    sweep();
+    List<Reader> waiting = readers;
+    readers = new ArrayList<>();
+    reading.add(waiting);
     node.read(store::view)
         .whenCompleteAsync(
-            (view, failure) -> waiting.forEach(reader -> reader.accept(view, failure)), loop);
+            (view, failure) -> {
+              reading.remove(waiting);
+              waiting.forEach(reader -> reader.then.accept(view, failure));
+            },
+            loop);
+  }
+
+  /**
+   * A read takes seconds to fail without a leader. A canceled call is no longer charged for its
+   * request, so its reader must not keep the request in memory for that long.
+   */
+  private void sweep() {
+    long nowNanos = clock.nanos();
+    if (nowNanos - sweptNanos >= SWEEP_NANOS) {
+      sweptNanos = nowNanos;
+      reading.forEach(waiting -> waiting.removeIf(reader -> !reader.isOpen.getAsBoolean()));
+    }
   }
 }

@@ -6,9 +6,11 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
@@ -18,8 +20,11 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.LimitTracker;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The single path through which services read and write the store. Thread-safe. */
 public final class StoreAccess {
@@ -38,11 +44,13 @@ public final class StoreAccess {
   private final boolean witness;
   private final CompletableFuture<?> terminated;
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
+  private final WriteAdmission admission;
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
-  public StoreAccess(ServedMember member) {
+  public StoreAccess(ServedMember member, ServerSettings settings, LimitTracker tracker) {
     this.member = member;
+    this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
     this.witness = member.node().status().witness();
     this.terminated = member.node().terminated();
   }
@@ -50,7 +58,7 @@ public final class StoreAccess {
   /**
    * Proposes a request on behalf of a call and passes the response to {@code then}, as if by {@link
    * Call#when}. An {@link ErrorResponse} fails the call. A call may propose several requests in
-   * sequence.
+   * sequence. Under load the request first waits for its turn, and is dropped if the call ends.
    *
    * @return the encoded response, which is delivered even if the call has already completed
    * @throws KvException if the request is invalid or exceeds a limit
@@ -67,7 +75,10 @@ public final class StoreAccess {
       rejectIfCorrupt();
     }
     return propose(
-        call, command, encoded -> complete(call, Commands.decodeResponse(encoded), type, then));
+        call,
+        command,
+        request,
+        encoded -> complete(call, Commands.decodeResponse(encoded), type, then));
   }
 
   private static <R extends Response> void complete(
@@ -98,22 +109,41 @@ public final class StoreAccess {
           Response response = large != null ? large : Commands.decodeResponse(result);
           complete(call, response, ResponseOp.class, then);
         };
-    var _ = propose(call, command, respond).whenComplete((_, _) -> waiter.close());
+    var _ = propose(call, command, request, respond).whenComplete((_, _) -> waiter.close());
   }
 
-  /** Proposes a log entry on behalf of a call, and passes its result to {@code then}. */
-  public CompletableFuture<Bytes> propose(Call call, Bytes command, Consumer<Bytes> then) {
+  /**
+   * Proposes a log entry on behalf of a call, and passes its result to {@code then}. The entries
+   * that one connection proposes on its event loop enter the log in order.
+   *
+   * @param request the store request in the entry, if it has one, which determines its cost
+   */
+  public CompletableFuture<Bytes> propose(
+      Call call, Bytes command, @Nullable Request request, Consumer<Bytes> then) {
+    return admission.write(call, command, request, () -> start(call, command, then));
+  }
+
+  /**
+   * Proposes the entry that keeps a session alive, ahead of the waiting writes of all clients, and
+   * passes its result to {@code then}.
+   */
+  public void keepAlive(Call call, Bytes command, Consumer<Bytes> then) {
+    var _ = admission.prioritized(call, command, () -> start(call, command, then));
+  }
+
+  private CompletableFuture<Bytes> start(Call call, Bytes command, Consumer<Bytes> then) {
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result =
-        counted(
-            call.executor().inEventLoop()
-                ? batch(call).propose(command)
-                : member.node().propose(command));
+    CompletableFuture<Bytes> result = submit(call.executor(), command);
     call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
+  }
+
+  private CompletableFuture<Bytes> submit(EventExecutor loop, Bytes command) {
+    return counted(
+        loop.inEventLoop() ? batch(loop).propose(command) : member.node().propose(command));
   }
 
   /** Throws an {@link ApiException} if there is a CORRUPT alarm. */
@@ -134,15 +164,41 @@ public final class StoreAccess {
   }
 
   /**
-   * Proposes a request on the server's own behalf, such as a batch of lease renewals. Permissions
-   * are not checked.
+   * Proposes a request on the server's own behalf, ahead of the waiting writes of clients.
+   * Permissions are not checked.
    *
    * @return a future that completes on one of the node's threads, possibly with an {@link
    *     ErrorResponse}
    * @throws KvException if the request is invalid or exceeds a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return counted(member.node().propose(Commands.encode(request, member.limits())))
+    return proposeTrusted(null, request);
+  }
+
+  /**
+   * Like {@link #propose(Request)}, but takes turns with the logins of other clients. The call's
+   * outcome remains "not done", because a token that its client never receives has no effect.
+   */
+  public CompletableFuture<Response> login(Call call, AuthRequest.Authenticate request) {
+    return proposeTrusted(call, request);
+  }
+
+  private CompletableFuture<Response> proposeTrusted(@Nullable Call call, Request request) {
+    Bytes command = Commands.encode(request, member.limits());
+    return admission
+        .prioritized(call, command, () -> counted(member.node().propose(command)))
+        .thenApply(Commands::decodeResponse);
+  }
+
+  /**
+   * Proposes lease renewals without waiting for a turn, so each event loop must limit how many it
+   * has in flight.
+   *
+   * @return a future like that of {@link #propose(Request)}
+   */
+  public CompletableFuture<Response> renew(
+      EventExecutor loop, LeaseRenewRequest request, Caller caller) {
+    return submit(loop, Commands.encode(request, member.limits(), caller))
         .thenApply(Commands::decodeResponse);
   }
 
@@ -161,7 +217,7 @@ public final class StoreAccess {
     if (serializable) {
       call.when(localView(), checked);
     } else {
-      call.onLoop(() -> batch(call).read((view, failure) -> call.resume(view, failure, checked)));
+      read(call, checked);
     }
   }
 
@@ -175,9 +231,15 @@ public final class StoreAccess {
         : CompletableFuture.completedFuture(member.store().view());
   }
 
-  private RequestBatch batch(Call call) {
+  private void read(Call call, Consumer<StoreView> then) {
+    call.onLoop(() ->
+        batch(call.executor())
+            .read(call::isOpen, (view, failure) -> call.resume(view, failure, then)));
+  }
+
+  private RequestBatch batch(Executor loop) {
     return batches.computeIfAbsent(
-        call.executor(), loop -> new RequestBatch(member.node(), member.store(), loop));
+        loop, key -> new RequestBatch(member.node(), member.store(), key, System::nanoTime));
   }
 
   /**
@@ -187,13 +249,12 @@ public final class StoreAccess {
    *
    * @param rule throws a {@link KvException} to deny access; {@code then} must check it again
    */
-  public void access(
-      Exchange exchange, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
+  public void access(Call call, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
     Access local = access(caller);
     if (local.rejection(rule) == null) {
       then.accept(local);
     } else {
-      latestAccess(exchange, caller, then);
+      latestAccess(call, caller, then);
     }
   }
 
@@ -208,8 +269,8 @@ public final class StoreAccess {
   }
 
   /** Passes a caller's permissions to {@code then} after a linearizable read. */
-  public void latestAccess(Exchange exchange, Caller caller, Consumer<Access> then) {
-    exchange.when(member.node().read(() -> access(caller)), then);
+  public void latestAccess(Call call, Caller caller, Consumer<Access> then) {
+    read(call, view -> then.accept(new Access(view, caller)));
   }
 
   /** Returns a response header with this member's latest revision. */
@@ -242,7 +303,7 @@ public final class StoreAccess {
 
   /** Returns the number of proposals in progress. */
   public long pendingProposals() {
-    return pending.sum();
+    return pending.sum() + admission.waiting();
   }
 
   /** Returns the number of proposals that failed or have an unknown outcome. */

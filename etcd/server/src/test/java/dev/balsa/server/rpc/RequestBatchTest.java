@@ -21,7 +21,9 @@ class RequestBatchTest {
   private final SteppedCluster cluster = new SteppedCluster(16 << 10, 1);
   private final SteppedMember member = cluster.start(1, SteppedCluster.Kind.HIGH_PRIORITY);
   private final Queue<Runnable> loop = new ArrayDeque<>();
-  private final RequestBatch batch = new RequestBatch(member.node(), member.store(), loop::add);
+  private long nowNanos;
+  private final RequestBatch batch =
+      new RequestBatch(member.node(), member.store(), loop::add, () -> nowNanos);
 
   @BeforeEach
   void pauseTheLeader() {
@@ -32,11 +34,11 @@ class RequestBatchTest {
   @Test
   void onlyReadersInSameBatchShareRead() {
     List<String> answered = new ArrayList<>();
-    batch.read((view, failure) -> answered.add("first"));
-    batch.read((view, failure) -> answered.add("second"));
+    batch.read(() -> true, (view, failure) -> answered.add("first"));
+    batch.read(() -> true, (view, failure) -> answered.add("second"));
     endRound();
     assertThat(member.requests()).isEqualTo(1);
-    batch.read((view, failure) -> answered.add("late"));
+    batch.read(() -> true, (view, failure) -> answered.add("late"));
     member.heal();
     member.inject(Fault.PAUSED);
     endRound();
@@ -44,6 +46,20 @@ class RequestBatchTest {
     member.heal();
     endRound();
     assertThat(answered).endsWith("late");
+  }
+
+  @Test
+  void dropsCanceledReadersOfStalledRead() {
+    List<String> served = new ArrayList<>();
+    batch.read(() -> false, (view, failure) -> served.add("canceled"));
+    batch.read(() -> true, (view, failure) -> served.add("open"));
+    endRound();
+    nowNanos += RequestBatch.SWEEP_NANOS;
+    batch.read(() -> true, (view, failure) -> served.add("later"));
+    endRound();
+    member.heal();
+    endRound();
+    assertThat(served).containsExactly("open", "later");
   }
 
   @Test

@@ -97,7 +97,7 @@ class WorkerPoolTest {
       MethodTable methods = new MethodTable();
       new KvService(
               served.member(),
-              new StoreAccess(served.member()),
+              new StoreAccess(served.member(), TestSettings.SERVER, clientLimits.tracker()),
               TestSettings.SERVER,
               workers,
               new ReplyBudget(TestSettings.SERVER.replies(), clientLimits))

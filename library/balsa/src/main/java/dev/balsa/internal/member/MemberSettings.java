@@ -245,7 +245,7 @@ public record MemberSettings(
             consensus.leaseDriftPermille()),
         new NodeLimits(
             new NodeLimits.Queues(
-                Math.max(queues.proposalBytesMax(), room),
+                Math.max(queues.proposalBytesMax(), 2L * room),
                 queues.readsMax(),
                 queues.peerMessagesMax(),
                 Math.max(queues.peerBytesMax(), 2L * room)),

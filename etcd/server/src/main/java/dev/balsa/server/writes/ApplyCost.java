@@ -1,0 +1,142 @@
+package dev.balsa.server.writes;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.ControlRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.requests.TxnRequest;
+import java.util.List;
+
+/**
+ * Estimates how long a write will occupy the applier. The unit is a <em>visit</em>: comparing one
+ * key of a range, which takes about 50 ns.
+ */
+public final class ApplyCost {
+  /*
+   * The writes that are in flight on any member are applied first, and may add keys to a range or
+   * enlarge a value. The windows limit how much they can add. Every operation whose cost depends on
+   * the state is therefore charged a minimum, which limits how many of them can meet that growth.
+   */
+
+  /** The visits that fill a member's window: several milliseconds of work. */
+  public static final long WINDOW_VISITS = 1 << 17;
+
+  /** Writing, deleting or reconstructing one key. */
+  private static final int CHANGE_VISITS = 16;
+
+  /** The keys that a range or a lease is assumed to gain before the write is applied. */
+  private static final int ADDED_KEYS = 256;
+
+  /** The minimum for copying, hashing or comparing one stored value. */
+  private static final int VALUE_VISITS_MIN = 64;
+
+  private static final int VALUE_BYTES_PER_VISIT = 128;
+
+  /** The number of values that are read to estimate the size of a range. */
+  private static final int SAMPLED_KEYS = 16;
+
+  private final StoreView view;
+
+  private ApplyCost(StoreView view) {
+    this.view = view;
+  }
+
+  /** Returns the estimated visits of a request. Takes logarithmic time for each operation. */
+  public static long visits(Request request, StoreView view) {
+    return switch (request) {
+      // Unlike a transaction, these cannot fail after removing a value, so its put paid for that.
+      case PutRequest put when !put.prevKv() && !put.ignoreValue() -> CHANGE_VISITS;
+      case DeleteRangeRequest delete when delete.rangeEnd().isEmpty() -> CHANGE_VISITS;
+      default -> new ApplyCost(view).of(request);
+    };
+  }
+
+  private long of(Request request) {
+    return switch (request) {
+      case PutRequest put -> CHANGE_VISITS + value(put.key());
+      case DeleteRangeRequest delete ->
+          scan(delete.key(), delete.rangeEnd(), CHANGE_VISITS, Long.MAX_VALUE);
+      case RangeRequest range -> range(range);
+      case TxnRequest txn ->
+          comparisons(txn.compare()) + Math.max(sum(txn.success()), sum(txn.failure()));
+      // Each marker is an element to skip.
+      case TakeRequest take ->
+          VALUE_VISITS_MIN
+              + CHANGE_VISITS
+                  * (2 + view.count(take.markerPrefix(), KeyRange.prefixEnd(take.markerPrefix())));
+      case PutSequentialRequest _, AddRequest _ -> CHANGE_VISITS;
+      case LeaseRevokeRequest revoke ->
+          ADDED_KEYS + 2L * CHANGE_VISITS * view.leases().keyCount(revoke.id());
+      case CompactionRequest _ -> ADDED_KEYS + view.history().size();
+      case ControlRequest _ -> CHANGE_VISITS;
+    };
+  }
+
+  private long sum(List<RequestOp> ops) {
+    long visits = 0;
+    for (RequestOp op : ops) {
+      visits += of(op);
+    }
+    return visits;
+  }
+
+  private long comparisons(List<Compare> comparisons) {
+    long visits = 0;
+    for (Compare compare : comparisons) {
+      boolean byValue = compare.target() == Compare.Target.VALUE;
+      visits += scan(compare.key(), compare.rangeEnd(), 1, byValue ? Long.MAX_VALUE : 0);
+    }
+    return visits;
+  }
+
+  private long range(RangeRequest range) {
+    boolean byValue = range.sortTarget() == RangeRequest.SortTarget.VALUE;
+    long values = range.limit() > 0 && !byValue ? range.limit() : Long.MAX_VALUE;
+    long visits = scan(range.key(), range.rangeEnd(), 2, range.countOnly() ? 0 : values);
+    if (range.revision() > 0) {
+      long undone = ADDED_KEYS + view.history().from(range.revision()).size();
+      visits += undone * CHANGE_VISITS;
+    }
+    return visits;
+  }
+
+  /** Returns the cost of visiting every key of a range, and reading some of the values. */
+  private long scan(Bytes key, Bytes rangeEnd, int visitsPerKey, long valuesMax) {
+    if (rangeEnd.isEmpty()) {
+      return visitsPerKey + (valuesMax > 0 ? value(key) : 0);
+    }
+    long keys = view.count(key, rangeEnd);
+    long values = Math.min(keys, valuesMax);
+    long valueBytes = values == 0 ? 0 : values * meanValueBytes(KeyRange.of(key, rangeEnd));
+    return (keys + ADDED_KEYS) * visitsPerKey + valueBytes / VALUE_BYTES_PER_VISIT;
+  }
+
+  private long meanValueBytes(KeyRange range) {
+    long[] bytes = {0};
+    int[] sampled = {0};
+    view.scan(
+        range,
+        pair -> {
+          bytes[0] += pair.valueLength();
+          return ++sampled[0] < SAMPLED_KEYS;
+        });
+    return bytes[0] / Math.max(1, sampled[0]);
+  }
+
+  private long value(Bytes key) {
+    KeyValue pair = view.get(key);
+    return VALUE_VISITS_MIN + (pair == null ? 0 : pair.valueLength() / VALUE_BYTES_PER_VISIT);
+  }
+}
