@@ -19,6 +19,7 @@ final class Draft {
   private long nextRevision;
   private int nextSub;
   private boolean hasPut;
+  private StoreView.Discarded discarded;
 
   Draft(StoreView before) {
     this.tree = before.tree();
@@ -27,6 +28,7 @@ final class Draft {
     this.pairBytes = before.pairBytes();
     this.pairHash = before.hash();
     this.nextRevision = before.revision() + 1;
+    this.discarded = before.discarded();
   }
 
   Tree tree() {
@@ -42,6 +44,8 @@ final class Draft {
   }
 
   void control(ControlState changed) {
+    long freedBytes = Math.max(0, control.sizeBytes() - changed.sizeBytes());
+    discarded = discarded.plus(freedBytes, StoreView.NODE_BYTES_PER_CHANGE);
     control = changed;
   }
 
@@ -74,12 +78,13 @@ final class Draft {
       subtract(old, lease);
     }
     if (lease != 0 && (old == null || old.lease() != lease)) {
-      control = control.withLeases(control.leases().attached(pair));
+      control(control.withLeases(control.leases().attached(pair)));
     }
     tree = tree.with(pair);
     pairBytes += pair.heapBytes();
     pairHash += ContentHash.of(pair);
     history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
+    discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
     hasPut = true;
   }
 
@@ -87,13 +92,14 @@ final class Draft {
     subtract(pair, 0);
     tree = tree.without(pair.key());
     history = history.with(new Change(nextRevision, nextSub++, pair.key(), pair, null));
+    discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
   }
 
   private void subtract(KeyValue old, long nextLease) {
     pairBytes -= old.heapBytes();
     pairHash -= ContentHash.of(old);
     if (old.lease() != 0 && old.lease() != nextLease) {
-      control = control.withLeases(control.leases().detached(old));
+      control(control.withLeases(control.leases().detached(old)));
     }
   }
 
@@ -106,11 +112,13 @@ final class Draft {
   /** Has no effect if the history is already compacted at this or a later revision. */
   void compact(long revision) {
     if (revision > history.compactRevision()) {
-      history = history.compacted(revision);
+      History compacted = history.compacted(revision);
+      discarded = discarded.plus(Math.max(0, history.sizeBytes() - compacted.sizeBytes()), 0);
+      history = compacted;
     }
   }
 
   StoreView published(long index) {
-    return new StoreView(tree, revision(), index, pairBytes, pairHash, history, control);
+    return new StoreView(tree, revision(), index, pairBytes, pairHash, history, control, discarded);
   }
 }

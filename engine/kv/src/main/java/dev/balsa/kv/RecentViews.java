@@ -44,6 +44,8 @@ public final class RecentViews {
 
   private volatile long sweptCompactRevision;
   private volatile long sweptNanos;
+  private volatile int sweptRestores;
+  private volatile long retainedBytes;
 
   /** Creates an empty cache. */
   public RecentViews() {}
@@ -81,6 +83,7 @@ public final class RecentViews {
    */
   public void expire(StoreView view, long nowNanos) {
     if (view.compactRevision() != sweptCompactRevision
+        || view.discarded().restores() != sweptRestores
         || Math.abs(nowNanos - sweptNanos) >= SWEEP_NANOS) {
       sweep(view, nowNanos);
     }
@@ -89,6 +92,10 @@ public final class RecentViews {
   private synchronized void sweep(StoreView view, long nowNanos) {
     sweptCompactRevision = view.compactRevision();
     sweptNanos = nowNanos;
+    if (view.discarded().restores() != sweptRestores) {
+      sweptRestores = view.discarded().restores();
+      kept.clear();
+    }
     kept.removeIf(
         each -> each.revision < view.compactRevision() || nowNanos - each.usedNanos >= KEPT_NANOS);
     long behind = 0;
@@ -98,6 +105,18 @@ public final class RecentViews {
         kept.subList(i, kept.size()).clear();
       }
     }
+    retainedBytes = kept.stream().mapToLong(each -> view.nodeBytesSince(each.revision)).sum();
+  }
+
+  /** Returns an upper bound for the memory that only this cache retained at its last sweep. */
+  public long retainedBytes() {
+    return retainedBytes;
+  }
+
+  /** Evicts all revisions. */
+  public synchronized void clear() {
+    kept.clear();
+    retainedBytes = 0;
   }
 
   synchronized int size() {

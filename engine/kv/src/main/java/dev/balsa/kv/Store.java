@@ -154,7 +154,7 @@ public final class Store implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    view = Snapshot.read(snapshot, capacity);
+    view = Snapshot.read(snapshot, capacity).replacing(view);
     notifyListeners();
   }
 

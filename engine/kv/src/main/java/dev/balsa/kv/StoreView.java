@@ -34,6 +34,11 @@ public final class StoreView implements FrozenState {
   static final StoreView EMPTY =
       new StoreView(Tree.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
 
+  /** A change copies one leaf and its ancestors, most of which the next change copies again. */
+  static final int NODE_BYTES_PER_CHANGE = 2048;
+
+  private static final int NODE_BYTES_PER_KEY = 32;
+
   private final Tree tree;
   private final long revision;
   private final long appliedIndex;
@@ -41,6 +46,30 @@ public final class StoreView implements FrozenState {
   private final long hash;
   private final History history;
   private final ControlState control;
+  private final Discarded discarded;
+
+  /**
+   * The memory that a store has stopped using since it was created. The counts never decrease, so
+   * their difference between two views limits what the older view alone retains. They are local to
+   * one member, and not part of its state.
+   *
+   * @param dataBytes the compacted changes and pairs, and the removed leases
+   * @param nodeBytes an upper bound for the tree nodes that writes have replaced
+   * @param restores the number of times that a snapshot has replaced the entire state
+   */
+  public record Discarded(long dataBytes, long nodeBytes, int restores) {
+    /** The counts of a new store. */
+    public static final Discarded NONE = new Discarded(0, 0, 0);
+
+    /** Returns the sum of both sizes. */
+    public long totalBytes() {
+      return dataBytes + nodeBytes;
+    }
+
+    Discarded plus(long moreDataBytes, long moreNodeBytes) {
+      return new Discarded(dataBytes + moreDataBytes, nodeBytes + moreNodeBytes, restores);
+    }
+  }
 
   StoreView(
       Tree tree,
@@ -50,6 +79,19 @@ public final class StoreView implements FrozenState {
       long hash,
       History history,
       ControlState control) {
+    this(tree, revision, appliedIndex, pairBytes, hash, history, control, Discarded.NONE);
+  }
+
+  StoreView(
+      Tree tree,
+      long revision,
+      long appliedIndex,
+      long pairBytes,
+      long hash,
+      History history,
+      ControlState control,
+      Discarded discarded) {
+    this.discarded = discarded;
     this.tree = tree;
     this.revision = revision;
     this.appliedIndex = appliedIndex;
@@ -61,11 +103,40 @@ public final class StoreView implements FrozenState {
 
   /** Returns the view after a command that changed nothing. */
   StoreView unchangedAt(long index) {
-    return new StoreView(tree, revision, index, pairBytes, hash, history, control);
+    return new StoreView(tree, revision, index, pairBytes, hash, history, control, discarded);
   }
 
   StoreView withControl(ControlState changed) {
-    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, changed);
+    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, changed, discarded);
+  }
+
+  /** Returns this view as the successor of one with which it shares no memory. */
+  StoreView replacing(StoreView old) {
+    Discarded all =
+        new Discarded(
+            old.discarded.dataBytes + old.sizeBytes(),
+            old.discarded.nodeBytes + old.nodeBytes(),
+            old.discarded.restores + 1);
+    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, control, all);
+  }
+
+  /** Returns the memory that the store had discarded when it published this view. */
+  public Discarded discarded() {
+    return discarded;
+  }
+
+  /** Returns an upper bound for the memory of this view's tree nodes, in bytes. */
+  public long nodeBytes() {
+    return keyCount() * NODE_BYTES_PER_KEY + control.sizeBytes();
+  }
+
+  /**
+   * Returns an upper bound for the tree nodes that the pairs at a past revision do not share with
+   * this view, in bytes.
+   */
+  public long nodeBytesSince(long oldRevision) {
+    long changes = history.from(oldRevision + 1).size();
+    return Math.min(changes * NODE_BYTES_PER_CHANGE, (keyCount() + changes) * NODE_BYTES_PER_KEY);
   }
 
   /** Returns the revision of the latest write, or 1 before the first write. */
@@ -175,15 +246,14 @@ public final class StoreView implements FrozenState {
    * since.
    *
    * @param oldRevision the revision, or 0 or less for the current one
-   * @throws KvException if the revision is compacted or in the future
+   * @param keys the keys that the caller will read; the state of others is unspecified
+   * @throws KvException if the revision is compacted or in the future, or the budget is exceeded
    */
-  public RevisionView at(long oldRevision) {
+  public RevisionView at(long oldRevision, KeyRange keys, RequestBudget budget) {
     long wanted = oldRevision > 0 ? oldRevision : revision;
     OldRevisions.check(this, wanted);
     return new RevisionView(
-        OldRevisions.undo(
-            tree, history.from(wanted + 1), wanted, KeyRange.ALL, RequestBudget.unlimited()),
-        wanted);
+        OldRevisions.undo(tree, history.from(wanted + 1), wanted, keys, budget), wanted);
   }
 
   /** Returns the number of keys. */

@@ -78,7 +78,10 @@ class HistoryModelTest {
     assertThat(view.history().from(0)).isEqualTo(kept);
     assertThat(view.history().from(revision))
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
-    assertThat(view.at(revision).range(EVERYTHING, RequestBudget.unlimited()).kvs())
+    assertThat(
+            view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())
+                .range(EVERYTHING, RequestBudget.unlimited())
+                .kvs())
         .containsExactlyElementsOf(model.revisions.get(revision).values());
     assertThat(view.leases().all()).containsExactlyInAnyOrderElementsOf(model.leases.values());
     model

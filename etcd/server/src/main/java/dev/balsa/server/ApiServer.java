@@ -83,8 +83,8 @@ public final class ApiServer implements AutoCloseable {
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
     this.memory = new MemoryBudget(settings.memoryBytes(), clientLimits.tracker(), nanoClock);
     this.monitor = MemoryMonitor.start(memory);
-    this.workers = new WorkerPool(id, clientLimits);
-    this.services = new EtcdServices(member, settings, workers, clientLimits, certificates);
+    this.workers = new WorkerPool("balsa-" + id + "-client-worker", WorkerPool.THREADS);
+    this.services = new EtcdServices(member, settings, workers, clientLimits, memory, certificates);
     this.bodies = bodies(settings);
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
     this.json =
@@ -284,6 +284,7 @@ public final class ApiServer implements AutoCloseable {
     metricsPorts.forEach(HttpPort::close);
     certificates.forEach(Certificates::close);
     workers.close();
+    services.encoders.close();
     monitor.close();
   }
 }

@@ -14,15 +14,17 @@ import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.lock.ElectionService;
 import dev.balsa.server.lock.LockService;
 import dev.balsa.server.maintenance.MaintenanceService;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.metrics.EtcdMetrics;
 import dev.balsa.server.metrics.GrpcMetrics;
 import dev.balsa.server.metrics.MetricsService;
 import dev.balsa.server.migration.SnapshotService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
-import dev.balsa.server.rpc.ReplyBudget;
+import dev.balsa.server.rpc.RangeCache;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.StoreReads;
 import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 import java.util.ArrayList;
@@ -30,27 +32,35 @@ import java.util.List;
 
 /** Assembles the services of etcd's API, which all ports and protocols of a server share. */
 final class EtcdServices implements AutoCloseable {
-  private final MethodTable methods = new MethodTable();
+  private final MethodTable methods;
   private final List<Runnable> closers = new ArrayList<>();
   private final MetricsService metrics;
   final CallGate gate;
+
+  /** Runs short tasks. It outlives {@link #close}, so that open calls can finish. */
+  final WorkerPool encoders;
 
   EtcdServices(
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
       ClientLimits clientLimits,
+      MemoryBudget memory,
       List<Certificates> certificates) {
+    long id = member.identity().memberId();
+    encoders = new WorkerPool("balsa-" + id + "-client-encoder", WorkerPool.THREADS);
+    methods = new MethodTable(workers, encoders);
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
     gate = new CallGate(member, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
     StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker());
-    new SnapshotService(store, workers).addTo(methods);
-    ReplyBudget replies = new ReplyBudget(settings.replies(), clientLimits);
-    new KvService(member, store, settings, workers, replies).addTo(methods);
-    new SessionService(member, store, settings, replies).addTo(methods);
+    StoreReads reads = new StoreReads(member, store, workers);
+    new SnapshotService(store, reads).addTo(methods);
+    RangeCache ranges = new RangeCache(member.store(), memory, clientLimits.exempt());
+    new KvService(member, store, reads, ranges).addTo(methods);
+    new SessionService(member, store, settings).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
     cluster.addTo(methods);
@@ -60,16 +70,12 @@ final class EtcdServices implements AutoCloseable {
     metrics =
         new MetricsService(
             member, clientLimits, new EtcdMetrics(member, store, watches, calls), certificates);
-    new LeaseService(member, store, workers, replies).addTo(methods);
+    new LeaseService(member, store, reads).addTo(methods);
     new LockService(store, watches, workers).addTo(methods);
     new ElectionService(store, watches, workers).addTo(methods);
     methods.intercept(new AuthGate(member, store, settings.services().auth(), workers));
     AuthService auth =
-        new AuthService(
-            member.identity().memberId(),
-            store,
-            settings.services().auth(),
-            clientLimits.tracker());
+        new AuthService(id, store, reads, settings.services().auth(), clientLimits.tracker());
     auth.addTo(methods);
     closers.add(auth::close);
     gate.awaitLoaded();

@@ -63,7 +63,9 @@ final class Router implements Routes {
       JsonLimits json) {
     this.services = services;
     new HealthService(member, settings).pages().forEach(this::addProbe);
-    addProbe("/metrics", services.metrics()::metrics);
+    addProbe(
+        "/metrics",
+        exchange -> services.encoders.run(exchange, () -> services.metrics().metrics(exchange)));
     if (scope.compareTo(Scope.PROBES) >= 0) {
       addProbe("/version", HealthService::version);
     }

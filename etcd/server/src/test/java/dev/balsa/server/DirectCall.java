@@ -13,7 +13,9 @@ import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
+import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -101,11 +103,25 @@ final class DirectCall extends Call {
   }
 
   @Override
-  public void respond(Message response) {
+  protected void respondWhole(Message response) {
     if (lifecycle.answer()) {
       record(response);
       close();
     }
+  }
+
+  @Override
+  protected void startPieces() {}
+
+  /** Records the messages of a piece, which must end with a whole one. */
+  @Override
+  protected Future<Void> sendPiece(ByteBuf piece) {
+    while (piece.isReadable()) {
+      int length = piece.skipBytes(1).readInt();
+      sendEncoded(ByteString.copyFrom(piece.readSlice(length).nioBuffer()));
+    }
+    piece.release();
+    return executor().newSucceededFuture(null);
   }
 
   @Override

@@ -13,8 +13,6 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.client.Staleness;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.config.ServerSettings;
-import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.stream.Stream;
@@ -46,27 +44,6 @@ class EtcdClientOutcomeTest {
       unsure.loseQuorumUnnoticed();
       assertThatExceptionOfType(ClientException.Unknown.class)
           .isThrownBy(() -> client.call(Rpc.PUT, PUT));
-      assertThat(other.local.store().revision()).isEqualTo(1);
-    }
-  }
-
-  /** The member waits for capacity until its timeout, and then reports that the write is done. */
-  @Test
-  @SystemTest
-  void writeWithOversizedResponseIsNotResent() {
-    ServerSettings narrow =
-        TestServer.settings(
-            TestServer.replies(70_000, 70_000).replies(),
-            TestSettings.SERVER.connections(),
-            TestServer.responseTimeout(TestSettings.PAUSE_TOLERANT_MILLIS).timeouts());
-    PutRequest put = GrpcTestServer.putRequest("a", 70_001);
-    try (TestServer full = new TestServer(narrow);
-        TestServer other = new TestServer();
-        EtcdClient client = client(full, other)) {
-      client.call(Rpc.PUT, put);
-      assertThatExceptionOfType(ClientException.ResponseLost.class)
-          .isThrownBy(() -> client.call(Rpc.PUT, put.toBuilder().setPrevKv(true).build()));
-      assertThat(full.local.store().revision()).isEqualTo(3);
       assertThat(other.local.store().revision()).isEqualTo(1);
     }
   }

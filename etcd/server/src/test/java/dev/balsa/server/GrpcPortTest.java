@@ -15,7 +15,6 @@ import dev.balsa.etcd.health.HealthCheckRequest;
 import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
-import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.net.Security;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
@@ -27,8 +26,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
@@ -197,22 +194,6 @@ class GrpcPortTest {
       try (RawHttp other = port.served.connect()) {
         assertThat(other.isClosed()).isTrue();
       }
-    }
-  }
-
-  @Test
-  void largeResponsesWaitForMemory() throws Exception {
-    try (GrpcTestServer port = new GrpcTestServer(TestServer.replies(1 << 20, 1 << 20))) {
-      port.put("a", 700_000);
-      List<BlockingStream<Message, RangeResponse>> ranges =
-          Stream.generate(
-                  () -> port.open("etcdserverpb.KV/Range", ALL, RangeResponse.getDefaultInstance()))
-              .limit(10)
-              .toList();
-      assertThat(ranges)
-          .allSatisfy(range -> assertThat(range.next(WAIT).getKvsCount()).isEqualTo(1));
-      port.put("b", 700_000);
-      assertThatThrownBy(() -> port.range(ALL)).hasMessageEndingWith("set a limit");
     }
   }
 

@@ -255,18 +255,6 @@ class KvGatewayTest {
   }
 
   @Test
-  void rejectsOversizedResponseWithAdvice() {
-    ServerSettings small = TestServer.replies(1024, 1024);
-    try (TestServer served = new TestServer(small)) {
-      String value = Base64.getEncoder().encodeToString(new byte[1025]);
-      served.post(PUT, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
-      RawHttp.Reply reply = served.post(RANGE, SOME_RANGE);
-      assertThat(reply.status()).isEqualTo(429);
-      assertThat(reply.body()).contains("exceeds 1024 bytes", "set a limit");
-    }
-  }
-
-  @Test
   void servesEtcdAndBalsaStatus() {
     try (TestServer served = new TestServer()) {
       served.post(PUT, SOME_PUT);

@@ -29,7 +29,7 @@ class OutcomeTest {
   /** Larger than the bodies that are parsed on the event loop. */
   private static final int LONG = 70_000;
 
-  private static final int WORKERS = WorkerPool.THREADS_PER_CLIENT;
+  private static final int WORKERS = WorkerPool.THREADS - 1;
 
   private final ProposalGate gate = new ProposalGate();
   private final List<Thread> occupying = new ArrayList<>();
@@ -135,48 +135,11 @@ class OutcomeTest {
   }
 
   @Test
-  void rejectsWriteBeforeProposalIfResponseCannotFit() throws InterruptedException {
-    ServerSettings narrow = TestServer.replies(2 * LONG, 3 * LONG);
-    try (TestServer served = new TestServer(narrow);
-        RawHttp first = served.connect()) {
-      served.post(PUT, put("big", LONG));
-      gate.hold(served.local, "first");
-      first.send(RawHttp.request("POST", TXN, writeAndReadBig("first", LONG)));
-      gate.awaitHeld(1);
-      RawHttp.Reply second = served.post(TXN, writeAndReadBig("second", 1));
-      assertThat(second.status()).isEqualTo(429);
-      assertThat(second.headers()).containsEntry("x-balsa-outcome", "not-done");
-      assertThat(has(served, "second")).isFalse();
-      gate.release();
-      assertThat(first.receive().status()).isEqualTo(200);
-      // On the same connection, the next request starts only after the previous response has been
-      // sent.
-      assertThat(first.post(TXN, writeAndReadBig("second", 1)).status()).isEqualTo(200);
-    }
-  }
-
-  @Test
-  void appliedWriteWithOversizedResponseIsNotReportedAsRejected() {
-    ServerSettings narrow = TestServer.replies(LONG, LONG);
-    try (TestServer served = new TestServer(narrow)) {
-      served.post(PUT, put("big", LONG + 1));
-      RawHttp.Reply reply = served.post(TXN, writeAndReadBig("x", 1));
-      assertThat(reply.headers().get("x-balsa-outcome"))
-          .as("%s", reply)
-          .isEqualTo(has(served, "x") ? "done" : "not-done");
-    }
-  }
-
-  @Test
   @SystemTest
   void writeReportedAsNotDoneIsNeverApplied() throws InterruptedException {
     long seed = Sources.checksum();
     System.out.println("seed " + seed);
-    ServerSettings busy =
-        TestServer.settings(
-            new ServerSettings.ReplyLimits(LONG, 2 * LONG),
-            TestSettings.SERVER.connections(),
-            TestServer.responseTimeout(20).timeouts());
+    ServerSettings busy = TestServer.responseTimeout(20);
     Queue<String> notDone = new ConcurrentLinkedQueue<>();
     Queue<String> done = new ConcurrentLinkedQueue<>();
     try (TestServer served = new TestServer(busy)) {

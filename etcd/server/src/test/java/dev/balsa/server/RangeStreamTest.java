@@ -38,7 +38,7 @@ class RangeStreamTest {
 
   @Test
   void largeRangeStaysAtOneRevisionDespiteCompaction() throws Exception {
-    try (GrpcTestServer port = new GrpcTestServer(TestServer.replies(1 << 20, 1 << 20))) {
+    try (GrpcTestServer port = new GrpcTestServer()) {
       for (int i = 10; i < 50; i++) {
         port.put("k" + i, 500_000);
       }

@@ -44,7 +44,7 @@ public final class RawHttp implements AutoCloseable {
 
   public Reply post(String path, String body) {
     send(request("POST", path, body));
-    return receive();
+    return receiveWhole();
   }
 
   public static String request(String method, String path, String body) {
@@ -81,16 +81,41 @@ public final class RawHttp implements AutoCloseable {
     byte[] body = new byte[0];
     String length = headers.get("content-length");
     if (length != null) {
-      try {
-        body = in.readNBytes(Integer.parseInt(length));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      body = read(Integer.parseInt(length));
     }
     return new Reply(
         Integer.parseInt(status.substring(9, 12)),
         headers,
         new String(body, StandardCharsets.UTF_8));
+  }
+
+  /** Like {@link #receive}, but also reads a chunked body to its end. */
+  public Reply receiveWhole() {
+    Reply head = receive();
+    return head.headers().containsKey("transfer-encoding")
+        ? new Reply(head.status(), head.headers(), chunks())
+        : head;
+  }
+
+  /** Reads the rest of a chunked body. */
+  public String chunks() {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    int length;
+    do {
+      length = Integer.parseInt(line(), 16);
+      body.writeBytes(read(length));
+      line();
+    } while (length > 0);
+    return body.toString(StandardCharsets.UTF_8);
+  }
+
+  /** Reads the given number of bytes, or fewer if the connection ends. */
+  byte[] read(int count) {
+    try {
+      return in.readNBytes(count);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Reads all headers and returns them in lowercase. */

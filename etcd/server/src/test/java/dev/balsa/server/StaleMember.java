@@ -25,6 +25,7 @@ import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.WorkerPool;
@@ -73,7 +74,9 @@ final class StaleMember implements AutoCloseable {
   final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
   final ServedMember served;
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
-  private final WorkerPool workers = new WorkerPool(1, limits);
+  private final WorkerPool workers = new WorkerPool("stale-worker", WorkerPool.THREADS);
+  private final MemoryBudget memory =
+      new MemoryBudget(SETTINGS.memoryBytes(), limits.tracker(), () -> 0);
   private final List<DirectCall> calls = new ArrayList<>();
   private final EtcdServices services;
 
@@ -95,7 +98,7 @@ final class StaleMember implements AutoCloseable {
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
             Optional::empty);
-    services = new EtcdServices(served, SETTINGS, workers, limits, List.of());
+    services = new EtcdServices(served, SETTINGS, workers, limits, memory, List.of());
   }
 
   /** Writes revisions up to 4. Each token is the name of its user. */
@@ -261,5 +264,6 @@ final class StaleMember implements AutoCloseable {
     awaitIdle();
     services.close();
     workers.close();
+    services.encoders.close();
   }
 }

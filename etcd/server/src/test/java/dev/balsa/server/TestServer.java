@@ -16,7 +16,6 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.timing.DurationHistogram;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServerSettings.ConnectionLimits;
-import dev.balsa.server.config.ServerSettings.ReplyLimits;
 import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
@@ -184,19 +183,10 @@ public final class TestServer implements AutoCloseable {
     return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
   }
 
-  /** Returns test settings with the given response limits. */
-  public static ServerSettings replies(long replyBytesMax, long repliesBytesMax) {
-    return settings(
-        new ReplyLimits(replyBytesMax, repliesBytesMax),
-        TestSettings.SERVER.connections(),
-        TestSettings.SERVER.timeouts());
-  }
-
   /** Returns test settings with the given connection limits. */
   public static ServerSettings connections(
       int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
     return settings(
-        TestSettings.SERVER.replies(),
         new ConnectionLimits(connectionsMax, connectionsPerAddressMax, eventStreamsMax),
         TestSettings.SERVER.timeouts());
   }
@@ -222,16 +212,14 @@ public final class TestServer implements AutoCloseable {
   }
 
   private static ServerSettings timeouts(Timeouts timeouts) {
-    return settings(TestSettings.SERVER.replies(), TestSettings.SERVER.connections(), timeouts);
+    return settings(TestSettings.SERVER.connections(), timeouts);
   }
 
-  static ServerSettings settings(
-      ReplyLimits replies, ConnectionLimits connections, Timeouts timeouts) {
+  static ServerSettings settings(ConnectionLimits connections, Timeouts timeouts) {
     return new ServerSettings(
         TestSettings.SERVER.threads(),
         TestSettings.SERVER.memoryBytes(),
         TestSettings.SERVER.requests(),
-        replies,
         connections,
         timeouts,
         TestSettings.SERVER.rates(),

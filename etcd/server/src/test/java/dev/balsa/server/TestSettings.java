@@ -48,7 +48,6 @@ public final class TestSettings {
             1,
             base.memoryBytes(),
             base.requests(),
-            base.replies(),
             base.connections(),
             new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
             base.rates(),

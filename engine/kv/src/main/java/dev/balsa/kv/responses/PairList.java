@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.function.ToLongFunction;
 
 /**
  * The pairs of a response. It refers to the store's pairs, so it costs one reference per pair
@@ -16,12 +17,14 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
 
   private final List<List<KeyValue>> chunks;
   private final int size;
+  private final long heapBytes;
   private final boolean keysOnly;
   private final boolean reversed;
 
   private PairList(Builder builder, boolean keysOnly, boolean reversed) {
     this.chunks = builder.chunks;
     this.size = builder.size;
+    this.heapBytes = builder.heapBytes;
     this.keysOnly = keysOnly;
     this.reversed = reversed;
   }
@@ -29,6 +32,31 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
   /** Returns an immutable list of the pairs, and copies them only if necessary. */
   static List<KeyValue> copyOf(List<KeyValue> pairs) {
     return pairs instanceof PairList ? pairs : List.copyOf(pairs);
+  }
+
+  /** Returns the memory of the pairs that a list retains, including any hidden values. */
+  public static long heapBytes(List<KeyValue> pairs) {
+    if (pairs instanceof PairList list) {
+      return list.heapBytes;
+    }
+    long bytes = 0;
+    for (KeyValue pair : pairs) {
+      bytes += pair.heapBytes();
+    }
+    return bytes;
+  }
+
+  /** Returns the sum of a measure, such as {@link #heapBytes}, over all pairs of a response. */
+  public static long sum(ResponseOp response, ToLongFunction<List<KeyValue>> measure) {
+    return switch (response) {
+      case PutResponse put -> {
+        KeyValue previous = put.prevKv();
+        yield previous == null ? 0 : measure.applyAsLong(List.of(previous));
+      }
+      case RangeResponse range -> measure.applyAsLong(range.kvs());
+      case DeleteRangeResponse delete -> measure.applyAsLong(delete.prevKvs());
+      case TxnResponse txn -> txn.responses().stream().mapToLong(each -> sum(each, measure)).sum();
+    };
   }
 
   @Override
@@ -48,6 +76,7 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
   public static final class Builder {
     private final List<List<KeyValue>> chunks = new ArrayList<>();
     private int size;
+    private long heapBytes;
 
     /** Appends a pair. */
     public void add(KeyValue pair) {
@@ -55,6 +84,7 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
         chunks.add(new ArrayList<>());
       }
       chunks.getLast().add(pair);
+      heapBytes += pair.heapBytes();
     }
 
     /** Returns the number of pairs so far. */

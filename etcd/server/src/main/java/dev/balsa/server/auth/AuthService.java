@@ -51,6 +51,7 @@ import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.jwt.JsonWebTokens;
@@ -59,6 +60,7 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.StoreReads;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -76,6 +78,7 @@ public final class AuthService implements AutoCloseable {
       new Permission(Permission.Type.READWRITE, Bytes.EMPTY, KeyRange.NO_END);
 
   private final StoreAccess store;
+  private final StoreReads reads;
   private final AuthSettings settings;
   private final Passwords passwords;
   private final PasswordThreads hashers;
@@ -85,7 +88,13 @@ public final class AuthService implements AutoCloseable {
    * Creates the service. Passwords are hashed on dedicated threads, a quarter of the cores, so that
    * a flood of logins does not delay other requests.
    */
-  public AuthService(long member, StoreAccess store, AuthSettings settings, LimitTracker tracker) {
+  public AuthService(
+      long member,
+      StoreAccess store,
+      StoreReads reads,
+      AuthSettings settings,
+      LimitTracker tracker) {
+    this.reads = reads;
     this.store = store;
     this.settings = settings;
     this.passwords = new Passwords(settings.bcryptCost());
@@ -363,10 +372,11 @@ public final class AuthService implements AutoCloseable {
   }
 
   private void read(Call call, BiFunction<AuthState, ResponseHeader, Message.Builder> response) {
-    store.view(
+    reads.respondFromWorker(
         call,
         false,
-        view -> call.respond(response.apply(view.auth(), store.header(view.revision())).build()));
+        (view, _) ->
+            LazyMessage.of(response.apply(view.auth(), store.header(view.revision())).build()));
   }
 
   private void change(

@@ -12,7 +12,6 @@ import java.util.Set;
  * @param memoryBytes the budget for all heap and direct memory that clients hold; 64 KiB to 1 TiB;
  *     the default is a quarter of the heap
  * @param requests the limits on request sizes
- * @param replies the limits on response sizes
  * @param connections the limits on connections
  * @param timeouts how long the server waits for clients and for the member
  * @param rates the per-client rate limits
@@ -23,7 +22,6 @@ public record ServerSettings(
     int threads,
     long memoryBytes,
     RequestLimits requests,
-    ReplyLimits replies,
     ConnectionLimits connections,
     Timeouts timeouts,
     RateLimits rates,
@@ -38,8 +36,7 @@ public record ServerSettings(
   private static final int BODY_BYTES_DEFAULT = 2 * MIB + 512 * KIB;
 
   /**
-   * Request bodies and large responses may each use the heap size divided by this. Both are copied
-   * up to three times.
+   * Request bodies may use the heap size divided by this. They are copied up to three times.
    */
   private static final int HEAP_DIVISOR = 16;
 
@@ -72,21 +69,6 @@ public record ServerSettings(
       Check.range("bodiesBytesMax", bodiesBytesMax, bodyBytesMax, 64 * GIB);
       Check.range("headerBytesMax", headerBytesMax, 256, MIB);
       Check.range("jsonDepthMax", jsonDepthMax, 1, 1000);
-    }
-  }
-
-  /**
-   * Limits on response sizes.
-   *
-   * @param replyBytesMax the maximum size of the keys and values in a read response; 1 KiB to 1
-   *     GiB; the default is 1/16 of the heap up to 64 MiB, then 1/32 up to 512 MiB
-   * @param repliesBytesMax the maximum total size of all unsent large responses; {@code
-   *     replyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 1 GiB
-   */
-  public record ReplyLimits(long replyBytesMax, long repliesBytesMax) {
-    public ReplyLimits {
-      Check.range("replyBytesMax", replyBytesMax, KIB, GIB);
-      Check.range("repliesBytesMax", repliesBytesMax, replyBytesMax, 64 * GIB);
     }
   }
 
@@ -143,8 +125,6 @@ public record ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
         heapBytes / 4,
         new RequestLimits(BODY_BYTES_DEFAULT, Math.min(128 * MIB, share), 16 * KIB, 100),
-        new ReplyLimits(
-            Math.clamp(share / 2, Math.min(64 * MIB, share), GIB / 2), Math.min(GIB, share)),
         new ConnectionLimits(4096, 1024, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.DEFAULT,
@@ -165,13 +145,13 @@ public record ServerSettings(
   /** Returns a copy with the given memory budget. */
   public ServerSettings withMemoryBytes(long bytes) {
     return new ServerSettings(
-        threads, bytes, requests, replies, connections, timeouts, rates, grpc, services);
+        threads, bytes, requests, connections, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given request limits. */
   public ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, memoryBytes, newRequests, replies, connections, timeouts, rates, grpc, services);
+        threads, memoryBytes, newRequests, connections, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given authentication settings. */
@@ -182,13 +162,13 @@ public record ServerSettings(
   /** Returns a copy with the given rate limits. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, memoryBytes, requests, replies, connections, timeouts, newRates, grpc, services);
+        threads, memoryBytes, requests, connections, timeouts, newRates, grpc, services);
   }
 
   /** Returns a copy with the given gRPC settings. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, memoryBytes, requests, replies, connections, timeouts, rates, newGrpc, services);
+        threads, memoryBytes, requests, connections, timeouts, rates, newGrpc, services);
   }
 
   /** Returns a copy with the given watch settings. */
@@ -209,7 +189,7 @@ public record ServerSettings(
   /** Returns a copy with the given service settings. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
-        threads, memoryBytes, requests, replies, connections, timeouts, rates, grpc, newServices);
+        threads, memoryBytes, requests, connections, timeouts, rates, grpc, newServices);
   }
 
   /**
@@ -233,6 +213,6 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(threads, memoryBytes, larger, replies, connections, longer, rates, grpc, services);
+    return new ServerSettings(threads, memoryBytes, larger, connections, longer, rates, grpc, services);
   }
 }

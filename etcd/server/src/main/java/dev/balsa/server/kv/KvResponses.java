@@ -1,13 +1,24 @@
 package dev.balsa.server.kv;
 
+import static dev.balsa.etcd.rpc.DeleteRangeResponse.PREV_KVS_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.PutResponse.PREV_KV_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.RangeResponse.KVS_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.ResponseOp.RESPONSE_PUT_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.ResponseOp.RESPONSE_RANGE_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.ResponseOp.RESPONSE_TXN_FIELD_NUMBER;
+import static dev.balsa.etcd.rpc.TxnResponse.RESPONSES_FIELD_NUMBER;
+
 import com.google.protobuf.Message;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.responses.DeleteRangeResponse;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Protos;
 import java.util.List;
 
@@ -19,82 +30,65 @@ import java.util.List;
 final class KvResponses {
   private KvResponses() {}
 
-  static Message.Builder message(ResponseOp response, ResponseHeader header) {
+  static LazyMessage message(ResponseOp response, ResponseHeader header) {
     return switch (response) {
-      case PutResponse put -> put(put, header);
-      case RangeResponse range -> range(range, header);
-      case DeleteRangeResponse delete -> deleteRange(delete, header);
+      case PutResponse put -> {
+        KeyValue previous = put.prevKv();
+        yield withPairs(
+            dev.balsa.etcd.rpc.PutResponse.newBuilder().setHeader(header),
+            PREV_KV_FIELD_NUMBER,
+            previous == null ? List.of() : List.of(previous));
+      }
+      case RangeResponse range ->
+          withPairs(
+              dev.balsa.etcd.rpc.RangeResponse.newBuilder()
+                  .setHeader(header)
+                  .setMore(range.more())
+                  .setCount(range.count()),
+              KVS_FIELD_NUMBER,
+              range.kvs());
+      case DeleteRangeResponse delete ->
+          withPairs(
+              dev.balsa.etcd.rpc.DeleteRangeResponse.newBuilder()
+                  .setHeader(header)
+                  .setDeleted(delete.deleted()),
+              PREV_KVS_FIELD_NUMBER,
+              delete.prevKvs());
       case TxnResponse txn -> txn(txn, header);
     };
   }
 
-  /** Returns the total size of the keys and values in a response. */
-  static long sizeBytes(ResponseOp response) {
-    return switch (response) {
-      case PutResponse put -> {
-        KeyValue previous = put.prevKv();
-        yield previous == null ? 0 : sizeBytes(List.of(previous));
-      }
-      case RangeResponse range -> sizeBytes(range.kvs());
-      case DeleteRangeResponse delete -> sizeBytes(delete.prevKvs());
-      case TxnResponse txn -> txn.responses().stream().mapToLong(KvResponses::sizeBytes).sum();
-    };
+  static LazyMessage withPairs(Message.Builder others, int field, List<KeyValue> pairs) {
+    return pairs.isEmpty()
+        ? LazyMessage.of(others.build())
+        : LazyMessage.of(
+            others,
+            field,
+            pairs.size(),
+            index -> Protos.pair(pairs.get(index)),
+            PairList.heapBytes(pairs));
   }
 
-  private static long sizeBytes(List<KeyValue> pairs) {
-    return pairs.stream().mapToLong(pair -> pair.key().length() + pair.valueLength()).sum();
+  private static LazyMessage txn(TxnResponse txn, ResponseHeader header) {
+    return LazyMessage.nesting(
+        dev.balsa.etcd.rpc.TxnResponse.newBuilder().setHeader(header).setSucceeded(txn.succeeded()),
+        RESPONSES_FIELD_NUMBER,
+        txn.responses().stream().map(KvResponses::op).toList());
   }
 
-  private static dev.balsa.etcd.rpc.PutResponse.Builder put(
-      PutResponse put, ResponseHeader header) {
-    dev.balsa.etcd.rpc.PutResponse.Builder message =
-        dev.balsa.etcd.rpc.PutResponse.newBuilder().setHeader(header);
-    KeyValue previous = put.prevKv();
-    if (previous != null) {
-      message.setPrevKv(Protos.pair(previous));
-    }
-    return message;
-  }
-
-  private static dev.balsa.etcd.rpc.RangeResponse.Builder range(
-      RangeResponse range, ResponseHeader header) {
-    dev.balsa.etcd.rpc.RangeResponse.Builder message =
-        dev.balsa.etcd.rpc.RangeResponse.newBuilder()
-            .setHeader(header)
-            .setMore(range.more())
-            .setCount(range.count());
-    range.kvs().forEach(each -> message.addKvs(Protos.pair(each)));
-    return message;
-  }
-
-  private static dev.balsa.etcd.rpc.DeleteRangeResponse.Builder deleteRange(
-      DeleteRangeResponse delete, ResponseHeader header) {
-    dev.balsa.etcd.rpc.DeleteRangeResponse.Builder message =
-        dev.balsa.etcd.rpc.DeleteRangeResponse.newBuilder()
-            .setHeader(header)
-            .setDeleted(delete.deleted());
-    delete.prevKvs().forEach(each -> message.addPrevKvs(Protos.pair(each)));
-    return message;
-  }
-
-  private static dev.balsa.etcd.rpc.TxnResponse.Builder txn(
-      TxnResponse txn, ResponseHeader header) {
-    dev.balsa.etcd.rpc.TxnResponse.Builder message =
-        dev.balsa.etcd.rpc.TxnResponse.newBuilder().setHeader(header).setSucceeded(txn.succeeded());
-    for (ResponseOp response : txn.responses()) {
-      message.addResponses(op(response));
-    }
-    return message;
-  }
-
-  private static dev.balsa.etcd.rpc.ResponseOp.Builder op(ResponseOp response) {
-    ResponseHeader header = ResponseHeader.newBuilder().setRevision(response.revision()).build();
-    dev.balsa.etcd.rpc.ResponseOp.Builder op = dev.balsa.etcd.rpc.ResponseOp.newBuilder();
-    return switch (response) {
-      case PutResponse put -> op.setResponsePut(put(put, header));
-      case RangeResponse range -> op.setResponseRange(range(range, header));
-      case DeleteRangeResponse delete -> op.setResponseDeleteRange(deleteRange(delete, header));
-      case TxnResponse txn -> op.setResponseTxn(txn(txn, ResponseHeader.getDefaultInstance()));
-    };
+  private static LazyMessage op(ResponseOp response) {
+    int field =
+        switch (response) {
+          case PutResponse _ -> RESPONSE_PUT_FIELD_NUMBER;
+          case RangeResponse _ -> RESPONSE_RANGE_FIELD_NUMBER;
+          case DeleteRangeResponse _ -> RESPONSE_DELETE_RANGE_FIELD_NUMBER;
+          case TxnResponse _ -> RESPONSE_TXN_FIELD_NUMBER;
+        };
+    long revision = response instanceof TxnResponse ? 0 : response.revision();
+    ResponseHeader header = ResponseHeader.newBuilder().setRevision(revision).build();
+    return LazyMessage.nesting(
+        dev.balsa.etcd.rpc.ResponseOp.newBuilder(),
+        field,
+        List.of(message(response, header)));
   }
 }

@@ -1,64 +1,59 @@
 package dev.balsa.server.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.etcd.rpc.RangeStreamResponse;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.RevisionView;
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.responses.PairList;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
-import dev.balsa.server.rpc.Call;
-import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.rpc.StoreAccess;
-import io.netty.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import dev.balsa.server.rpc.StoreReads;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
 
-/**
- * One {@code KV.RangeStream} call. Sends the key-value pairs of one revision in chunks, as fast as
- * the client reads them. Runs on the call's event loop.
- */
-final class RangeStream {
+/** The messages of a {@code KV.RangeStream} call: the pairs of one revision, in chunks. */
+final class RangeStream implements Iterator<LazyMessage> {
   /** The target chunk size. The last pair of a chunk may exceed it. */
-  static final int CHUNK_BYTES = 256 << 10;
+  private static final int CHUNK_BYTES = 256 << 10;
 
-  private final Call call;
-  private final StoreAccess store;
+  /** The memory of the list of one chunk. */
+  private static final int LIST_BYTES = 12 * CHUNK_BYTES / KeyValue.OVERHEAD_BYTES;
+
   private final RangeRequest request;
+  private final RevisionView view;
   private final ResponseHeader header;
   private final long count;
   private final long wanted;
-  private final int stallMillis;
-  private @Nullable RevisionView view;
-  private @Nullable ScheduledFuture<?> stall;
   private Bytes next;
   private long sent;
   private long chunkBytes;
+  private boolean ended;
 
-  /**
-   * Creates a stream that fails if the client reads nothing for {@code stallMillis}, because the
-   * view keeps replaced pairs in memory.
-   */
-  RangeStream(
-      Call call,
-      StoreAccess store,
-      RangeRequest request,
-      RevisionView view,
-      ResponseHeader header,
-      int stallMillis) {
-    this.call = call;
-    this.store = store;
+  private RangeStream(RangeRequest request, RevisionView view, ResponseHeader header) {
     this.request = request;
     this.view = view;
     this.header = header;
-    this.stallMillis = stallMillis;
     this.next = request.keys().from();
     this.count = view.range(request.counting(), RequestBudget.unlimited()).count();
     long limit = request.limit() > 0 ? Math.min(request.limit(), count) : count;
     this.wanted = request.countOnly() ? 0 : limit;
+  }
+
+  static StoreReads.Stream of(
+      RangeRequest request, StoreView view, RequestBudget budget, ResponseHeader header) {
+    RevisionView pairs = view.at(request.revision(), request.keys(), budget);
+    return new StoreReads.Stream(
+        new RangeStream(request, pairs, header),
+        LIST_BYTES + view.nodeBytesSince(pairs.revision()),
+        pairs.revision() == view.revision() ? view.liveBytes() : view.sizeBytes());
   }
 
   /** Rejects requests that cannot be served in key order, with etcd's messages. */
@@ -82,65 +77,41 @@ final class RangeStream {
         ApiError.of(ApiError.UNIMPLEMENTED, "RangeStream does not support " + what));
   }
 
-  void start() {
-    call.onReady(this::sendChunk);
-    call.onEnd(this::release);
-    sendChunk();
+  @Override
+  public boolean hasNext() {
+    return !ended;
   }
 
-  private void sendChunk() {
-    if (view == null || !call.isReady()) {
-      return;
+  @Override
+  public LazyMessage next() {
+    if (ended) {
+      throw new NoSuchElementException();
     }
-    store.checkAccess(call);
-    dev.balsa.etcd.rpc.RangeResponse.Builder chunk = dev.balsa.etcd.rpc.RangeResponse.newBuilder();
+    PairList.Builder pairs = new PairList.Builder();
     chunkBytes = 0;
-    view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, chunk));
-    if (sent == wanted) {
-      chunk.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
+    view.scan(new KeyRange(next, request.keys().to()), pair -> add(pair, pairs));
+    RangeResponse.Builder others = RangeResponse.newBuilder();
+    ended = sent == wanted;
+    if (ended) {
+      others.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
     }
-    call.send(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
-    if (sent == wanted) {
-      release();
-      call.finish();
-    } else {
-      cancelStall();
-      stall = call.executor().schedule(this::stalled, stallMillis, TimeUnit.MILLISECONDS);
-      // Yield to other calls on this event loop between chunks.
-      call.executor().execute(() -> call.run(this::sendChunk));
-    }
+    LazyMessage chunk =
+        KvResponses.withPairs(
+            others, RangeResponse.KVS_FIELD_NUMBER, pairs.build(request.keysOnly(), false));
+    return LazyMessage.nesting(
+        RangeStreamResponse.newBuilder(),
+        RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,
+        List.of(chunk));
   }
 
-  private boolean add(KeyValue pair, dev.balsa.etcd.rpc.RangeResponse.Builder chunk) {
+  private boolean add(KeyValue pair, PairList.Builder pairs) {
     if (sent == wanted || chunkBytes >= CHUNK_BYTES) {
       next = pair.key();
       return false;
     }
-    KeyValue shown = request.keysOnly() ? pair.withoutValue() : pair;
-    chunk.addKvs(Protos.pair(shown));
-    chunkBytes += shown.sizeBytes();
+    pairs.add(pair);
+    chunkBytes += pair.sizeBytes() - (request.keysOnly() ? pair.valueLength() : 0);
     sent++;
     return true;
-  }
-
-  private void stalled() {
-    release();
-    call.respond(
-        ApiError.of(
-            ApiError.UNAVAILABLE,
-            "balsa: range stream closed because the client read nothing for "
-                + stallMillis
-                + " ms; retry the request"));
-  }
-
-  private void release() {
-    view = null;
-    cancelStall();
-  }
-
-  private void cancelStall() {
-    if (stall != null) {
-      stall.cancel(false);
-    }
   }
 }

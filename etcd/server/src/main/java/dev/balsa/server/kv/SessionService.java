@@ -19,12 +19,9 @@ import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
-import dev.balsa.server.limits.Reservation;
-import dev.balsa.server.limits.ResponseBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.rpc.ReplyBudget;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.security.SecureRandom;
@@ -37,19 +34,13 @@ import org.jspecify.annotations.Nullable;
 public final class SessionService {
   private final ServedMember member;
   private final StoreAccess store;
-  private final ReplyBudget replies;
-  private final long responseBytesMax;
   private final SessionLimits limits;
   private final RemoteSessions entries;
   private final SecureRandom random = new SecureRandom();
 
-  public SessionService(
-      ServedMember member, StoreAccess store, ServerSettings settings, ReplyBudget replies) {
+  public SessionService(ServedMember member, StoreAccess store, ServerSettings settings) {
     this.member = member;
     this.store = store;
-    this.replies = replies;
-    this.responseBytesMax =
-        Math.min(member.limits().responseBytesMax(), settings.replies().replyBytesMax());
     this.limits = settings.services().sessions();
     this.entries = new RemoteSessions(member.sessions(), limits, member.limits(), System::nanoTime);
   }
@@ -61,7 +52,7 @@ public final class SessionService {
     methods.add(
         "Session/Close",
         CloseSessionRequest.getDefaultInstance(),
-        (call, close) -> propose(call, entries.close(id(call, close.getSession()))));
+        (call, close) -> propose(call, entries.close(id(call, close.getSession())), null));
   }
 
   /**
@@ -132,34 +123,20 @@ public final class SessionService {
               command.getMachine().getName(), Protos.bytes(command.getMachine().getCommand()));
       store.rejectIfCorrupt();
       Bytes entry = entries.apply(id, number, below, apply);
-      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry));
+      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry, null));
       return;
     }
     Request request = storeRequest(command);
     Bytes entry = entries.write(id, number, below, request, call.caller());
     store.rejectIfCorrupt();
-    Reservation reservation = replies.newReservation(call);
-    long bytes = ResponseBudget.needed(request, member.store().view(), responseBytesMax);
-    if (replies.reserve(call, reservation, bytes, () -> propose(call, entry, request, reservation))) {
-      propose(call, entry, request, reservation);
-    }
+    propose(call, entry, request);
   }
 
-  private void propose(Call call, Bytes entry) {
-    propose(call, entry, null, replies.newReservation(call));
+  private void propose(Call call, Bytes entry, @Nullable Request request) {
+    store.propose(call, entry, request, result -> respond(call, result));
   }
 
-  private void propose(Call call, Bytes entry, @Nullable Request request, Reservation reservation) {
-    store.propose(call, entry, request, result -> respond(call, result, reservation));
-  }
-
-  /** If the call times out while it waits for memory, its outcome is unknown, and it is resent. */
-  private void respond(Call call, Bytes result, Reservation reservation) {
-    Runnable send =
-        () -> call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build());
-    if (result.length() <= ResponseBudget.LARGE_BYTES
-        || replies.reserve(call, reservation, Math.min(result.length(), responseBytesMax), send)) {
-      send.run();
-    }
+  private static void respond(Call call, Bytes result) {
+    call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build());
   }
 }

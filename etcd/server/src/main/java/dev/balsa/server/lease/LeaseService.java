@@ -1,6 +1,6 @@
 package dev.balsa.server.lease;
 
-import com.google.protobuf.Message;
+import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.LeaseGrantRequest;
 import dev.balsa.etcd.rpc.LeaseGrantResponse;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
@@ -14,21 +14,18 @@ import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.responses.RevisionResponse;
-import dev.balsa.server.limits.Reservation;
-import dev.balsa.server.limits.ResponseBudget;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.rpc.ReplyBudget;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.WorkerPool;
+import dev.balsa.server.rpc.StoreReads;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** etcd's Lease service. Any member can serve all of its methods. Thread-safe. */
 public final class LeaseService {
@@ -41,20 +38,20 @@ public final class LeaseService {
   private static final int LEASES_PER_PAUSE_MILLI = 2000;
   private static final int PAUSE_MILLIS_MAX = 50;
 
+  /** The memory of a key, without its bytes. */
+  private static final long OBJECT_BYTES = 64;
+
   private final ServedMember member;
   private final StoreAccess store;
-  private final ReplyBudget replies;
-  private final WorkerPool workers;
+  private final StoreReads reads;
   private final long ttlSecondsMin;
   private final int renewalsPerEntry;
   private final Map<EventExecutor, RenewalQueue> renewals = new ConcurrentHashMap<>();
 
-  public LeaseService(
-      ServedMember member, StoreAccess store, WorkerPool workers, ReplyBudget replies) {
+  public LeaseService(ServedMember member, StoreAccess store, StoreReads reads) {
     this.member = member;
-    this.replies = replies;
     this.store = store;
-    this.workers = workers;
+    this.reads = reads;
     // As in etcd: one and a half election timeouts, rounded up.
     ttlSecondsMin =
         Math.ceilDiv(3L * member.node().settings().consensus().electionTimeoutMillis(), 2000);
@@ -68,13 +65,11 @@ public final class LeaseService {
     methods.addBidirectional(
         "Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance(), this::keepAlive);
     methods.add(
-        "Lease/LeaseTimeToLive",
-        LeaseTimeToLiveRequest.getDefaultInstance(),
-        (call, request) -> read(call, request.getKeys(), view -> timeToLive(request, view)));
+        "Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.getDefaultInstance(), this::timeToLive);
     methods.add(
         "Lease/LeaseLeases",
         LeaseLeasesRequest.getDefaultInstance(),
-        (call, request) -> read(call, true, this::leases));
+        (call, _) -> reads.respondFromWorker(call, false, (view, _) -> leases(view)));
   }
 
   private void grant(Call call, LeaseGrantRequest request) {
@@ -126,61 +121,41 @@ public final class LeaseService {
     loop.schedule(then, Math.min(millis, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS);
   }
 
-  private void read(Call call, boolean mayBeLarge, Function<StoreView, Message> responder) {
-    store.view(
-        call,
-        false,
-        view -> {
-          if (mayBeLarge) {
-            respondLarge(call, replies.newReservation(call), () -> responder.apply(view));
-          } else {
-            call.respond(responder.apply(view));
-          }
-        });
+  private void timeToLive(Call call, LeaseTimeToLiveRequest request) {
+    if (request.getKeys()) {
+      reads.respondFromWorker(call, false, (view, _) -> timeToLive(request, view));
+    } else {
+      reads.respond(call, false, (view, _) -> timeToLive(request, view));
+    }
   }
 
-  /**
-   * Builds and sends a large response. A call that must wait for memory drops it and rebuilds it
-   * afterward.
-   */
-  private void respondLarge(Call call, Reservation reservation, Supplier<Message> responder) {
-    Runnable work =
-        () -> {
-          Message message = responder.get();
-          int bytes = message.getSerializedSize();
-          if (bytes <= ResponseBudget.LARGE_BYTES
-              || replies.reserve(
-                  call, reservation, bytes, () -> respondLarge(call, reservation, responder))) {
-            call.respond(message);
-          }
-        };
-    workers.run(call, () -> call.run(work));
-  }
-
-  private Message timeToLive(LeaseTimeToLiveRequest request, StoreView view) {
+  private LazyMessage timeToLive(LeaseTimeToLiveRequest request, StoreView view) {
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
             .setHeader(store.header(view.revision()))
             .setID(request.getID());
     Lease lease = view.leases().get(request.getID());
     if (lease == null) {
-      return response.setTTL(-1).build();
+      return LazyMessage.of(response.setTTL(-1).build());
     }
-    if (request.getKeys()) {
-      view.leases().keys(lease.id()).forEach(key -> response.addKeys(Protos.bytes(key)));
-    }
-    return response
-        .setTTL(lease.remainingSeconds(view.logTimeMillis()))
-        .setGrantedTTL(lease.ttlSeconds())
-        .build();
+    response.setTTL(lease.remainingSeconds(view.logTimeMillis())).setGrantedTTL(lease.ttlSeconds());
+    List<Bytes> keys = request.getKeys() ? view.leases().keys(lease.id()) : List.of();
+    return LazyMessage.of(
+        response,
+        LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
+        keys.size(),
+        index -> Protos.bytes(keys.get(index)),
+        keys.stream().mapToLong(key -> OBJECT_BYTES + key.length()).sum());
   }
 
-  private Message leases(StoreView view) {
-    LeaseLeasesResponse.Builder response =
-        LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
-    view.leases()
-        .all()
-        .forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-    return response.build();
+  private LazyMessage leases(StoreView view) {
+    // Renewals replace the leases, so the response keeps only their IDs.
+    long[] ids = view.leases().all().stream().mapToLong(Lease::id).toArray();
+    return LazyMessage.of(
+        LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision())),
+        LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+        ids.length,
+        index -> LeaseStatus.newBuilder().setID(ids[index]).build(),
+        0);
   }
 }

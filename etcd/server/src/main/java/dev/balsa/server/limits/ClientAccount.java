@@ -19,14 +19,8 @@ public final class ClientAccount {
   /** The bytes of request bodies in progress. */
   public final FairQuota.Share bodies = new FairQuota.Share();
 
-  /** The bytes of unsent large responses. */
-  public final FairQuota.Share replies = new FairQuota.Share();
-
   /** The open gRPC calls. */
   public final FairQuota.Share calls = new FairQuota.Share();
-
-  /** The tasks queued for the worker pool. */
-  public final FairQuota.Share work = new FairQuota.Share();
 
   ClientAccount(String name, TokenBucket requests, TokenBucket bytes) {
     this.name = name;
@@ -63,9 +57,7 @@ public final class ClientAccount {
   /** Returns whether the account is idle, so that it can be evicted without losing state. */
   synchronized boolean isIdle(long nowNanos) {
     return bodies.held() == 0
-        && replies.held() == 0
         && calls.held() == 0
-        && work.held() == 0
         && requests.isFull(nowNanos)
         && bytes.isFull(nowNanos);
   }

@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +37,16 @@ final class KeyBucket implements Bucket {
 
   private final List<Change> changes;
 
+  private final BooleanSupplier isWanted;
+
   KeyBucket(StoreView view) {
+    this(view, () -> true);
+  }
+
+  /** Creates a bucket whose methods throw a {@link CancellationException} once it is not wanted. */
+  KeyBucket(StoreView view, BooleanSupplier isWanted) {
     this.view = view;
+    this.isWanted = isWanted;
     this.changes = view.history().from(0);
     view.scan(
         KeyRange.ALL,
@@ -48,13 +58,21 @@ final class KeyBucket implements Bucket {
     older.sort(Comparator.comparingLong(KeyValue::modRevision).thenComparingInt(KeyValue::sub));
   }
 
+  private void checkWanted() {
+    if (!isWanted.getAsBoolean()) {
+      throw new CancellationException("the request was canceled or has already completed");
+    }
+  }
+
   private void addIfOlder(@Nullable KeyValue pair) {
+    checkWanted();
     if (pair != null && pair.modRevision() < view.compactRevision()) {
       older.add(pair);
     }
   }
 
   private Change change(int position) {
+    checkWanted();
     if (position >= older.size()) {
       return changes.get(position - older.size());
     }

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Exports a store as a snapshot that etcd's tools can restore: the chunks of a bbolt file, followed
@@ -26,13 +27,19 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
 
   private final BboltWriter file;
   private final MessageDigest digest = EtcdSchema.digest();
+  private final long heapBytes;
   private long remainingBytes;
   private boolean ended;
 
-  /** Computes the file layout, which requires a pass over all key-value pairs. */
-  public SnapshotExport(StoreView view) {
+  /**
+   * Computes the file layout, which requires a pass over all key-value pairs.
+   *
+   * @param isWanted polled throughout; if it returns false, the export stops with a {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  public SnapshotExport(StoreView view, BooleanSupplier isWanted) {
     Map<String, Bucket> buckets = new HashMap<>(AuthBuckets.of(view.auth()));
-    buckets.put(KeyBucket.NAME, new KeyBucket(view));
+    buckets.put(KeyBucket.NAME, new KeyBucket(view, isWanted));
     buckets.put(EtcdSchema.META, meta(view));
     buckets.put(EtcdSchema.LEASE, leases(view));
     for (String empty : List.of("alarm", "cluster", "members", "members_removed")) {
@@ -40,6 +47,13 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     }
     file = new BboltWriter(buckets);
     remainingBytes = file.sizeBytes();
+    // The buckets hold a reference for each key, and a copy of the leases, users and roles.
+    heapBytes = file.heapBytes() + view.nodeBytes() + CHUNK_BYTES;
+  }
+
+  /** Returns the memory that this export occupies in addition to its view, in bytes. */
+  long heapBytes() {
+    return heapBytes;
   }
 
   /**

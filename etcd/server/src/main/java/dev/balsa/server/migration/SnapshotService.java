@@ -5,43 +5,24 @@ import dev.balsa.etcd.rpc.HashKVResponse;
 import dev.balsa.etcd.rpc.HashRequest;
 import dev.balsa.etcd.rpc.HashResponse;
 import dev.balsa.etcd.rpc.SnapshotRequest;
-import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
-import dev.balsa.server.error.ApiError;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.WorkerPool;
-import java.time.Duration;
-import java.util.Collections;
+import dev.balsa.server.rpc.StoreReads;
 import java.util.Iterator;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /** The Maintenance methods that read this member's entire store. They do not require a leader. */
 public final class SnapshotService {
-  /**
-   * The maximum number of concurrent snapshots. Each retains its view, including pairs compacted in
-   * the meantime.
-   */
-  static final int SNAPSHOTS_MAX = 4;
-
-  /** A snapshot is aborted if its client reads nothing for this long. */
-  private static final Duration STALL_MAX = Duration.ofMinutes(1);
-
-  /** The number of chunks to send before yielding to other calls on the event loop. */
-  private static final int CHUNKS_PER_BATCH = 8;
-
   private final StoreAccess store;
-  private final WorkerPool workers;
-  private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
+  private final StoreReads reads;
 
-  public SnapshotService(StoreAccess store, WorkerPool workers) {
+  public SnapshotService(StoreAccess store, StoreReads reads) {
     this.store = store;
-    this.workers = workers;
+    this.reads = reads;
   }
 
   /** Adds Hash, HashKV and Snapshot. */
@@ -53,17 +34,20 @@ public final class SnapshotService {
     methods.add(
         "Maintenance/HashKV",
         HashKVRequest.getDefaultInstance(),
-        (call, request) ->
-            store.view(call, true, view -> hashKv(call, view, request.getRevision())));
+        (call, request) -> {
+          call.clearTimeout();
+          reads.respondFromWorker(
+              call, true, (view, _) -> LazyMessage.of(hashKv(call, view, request.getRevision())));
+        });
     methods.add(
         "Maintenance/Snapshot",
         SnapshotRequest.getDefaultInstance(),
-        (call, request) -> store.view(call, true, view -> snapshot(call, view)));
+        (call, request) -> reads.stream(call, true, (view, _) -> snapshot(call, view)));
   }
 
   /**
-   * Responds with the state hash. etcd hashes its whole file instead, so the two cannot be
-   * compared.
+   * Responds with the state hash, which takes constant time. etcd hashes its whole file instead, so
+   * the two cannot be compared.
    */
   private void hash(Call call, StoreView view) {
     call.respond(
@@ -73,7 +57,7 @@ public final class SnapshotService {
             .build());
   }
 
-  private void hashKv(Call call, StoreView view, long requested) {
+  private HashKVResponse hashKv(Call call, StoreView view, long requested) {
     long revision = requested == 0 ? view.revision() : requested;
     if (revision > 0 && revision < view.compactRevision()) {
       throw new KvException(KvError.COMPACTED);
@@ -81,74 +65,28 @@ public final class SnapshotService {
     if (revision > view.revision()) {
       throw new KvException(KvError.FUTURE_REVISION);
     }
-    HashKVResponse.Builder response =
-        HashKVResponse.newBuilder()
-            .setHeader(store.header(view.revision()))
-            .setCompactRevision(view.compactRevision() == 0 ? -1 : view.compactRevision())
-            .setHashRevision(revision);
-    call.clearTimeout();
-    workers.run(
-        call, () -> call.respond(response.setHash(new KeyBucket(view).hash(revision)).build()));
+    return HashKVResponse.newBuilder()
+        .setHeader(store.header(view.revision()))
+        .setCompactRevision(view.compactRevision() == 0 ? -1 : view.compactRevision())
+        .setHashRevision(revision)
+        .setHash(new KeyBucket(view, call::isOpen).hash(revision))
+        .build();
   }
 
-  private void snapshot(Call call, StoreView view) {
-    if (!snapshots.tryAcquire()) {
-      call.respond(
-          ApiError.of(
-              ApiError.RESOURCE_EXHAUSTED,
-              "balsa: this member is already sending "
-                  + SNAPSHOTS_MAX
-                  + " snapshots; retry later"));
-      return;
-    }
-    call.onEnd(snapshots::release);
-    CompletableFuture<SnapshotExport> planned = new CompletableFuture<>();
-    call.when(planned, export -> new Transfer(call, export).start());
-    workers.run(call, () -> planned.complete(new SnapshotExport(view)));
-  }
+  private static StoreReads.Stream snapshot(Call call, StoreView view) {
+    SnapshotExport export = new SnapshotExport(view, call::isOpen);
+    Iterator<LazyMessage> chunks =
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            return export.hasNext();
+          }
 
-  /** Sends one snapshot as fast as its client reads it. Confined to the call's event loop. */
-  private final class Transfer {
-    private final Call call;
-    private Iterator<SnapshotResponse> chunks;
-    private boolean progressed;
-
-    Transfer(Call call, SnapshotExport export) {
-      this.call = call;
-      this.chunks = export;
-    }
-
-    void start() {
-      long millis = STALL_MAX.toMillis();
-      var timer =
-          call.executor()
-              .scheduleWithFixedDelay(this::endIfStalled, millis, millis, TimeUnit.MILLISECONDS);
-      call.onEnd(() -> timer.cancel(false));
-      call.onReady(this::send);
-      send();
-    }
-
-    private void send() {
-      store.checkAccess(call);
-      for (int sent = 0; sent < CHUNKS_PER_BATCH && call.isReady() && chunks.hasNext(); sent++) {
-        call.send(chunks.next());
-        progressed = true;
-      }
-      if (!chunks.hasNext()) {
-        call.finish();
-      } else if (call.isReady()) {
-        call.executor().execute(() -> call.run(this::send));
-      }
-    }
-
-    private void endIfStalled() {
-      if (!progressed) {
-        call.respond(
-            ApiError.of(
-                ApiError.UNAVAILABLE, "balsa: the client has stopped reading the snapshot"));
-        chunks = Collections.emptyIterator();
-      }
-      progressed = false;
-    }
+          @Override
+          public LazyMessage next() {
+            return LazyMessage.of(export.next());
+          }
+        };
+    return new StoreReads.Stream(chunks, export.heapBytes(), view.sizeBytes());
   }
 }

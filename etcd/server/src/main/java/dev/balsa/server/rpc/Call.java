@@ -6,9 +6,12 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.memory.MemoryAccount;
+import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class Call extends Exchange {
   /** The number of unsent bytes at which a stream stops being ready. */
   public static final int UNSENT_BYTES_MAX = 64 << 10;
+
+  /** Responses up to this size are encoded in one step. */
+  public static final int WHOLE_BYTES_MAX = 64 << 10;
 
   /** The metadata key with which a gRPC client enables Balsa's extensions. */
   protected static final String EXTENSIONS = "x-balsa-extensions";
@@ -119,8 +125,31 @@ public abstract class Call extends Exchange {
   /** Sets the HTTP headers or gRPC trailers of a unary response. */
   public void responseMetadata(Map<String, String> metadata) {}
 
-  /** Completes a unary call with the given response. */
-  public abstract void respond(Message response);
+  /**
+   * Completes a unary call with the given response. A large one is charged to the memory budget,
+   * and is encoded off the event loop as the client reads it.
+   */
+  public final void respond(Message response) {
+    if (response.getSerializedSize() <= WHOLE_BYTES_MAX || method.isAdmin()) {
+      respondWhole(response);
+    } else {
+      new ResponseTransfer(this).start(LazyMessage.of(response));
+    }
+  }
+
+  /** Completes a unary call with a small response. Called from any thread. */
+  protected abstract void respondWhole(Message response);
+
+  /** Prepares the call for {@link #sendPiece}, which a later task of the event loop may use. */
+  protected abstract void startPieces();
+
+  /**
+   * Sends and releases the next bytes of the response body, in the format of the transport. {@link
+   * #finish} follows the last piece, even for a unary call.
+   *
+   * @return a future that completes on the event loop once the socket has accepted the piece
+   */
+  protected abstract Future<Void> sendPiece(ByteBuf piece);
 
   /**
    * Removes the timeout of a unary call, such as a lock call, that may wait indefinitely. Streams
@@ -226,6 +255,7 @@ public abstract class Call extends Exchange {
     if (!ended) {
       ended = true;
       lifecycle.giveUp();
+      dequeue();
       method.handled.incrementAndGet(code);
       endActions.forEach(Runnable::run);
     }

@@ -27,6 +27,9 @@ public abstract class Exchange {
   private final MemoryAccount memory;
   private final EventExecutor executor;
 
+  /** Removes the task that this request has queued in a {@link WorkerPool}, if there is one. */
+  volatile @Nullable Runnable queued;
+
   protected Exchange(ClientAccount client, MemoryAccount memory, EventExecutor executor) {
     this.lifecycle = new RequestLifecycle();
     this.client = client;
@@ -134,6 +137,15 @@ public abstract class Exchange {
       run(() -> then.accept(result));
     } else {
       fail(failure);
+    }
+  }
+
+  /** Drops the queued task of a request that has completed, and the memory that it retains. */
+  final void dequeue() {
+    Runnable remove = queued;
+    if (remove != null) {
+      queued = null;
+      remove.run();
     }
   }
 

@@ -12,10 +12,24 @@ import java.util.function.Function;
  * then be read concurrently.
  */
 public final class MethodTable {
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  private final WorkerPool workers;
+  private final WorkerPool encoders;
   private final List<RpcMethod> methods = new ArrayList<>();
   private final List<Interceptor> interceptors = new ArrayList<>();
   private final LongAdder receivedBytes = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();
+
+  /**
+   * Creates an empty table.
+   *
+   * @param encoders runs only short tasks, so that no response waits long for its next piece
+   */
+  public MethodTable(WorkerPool workers, WorkerPool encoders) {
+    this.workers = workers;
+    this.encoders = encoders;
+  }
 
   /**
    * Adds a unary or server-streaming method.
@@ -28,7 +42,27 @@ public final class MethodTable {
   public <Q extends Message> void add(String name, Q prototype, BiConsumer<Call, Q> handler) {
     methods.add(
         new RpcMethod(
-            RpcMethod.describe(name, prototype), prototype, (BiConsumer<Call, Message>) handler));
+            RpcMethod.describe(name, prototype),
+            prototype,
+            (BiConsumer<Call, Message>) handler,
+            encoders));
+  }
+
+  /**
+   * Adds a method like {@link #add}, whose handler runs on a worker thread if the request is large.
+   */
+  public <Q extends Message> void addThreadSafe(
+      String name, Q prototype, BiConsumer<Call, Q> handler) {
+    add(
+        name,
+        prototype,
+        (call, request) -> {
+          if (request.getSerializedSize() > INLINE_BYTES_MAX) {
+            workers.run(call, () -> handler.accept(call, request));
+          } else {
+            handler.accept(call, request);
+          }
+        });
   }
 
   /** Adds a bidirectional streaming method. See {@link #add}. */

@@ -26,13 +26,16 @@ public final class RpcMethod {
   private final String name;
   private final Message prototype;
   final BiConsumer<Call, Message> handler;
+  final WorkerPool encoders;
   final LongAdder started = new LongAdder();
   final AtomicLongArray handled = new AtomicLongArray(CODES);
 
   RpcMethod(
       Descriptors.MethodDescriptor descriptor,
       Message prototype,
-      BiConsumer<Call, Message> handler) {
+      BiConsumer<Call, Message> handler,
+      WorkerPool encoders) {
+    this.encoders = encoders;
     this.descriptor = descriptor;
     this.name = descriptor.getService().getName() + "/" + descriptor.getName();
     this.prototype = prototype;

@@ -2,16 +2,8 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.limits.ClientAccount;
-import dev.balsa.server.limits.ClientLimits;
-import dev.balsa.server.limits.FairQuota;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,45 +11,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work that would block an event loop: large bodies, wide ranges and large responses. Clients
- * are served round-robin and no client may occupy all threads, so one client's work cannot starve
- * another's. Thread-safe.
+ * Runs work that would block an event loop, in the order of a {@link FairQueue}. It rejects
+ * nothing: a request has at most one task at a time, and the memory budget limits the number of
+ * requests. Thread-safe.
  */
 public final class WorkerPool implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(WorkerPool.class);
-  private static final int THREADS = 3;
 
-  /** The maximum number of threads that one client may occupy. */
-  public static final int THREADS_PER_CLIENT = 2;
+  /** A number of threads that one client cannot occupy. */
+  public static final int THREADS = FairQueue.RUNNING_PER_CLIENT + 1;
 
-  private static final int WAITING_MAX = 1024;
-
-  /** The number of tasks that a client may queue regardless of its fair share. */
-  private static final int WAITING_PER_CLIENT = 16;
-
-  private record Work(Exchange exchange, Runnable work, Runnable dropped) {}
-
-  private static final class ClientQueue {
-    private final Queue<Work> waiting = new ArrayDeque<>();
-    private int running;
-  }
+  private record Task(Exchange exchange, Runnable step) {}
 
   private final ThreadPoolExecutor executor;
-  private final ClientLimits clientLimits;
-  private final FairQuota slots = new FairQuota(WAITING_MAX, WAITING_PER_CLIENT);
-
-  /** The queues in round-robin order. Guarded by {@code this}. */
-  private final Map<ClientAccount, ClientQueue> queues = new LinkedHashMap<>();
-
+  private final long originNanos = System.nanoTime();
+  private final FairQueue<Task> queue = new FairQueue<>();
   private int running;
 
-  public WorkerPool(long member, ClientLimits clientLimits) {
-    this("balsa-" + member + "-client-worker", THREADS, clientLimits);
-  }
-
-  /** Creates a pool with the given thread name and number of threads. */
-  public WorkerPool(String name, int threads, ClientLimits clientLimits) {
-    this.clientLimits = clientLimits;
+  /** Creates a pool with the given thread name and number of threads. Idle threads exit. */
+  public WorkerPool(String name, int threads) {
     executor =
         new ThreadPoolExecutor(
             threads,
@@ -70,100 +42,73 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * Runs a task that completes the exchange, or rejects the exchange if too many tasks are queued.
-   *
-   * @param dropped runs instead of the task if it is rejected or the request completes before it
-   *     starts, and after the task if it fails
+   * Runs a step of a request as if by {@link Exchange#run}. The step is discarded if the client
+   * cancels or disconnects before it starts. It may wait long, so it must not retain a view of the
+   * store; see {@link StoreReads}.
    */
-  public void run(Exchange exchange, Runnable work, Runnable dropped) {
-    ClientAccount client = exchange.client();
-    ApiError rejected =
-        clientLimits.rejection(client, slots.tryAcquire(client.work, 1), "queued tasks");
-    if (rejected != null) {
-      dropped.run();
-      exchange.respond(rejected);
-      return;
-    }
+  public void run(Exchange exchange, Runnable step) {
     exchange.cancelOnDisconnect();
-    add(client, new Work(exchange, work, dropped));
+    add(exchange, step);
+  }
+
+  /** Like {@link #run}, for a request that already detects a disconnect. */
+  void add(Exchange exchange, Runnable step) {
+    synchronized (this) {
+      FairQueue<Task>.Entry entry =
+          queue.add(exchange.client(), exchange.memory(), new Task(exchange, step), nowNanos());
+      exchange.queued = () -> remove(entry);
+      if (!exchange.isOpen()) {
+        queue.remove(entry);
+      }
+    }
     dispatch();
   }
 
-  /** Like {@link #run(Exchange, Runnable, Runnable)}, for a task that needs no cleanup. */
-  public void run(Exchange exchange, Runnable work) {
-    run(exchange, work, () -> {});
+  private synchronized void remove(FairQueue<Task>.Entry entry) {
+    queue.remove(entry);
   }
 
-  private synchronized void add(ClientAccount client, Work work) {
-    queues.computeIfAbsent(client, any -> new ClientQueue()).waiting.add(work);
-  }
-
-  /** Dispatches queued tasks to idle threads. */
   private void dispatch() {
-    for (Work next = take(); next != null; next = take()) {
-      Work work = next;
-      ClientAccount client = work.exchange.client();
-      slots.release(client.work, 1);
+    for (FairQueue<Task>.Entry next = start(); next != null; next = start()) {
+      FairQueue<Task>.Entry entry = next;
       try {
-        executor.execute(() -> {
-          try {
-            run(work);
-          } finally {
-            ended(client);
-            dispatch();
-          }
-        });
+        executor.execute(() -> execute(entry));
       } catch (RejectedExecutionException closed) {
-        ended(client);
-        work.dropped.run();
-        work.exchange.respond(ApiError.busy());
+        end(entry);
+        entry.task.exchange.respond(ApiError.STOPPED);
       }
     }
   }
 
-  private static void run(Work work) {
-    if (!work.exchange.isOpen()) {
-      work.dropped.run();
-      return;
-    }
+  private void execute(FairQueue<Task>.Entry entry) {
     try {
-      work.work.run();
-    } catch (Throwable failure) {
+      entry.task.exchange.run(entry.task.step);
+    } catch (Error failure) {
       LOG.log(Level.ERROR, "a worker task failed", failure);
-      work.exchange.fail(failure);
-      work.dropped.run();
+      entry.task.exchange.fail(failure);
+    } finally {
+      end(entry);
+      dispatch();
     }
   }
 
-  /** Returns the next task, or null if there is none or no thread is available. */
-  private synchronized @Nullable Work take() {
-    if (running == executor.getMaximumPoolSize()) {
-      return null;
+  private synchronized FairQueue<Task>.@Nullable Entry start() {
+    FairQueue<Task>.Entry next =
+        running < executor.getMaximumPoolSize() ? queue.start(nowNanos()) : null;
+    if (next != null) {
+      running++;
+      next.task.exchange.queued = null;
     }
-    Iterator<Map.Entry<ClientAccount, ClientQueue>> turns = queues.entrySet().iterator();
-    while (turns.hasNext()) {
-      Map.Entry<ClientAccount, ClientQueue> turn = turns.next();
-      ClientQueue line = turn.getValue();
-      if (line.running < THREADS_PER_CLIENT && !line.waiting.isEmpty()) {
-        turns.remove();
-        queues.put(turn.getKey(), line);
-        line.running++;
-        running++;
-        return line.waiting.remove();
-      }
-    }
-    return null;
+    return next;
   }
 
-  private synchronized void ended(ClientAccount client) {
+  private synchronized void end(FairQueue<Task>.Entry entry) {
     running--;
-    ClientQueue line = queues.get(client);
-    if (line != null) {
-      line.running--;
-      if (line.running == 0 && line.waiting.isEmpty()) {
-        queues.remove(client);
-      }
-    }
+    queue.end(entry, nowNanos());
+  }
+
+  private long nowNanos() {
+    return System.nanoTime() - originNanos;
   }
 
   @Override

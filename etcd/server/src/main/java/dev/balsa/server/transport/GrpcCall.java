@@ -11,12 +11,13 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.Reservation;
-import dev.balsa.server.limits.ResponseBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class GrpcCall extends Call {
   private final Reservation callSlots;
   private final Reservation bodyReservation;
   private final long term;
+  private final int streamId;
   private @Nullable ScheduledFuture<?> timeout;
   private volatile Map<String, String> responseMetadata = Map.of();
   private long arrivedBytes;
@@ -90,6 +92,7 @@ final class GrpcCall extends Call {
     this.server = server;
     this.connection = connection;
     this.call = call;
+    this.streamId = connection.frames.newestStream();
     KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
     this.callSlots = new Reservation(server.calls, client().calls);
     this.bodyReservation = new Reservation(server.bodies, client().bodies);
@@ -198,11 +201,10 @@ final class GrpcCall extends Call {
   }
 
   @Override
-  public void respond(Message response) {
+  protected void respondWhole(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
-      // Services charge larger responses to the response quota.
-      charge(Math.min(encoded.size(), ResponseBudget.LARGE_BYTES));
+      charge(encoded.size());
       if (lifecycle.answer()) {
         write(encoded);
         close(Status.OK, trailers(responseMetadata));
@@ -245,19 +247,39 @@ final class GrpcCall extends Call {
   }
 
   private void write(ByteString response) {
+    sendHeaders();
+    sent(response.size());
+    call.sendMessage(response);
+  }
+
+  private void sendHeaders() {
     if (!headersSent) {
       headersSent = true;
       call.sendHeaders(new Metadata());
     }
-    client().spend(response.size());
-    server.methods.sentBytes().add(response.size());
-    call.sendMessage(response);
+  }
+
+  private void sent(int bytes) {
+    client().spend(bytes);
+    server.methods.sentBytes().add(bytes);
+  }
+
+  /** grpc-java writes the headers in the next task of the event loop. */
+  @Override
+  protected void startPieces() {
+    sendHeaders();
+  }
+
+  @Override
+  protected Future<Void> sendPiece(ByteBuf piece) {
+    sent(piece.readableBytes());
+    return connection.frames.write(streamId, piece);
   }
 
   @Override
   public void finish() {
     if (lifecycle.answer()) {
-      onLoop(() -> close(Status.OK, new Metadata()));
+      onLoop(() -> close(Status.OK, trailers(responseMetadata)));
     }
   }
 

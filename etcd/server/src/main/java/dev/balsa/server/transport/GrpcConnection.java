@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The state shared by the calls of one connection. Confined to the connection's event loop. */
 final class GrpcConnection {
   final Channel channel;
+  final DataFrames frames;
   final MemoryAccount memory;
   final String clientName;
   final @Nullable String commonName;
@@ -18,6 +19,7 @@ final class GrpcConnection {
   GrpcConnection(Channel channel, Connections.Admitted admitted, MemoryAccount memory) {
     this.memory = memory;
     this.channel = channel;
+    this.frames = new DataFrames(channel);
     this.admitted = admitted;
     this.clientName = ClientName.of(channel);
     this.commonName = ClientName.commonName(channel);

@@ -186,12 +186,12 @@ public final class GrpcServer implements AutoCloseable {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(name);
     BytesMarshaller bytes = new BytesMarshaller();
     for (RpcMethod method : ofService) {
+      // For a unary method, grpc-java would hold back the headers, and would fail a call whose
+      // message it has not seen; see DataFrames.
       MethodDescriptor.MethodType type =
-          switch (method.type()) {
-            case UNARY -> MethodDescriptor.MethodType.UNARY;
-            case SERVER_STREAM -> MethodDescriptor.MethodType.SERVER_STREAMING;
-            case BIDI_STREAM -> MethodDescriptor.MethodType.BIDI_STREAMING;
-          };
+          method.type() == RpcMethod.Type.BIDI_STREAM
+              ? MethodDescriptor.MethodType.BIDI_STREAMING
+              : MethodDescriptor.MethodType.SERVER_STREAMING;
       service.addMethod(
           MethodDescriptor.newBuilder(bytes, bytes)
               .setType(type)

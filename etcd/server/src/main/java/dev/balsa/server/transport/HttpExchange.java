@@ -174,18 +174,36 @@ public final class HttpExchange extends Exchange {
 
   /** Sends one chunk of a streaming JSON response. Must be called on the event loop. */
   public ChannelFuture sendChunk(String contentType, Bytes json) {
+    ByteBuf chunk = Unpooled.wrappedBuffer(json.sharedArray(), json.sharedOffset(), json.length());
+    return sendChunk(contentType, Map.of(), chunk);
+  }
+
+  /**
+   * Sends and releases one chunk. Must be called on the event loop.
+   *
+   * @param moreHeaders added to the response if this is its first chunk
+   */
+  ChannelFuture sendChunk(String contentType, Map<String, String> moreHeaders, ByteBuf chunk) {
+    client().spend(chunk.readableBytes());
     if (!chunked) {
       chunked = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
       head.headers()
           .set(HttpHeaderNames.CONTENT_TYPE, contentType)
-          .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
-      HttpUtil.setTransferEncodingChunked(head, true);
-      HttpUtil.setKeepAlive(head, keepAlive);
+          .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+          .set("X-Content-Type-Options", "nosniff");
+      moreHeaders.forEach(head.headers()::set);
+      HttpUtil.setTransferEncodingChunked(head, !endsByClosing());
+      HttpUtil.setKeepAlive(head, keepAlive && !endsByClosing());
       addCors(head.headers());
       context.write(head);
     }
-    return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
+    return context.writeAndFlush(new DefaultHttpContent(chunk));
+  }
+
+  /** HTTP/1.0 has no chunked encoding, so the end of the connection marks the end of the body. */
+  private boolean endsByClosing() {
+    return chunked && version.equals(HttpVersion.HTTP_1_0);
   }
 
   /** Completes a streaming response. Must be called on the event loop. */
@@ -201,7 +219,7 @@ public final class HttpExchange extends Exchange {
         .writeAndFlush(last)
         .addListener(done -> {
           endListener.accept(code);
-          if (done.isSuccess()) {
+          if (done.isSuccess() && !endsByClosing()) {
             onSent.run();
           } else {
             context.close();

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.admin.EventsResponse;
 import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
 import dev.balsa.server.error.Reply;
@@ -15,7 +16,9 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.WorkerPool;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,6 +39,7 @@ public final class JsonCall extends Call {
   private volatile Map<String, String> headers = Map.of();
   private int bodyOffset;
   private long unsentBytes;
+  private boolean midMessage;
 
   public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, JsonLimits limits) {
     super(method, exchange);
@@ -130,10 +134,20 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void respond(Message response) {
-    Bytes body =
-        method().isAdmin() ? Bytes.utf8(AdminJson.write(response)) : ProtoJson.write(response);
-    exchange.respond(new Reply(HttpResponseStatus.OK, Reply.JSON, body, headers));
+  protected void respondWhole(Message response) {
+    String json = method().isAdmin() ? AdminJson.write(response) : JsonParts.print(response);
+    exchange.respond(new Reply(HttpResponseStatus.OK, Reply.JSON, Bytes.utf8(json), headers));
+  }
+
+  @Override
+  protected void startPieces() {
+    cancelOnDisconnect();
+  }
+
+  @Override
+  protected Future<Void> sendPiece(ByteBuf piece) {
+    midMessage = piece.getByte(piece.writerIndex() - 1) != '\n';
+    return exchange.sendChunk(Reply.JSON, headers, piece);
   }
 
   @Override
@@ -156,7 +170,7 @@ public final class JsonCall extends Call {
           "application/x-ndjson",
           events.getLinesList().stream().map(line -> line + "\n").collect(Collectors.joining()));
     } else {
-      sendChunk(Reply.JSON, "{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
+      sendChunk(Reply.JSON, "{\"result\":" + JsonParts.print(response) + "}\n");
     }
   }
 
@@ -204,6 +218,13 @@ public final class JsonCall extends Call {
 
   @Override
   protected void sendError(ApiError error, Outcome outcome) {
-    onLoop(() -> exchange.sendError(error, outcome));
+    onLoop(() -> {
+      if (midMessage) {
+        // Anything else would look like a complete response.
+        abort();
+      } else {
+        exchange.sendError(error, outcome);
+      }
+    });
   }
 }

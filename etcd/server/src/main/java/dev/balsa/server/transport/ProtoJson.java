@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
@@ -22,14 +21,12 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Converts etcd API messages to and from the JSON of etcd's gateway: field names as in the protobuf
+ * Converts etcd API messages from the JSON of etcd's gateway: field names as in the protobuf
  * files, 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in
  * etcd, camel case names are also accepted, and unknown fields are ignored. Thread-safe.
  */
 public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
   private final JsonFactory factory;
 
@@ -161,14 +158,6 @@ public final class ProtoJson {
           : json.length();
     } catch (JacksonException invalid) {
       return json.length();
-    }
-  }
-
-  static Bytes write(MessageOrBuilder message) {
-    try {
-      return Bytes.utf8(PRINTER.print(message));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot serialize the message as JSON", e);
     }
   }
 

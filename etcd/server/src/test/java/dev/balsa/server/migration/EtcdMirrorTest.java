@@ -3,15 +3,11 @@ package dev.balsa.server.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
-import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
 import dev.balsa.etcd.rpc.HashKVRequest;
 import dev.balsa.etcd.rpc.HashKVResponse;
-import dev.balsa.etcd.rpc.SnapshotRequest;
-import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
@@ -22,7 +18,6 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,38 +97,5 @@ class EtcdMirrorTest {
     compact(calls.put("k", "later", 0));
     assertThatThrownBy(() -> EtcdMirror.follow(source, late, IDLE))
         .hasMessageContaining("compacted its history at revision 3, but the copy is only at 1");
-  }
-
-  @Test
-  void limitsConcurrentSnapshotsAndReleasesSlots() {
-    for (int key = 0; key < 12; key++) {
-      calls.put("k" + key, "x".repeat(1 << 20), 0);
-    }
-    List<EtcdCalls> stalled = new ArrayList<>();
-    try {
-      while (stalled.size() < SnapshotService.SNAPSHOTS_MAX - 1) {
-        stalled.add(new EtcdCalls(running.address()));
-        beginSnapshot(stalled.getLast());
-      }
-      try (var _ = beginSnapshot(calls);
-          EtcdCalls fifth = new EtcdCalls(running.address())) {
-        assertThatThrownBy(() -> beginSnapshot(fifth))
-            .hasMessageContaining("already sending 4 snapshots");
-      }
-      beginSnapshot(calls).close();
-    } finally {
-      stalled.forEach(EtcdCalls::close);
-    }
-  }
-
-  private static BlockingStream<Message, SnapshotResponse> beginSnapshot(EtcdCalls client) {
-    BlockingStream<Message, SnapshotResponse> stream =
-        client.open(
-            "etcdserverpb.Maintenance/Snapshot",
-            SnapshotRequest.newBuilder(),
-            SnapshotResponse.getDefaultInstance());
-    stream.halfClose();
-    EtcdCalls.next(stream);
-    return stream;
   }
 }

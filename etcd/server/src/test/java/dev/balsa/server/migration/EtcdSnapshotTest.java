@@ -56,7 +56,7 @@ class EtcdSnapshotTest {
 
   private static byte[] export(StoreView view) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotExport(view)
+    new SnapshotExport(view, () -> true)
         .forEachRemaining(piece -> out.writeBytes(piece.getBlob().toByteArray()));
     return out.toByteArray();
   }

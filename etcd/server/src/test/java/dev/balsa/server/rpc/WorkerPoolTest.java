@@ -2,126 +2,81 @@ package dev.balsa.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.core.Bytes;
-import dev.balsa.server.TestServer;
-import dev.balsa.server.TestSettings;
+import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.kv.KvService;
-import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientLimits;
-import dev.balsa.server.limits.Limit;
-import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.memory.MemoryBudget;
-import dev.balsa.server.transport.HttpExchange;
-import dev.balsa.server.transport.JsonCall;
-import dev.balsa.server.transport.JsonLimits;
-import dev.balsa.server.transport.ProtoJson;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpVersion;
-import java.util.Base64;
-import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
+import dev.balsa.testing.Await;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class WorkerPoolTest {
-  private final ClientLimits clientLimits =
-      new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
-  private final MemoryBudget budget = new MemoryBudget(64 << 20, clientLimits.tracker(), () -> 0);
-  private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+  private final ClientLimits clients = new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
+  private final MemoryBudget budget = new MemoryBudget(64 << 20, clients.tracker(), () -> 0);
+  private final Queue<Integer> errors = new ConcurrentLinkedQueue<>();
+  @AutoClose private final WorkerPool workers = new WorkerPool("test", WorkerPool.THREADS);
 
-  private HttpExchange exchange(ClientAccount client, String body) {
-    ChannelHandlerContext context = channel.pipeline().firstContext();
-    HttpExchange.Request asked = new HttpExchange.Request("POST", "/", Map.of(), Bytes.utf8(body));
-    return new HttpExchange(
-        context, asked, client, budget.open(client, reason -> {}), HttpVersion.HTTP_1_1, true, () -> {});
-  }
-
-  private int responseStatus() {
-    channel.runPendingTasks();
-    FullHttpResponse response = channel.readOutbound();
-    try {
-      return response.status().code();
-    } finally {
-      response.release();
+  /** A request on a new connection. */
+  private final class Request extends Exchange {
+    Request(String client) {
+      super(
+          clients.of(client),
+          budget.open(clients.of(client), reason -> {}),
+          ImmediateEventExecutor.INSTANCE);
     }
+
+    @Override
+    protected void sendError(ApiError error, Outcome outcome) {
+      errors.add(error.code());
+    }
+
+    @Override
+    public void cancelOnDisconnect() {}
   }
 
   @Test
-  void greedyClientLeavesSlotsAndThreadForOthers() throws InterruptedException {
-    ClientAccount greedy = clientLimits.of("greedy");
-    ClientAccount other = clientLimits.of("other");
-    CountDownLatch go = new CountDownLatch(1);
-    CountDownLatch done = new CountDownLatch(1);
-    try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
-      int taken = -1;
-      AtomicBoolean rejected = new AtomicBoolean();
-      while (!rejected.get()) {
-        workers.run(exchange(greedy, ""), () -> await(go), () -> rejected.set(true));
-        taken++;
+  void queuesAllTasksOfGreedyClientAndLeavesThreadForOthers() {
+    int tasks = 1100;
+    Semaphore go = new Semaphore(0);
+    AtomicInteger done = new AtomicInteger();
+    try {
+      for (int i = 0; i < tasks; i++) {
+        workers.run(
+            new Request("greedy"),
+            () -> {
+              go.acquireUninterruptibly();
+              done.incrementAndGet();
+            });
       }
-      assertThat(responseStatus()).isEqualTo(429);
-      // Half of the slots, plus the tasks that have already started.
-      assertThat(taken).isBetween(512, 514);
-      assertThat(clientLimits.tracker().count(Limit.MEMORY)).isEqualTo(1);
-      workers.run(exchange(other, ""), done::countDown);
-      done.await();
-      go.countDown();
+      workers.run(new Request("other"), done::incrementAndGet);
+      Await.until("the other client is served", () -> done.get() == 1);
+    } finally {
+      go.release(tasks);
     }
+    Await.until("all tasks have run", () -> done.get() == tasks + 1);
+    assertThat(errors).isEmpty();
   }
 
   @Test
-  void failedTaskRespondsAndRunsCleanup() throws InterruptedException {
-    CountDownLatch dropped = new CountDownLatch(1);
-    Runnable broken =
+  void failedTaskFailsItsRequest() {
+    workers.run(
+        new Request("any"),
         () -> {
-          throw new IllegalStateException("broken");
-        };
-    try (WorkerPool workers = new WorkerPool(1, clientLimits)) {
-      workers.run(exchange(clientLimits.of("any"), ""), broken, dropped::countDown);
-      dropped.await();
-      assertThat(responseStatus()).isEqualTo(500);
-    }
+          throw new StackOverflowError("planted");
+        });
+    Await.until("the request fails", () -> errors.contains(ApiError.INTERNAL));
   }
 
   @Test
-  void rejectedLargeResponseReleasesReservation() {
-    WorkerPool workers = new WorkerPool(1, clientLimits);
+  void closedPoolFailsRequests() {
     workers.close();
-    try (TestServer served = new TestServer()) {
-      String value = Base64.getEncoder().encodeToString(new byte[100_000]);
-      served.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
-      MethodTable methods = new MethodTable();
-      new KvService(
-              served.member(),
-              new StoreAccess(served.member(), TestSettings.SERVER, clientLimits.tracker()),
-              TestSettings.SERVER,
-              workers,
-              new ReplyBudget(TestSettings.SERVER.replies(), clientLimits))
-          .addTo(methods);
-      ClientAccount client = clientLimits.of("reader");
-      RpcMethod range = methods.methods().getFirst();
-      new JsonCall(
-              range,
-              exchange(client, "{\"key\":\"YQ==\"}"),
-              workers,
-              new JsonLimits(
-                  new ProtoJson(10), new RequestFields(10), new FairQuota(1, 1), clientLimits))
-          .start(methods);
-      assertThat(responseStatus()).isEqualTo(429);
-      assertThat(client.replies.held()).isZero();
-      assertThat(client.work.held()).isZero();
-    }
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException closing) {
-      Thread.currentThread().interrupt();
-    }
+    workers.run(new Request("any"), () -> {});
+    assertThat(errors).containsExactly(ApiError.UNAVAILABLE);
   }
 }

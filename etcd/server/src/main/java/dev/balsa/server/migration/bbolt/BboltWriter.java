@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Generates a bbolt file incrementally. Keeps one node in memory, plus about 50 bytes for each node
+ * Generates a bbolt file incrementally. Keeps one node in memory, plus about 70 bytes for each node
  * in the file. Not thread-safe.
  */
 public final class BboltWriter {
@@ -25,6 +25,7 @@ public final class BboltWriter {
    */
   private static final int PAGE_BYTES = 4096;
   private static final int FREE_LIST_PAGE = 2;
+  private static final int LAYOUT_BYTES_PER_NODE = 72;
 
   /** bbolt cannot rebalance a branch with one child. */
   private static final int ELEMENTS_MIN = 2;
@@ -56,6 +57,7 @@ public final class BboltWriter {
 
   private final Deque<Node> unwritten = new ArrayDeque<>();
   private long pageCount = FREE_LIST_PAGE + 1;
+  private int nodePagesMax;
   private ByteBuffer current;
 
   /** Lays out a file with the given buckets, in time proportional to the number of pairs. */
@@ -72,6 +74,11 @@ public final class BboltWriter {
   /** Returns the size of the file. */
   public long sizeBytes() {
     return pageCount * PAGE_BYTES;
+  }
+
+  /** Returns the memory of the layout and of the largest node, in bytes. */
+  public long heapBytes() {
+    return (long) unwritten.size() * LAYOUT_BYTES_PER_NODE + (long) nodePagesMax * PAGE_BYTES;
   }
 
   /**
@@ -130,6 +137,7 @@ public final class BboltWriter {
       }
       level.add(maker.make(pageCount, pages(bytes), from, to));
       pageCount += pages(bytes);
+      nodePagesMax = Math.max(nodePagesMax, pages(bytes));
     } while (to < count);
     unwritten.addAll(level);
     return level;

@@ -1,0 +1,92 @@
+package dev.balsa.server.encoding;
+
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.function.Function;
+
+/**
+ * Encodes messages into a series of buffers. Its memory, and the time to fill a buffer, do not
+ * depend on the size of the messages. Not thread-safe.
+ */
+public final class MessageEncoder {
+  /** The encodings of a response body. */
+  public enum Format {
+    /** Length-prefixed protobuf messages. Each must be smaller than 2 GiB. */
+    GRPC,
+    /** One JSON object. */
+    JSON,
+    /** One {@code {"result":…}} line for each message. */
+    JSON_LINES
+  }
+
+  private static final class Cursor {
+    private final Part.Sequence parts;
+    private int next;
+
+    Cursor(Part.Sequence parts) {
+      this.parts = parts;
+    }
+  }
+
+  private final Iterator<LazyMessage> messages;
+  private final Function<LazyMessage, Part> format;
+  private final Deque<Cursor> path = new ArrayDeque<>();
+  private ByteString unwritten = ByteString.EMPTY;
+
+  /** Creates an encoder, which takes the next message only after it has written the previous one. */
+  public MessageEncoder(Iterator<LazyMessage> messages, Format format) {
+    this.messages = messages;
+    this.format =
+        switch (format) {
+          case GRPC -> GrpcParts::of;
+          case JSON -> JsonParts::of;
+          case JSON_LINES -> JsonParts::line;
+        };
+  }
+
+  /**
+   * Writes the next bytes until the buffer is full or the messages end. If the iterator throws an
+   * exception, the output so far ends with a whole message.
+   *
+   * @return whether all messages have been written
+   */
+  public boolean fill(ByteBuffer out) {
+    while (advance()) {
+      int length = Math.min(unwritten.size(), out.remaining());
+      if (length == 0) {
+        return false;
+      }
+      unwritten.substring(0, length).copyTo(out);
+      unwritten = unwritten.substring(length);
+    }
+    return true;
+  }
+
+  /** Finds the next bytes, and returns whether there are any. */
+  private boolean advance() {
+    while (unwritten.isEmpty()) {
+      Cursor cursor = path.peek();
+      if (cursor == null) {
+        if (!messages.hasNext()) {
+          return false;
+        }
+        enter(format.apply(messages.next()));
+      } else if (cursor.next < cursor.parts.size()) {
+        enter(cursor.parts.at().apply(cursor.next++));
+      } else {
+        path.pop();
+      }
+    }
+    return true;
+  }
+
+  private void enter(Part part) {
+    switch (part) {
+      case Part.Data data -> unwritten = data.bytes();
+      case Part.Sequence parts -> path.push(new Cursor(parts));
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package dev.balsa.server.rpc;
+
+import dev.balsa.server.encoding.LazyMessage;
+import dev.balsa.server.encoding.MessageEncoder;
+import dev.balsa.server.encoding.MessageEncoder.Format;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
+import dev.balsa.server.memory.Reservation;
+import dev.balsa.server.memory.Use;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a large response, or the messages of a stream, in pieces (decision 0071). A piece is
+ * encoded on a worker thread, directly into the buffer that the transport writes, and only after
+ * the previous piece has been written. A client that stops reading therefore holds one piece.
+ * Thread-safe.
+ */
+final class ResponseTransfer {
+  /** Small enough for the part of the budget that large reservations cannot take. */
+  private static final int PIECE_BYTES_MIN = 32 << 10;
+
+  private static final int PIECE_BYTES_MAX = 512 << 10;
+
+  private final Call call;
+  private final Reservation memory;
+  private volatile @Nullable MessageEncoder encoder;
+
+  // Each step is scheduled by the previous one, so these fields need no lock.
+  private long ownBytes;
+  private int pieceBytes = PIECE_BYTES_MIN;
+
+  ResponseTransfer(Call call) {
+    this.call = call;
+    this.memory = call.memory().newReservation(Use.RESPONSE);
+    call.onEnd(this::release);
+  }
+
+  /**
+   * Reserves the memory for {@link #start}, and returns whether it was available. If not, the
+   * caller must drop its messages and create them again in {@code granted}, which must not block.
+   */
+  boolean reserve(long messageBytes, Runnable granted) {
+    long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
+    boolean reserved = memory.resize(bytes, granted);
+    if (!call.isOpen()) {
+      release();
+    }
+    return reserved;
+  }
+
+  /** Charges the memory of messages that already exist, even if it is not available. */
+  void charge(long messageBytes) {
+    ownBytes = messageBytes;
+    memory.forceResize(ownBytes + pieceBytes);
+    if (!call.isOpen()) {
+      release();
+    }
+  }
+
+  /**
+   * Returns an iterator over the response of a unary call.
+   *
+   * @throws ApiException if it exceeds the maximum size of a protobuf message
+   */
+  static Iterator<LazyMessage> only(LazyMessage response) {
+    if (response.sizeBytes() > Integer.MAX_VALUE) {
+      throw new ApiException(
+          ApiError.of(
+              ApiError.RESOURCE_EXHAUSTED,
+              "balsa: the response exceeds 2 GiB; request a smaller range or set a limit"));
+    }
+    return List.of(response).iterator();
+  }
+
+  /** Like {@link #start(Iterator, long)}, for a unary call. */
+  void start(LazyMessage response) {
+    start(only(response), response.ownBytes());
+  }
+
+  /**
+   * Sends the messages and completes the call. From now on, the call has no timeout.
+   *
+   * @param messageBytes the memory that the messages occupy; see {@link #charge}
+   */
+  void start(Iterator<LazyMessage> messages, long messageBytes) {
+    boolean unary = call.method().type() == RpcMethod.Type.UNARY;
+    Format json = unary ? Format.JSON : Format.JSON_LINES;
+    encoder = new MessageEncoder(messages, call.isJson() ? json : Format.GRPC);
+    charge(messageBytes);
+    call.onLoop(() ->
+        call.run(() -> {
+          call.clearTimeout();
+          call.startPieces();
+          call.method().encoders.add(call, this::encode);
+        }));
+  }
+
+  /** Fails the call and drops its messages, without waiting for the client to read the error. */
+  void cancel(ApiError error) {
+    call.respond(error);
+    call.dequeue();
+    encoder = null;
+  }
+
+  private void release() {
+    encoder = null;
+    memory.release();
+  }
+
+  private void encode() {
+    MessageEncoder source = encoder;
+    if (source == null) {
+      return;
+    }
+    ByteBuf piece = ByteBufAllocator.DEFAULT.directBuffer(pieceBytes, pieceBytes);
+    ByteBuffer out = piece.nioBuffer(0, pieceBytes);
+    Runnable next;
+    try {
+      next = source.fill(out) ? this::finish : this::proceed;
+    } catch (RuntimeException failure) {
+      // Clients report the error properly only if it follows a whole message.
+      next = () -> rethrow(failure);
+    }
+    piece.writerIndex(out.position());
+    Runnable then = next;
+    try {
+      call.executor().execute(() -> write(piece, then));
+    } catch (RejectedExecutionException stopped) {
+      piece.release();
+    }
+  }
+
+  private void write(ByteBuf piece, Runnable then) {
+    if (!call.isOpen() || !piece.isReadable()) {
+      piece.release();
+      call.run(then);
+      return;
+    }
+    memory.awaitClient(true);
+    call.sendPiece(piece)
+        .addListener(written -> {
+          memory.awaitClient(false);
+          if (written.isSuccess()) {
+            call.run(then);
+          }
+        });
+  }
+
+  private void proceed() {
+    int larger = Math.min(4 * pieceBytes, PIECE_BYTES_MAX);
+    if (larger > pieceBytes && memory.tryResize(ownBytes + larger)) {
+      pieceBytes = larger;
+    }
+    call.method().encoders.add(call, this::encode);
+  }
+
+  private void finish() {
+    release();
+    call.finish();
+  }
+
+  private void rethrow(RuntimeException failure) {
+    release();
+    throw failure;
+  }
+}

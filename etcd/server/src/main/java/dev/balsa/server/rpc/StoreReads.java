@@ -1,0 +1,234 @@
+package dev.balsa.server.rpc;
+
+import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.StoreView.Discarded;
+import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.responses.PairList;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.server.encoding.LazyMessage;
+import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.Limit;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Serves the reads whose time or memory a client controls. They run on the worker pool, stop when
+ * the client disconnects, and are charged for the memory that they retain. Thread-safe.
+ *
+ * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
+ * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run
+ * more than once.
+ */
+public final class StoreReads {
+  /** The number of keys that a read may visit on the event loop. */
+  private static final int INLINE_KEYS_MAX = 128;
+
+  /** Computes a result from a view, on any thread. */
+  public interface Read<R> {
+    /**
+     * Returns the result.
+     *
+     * @param budget limits the visited keys, and reports whether the call has been canceled
+     */
+    R from(StoreView view, RequestBudget budget);
+  }
+
+  /**
+   * The messages of a stream.
+   *
+   * @param messages used by one thread at a time; each step must be short
+   * @param ownBytes the memory that the iterator occupies
+   * @param storeBytes the size of the store's data that the iterator retains
+   */
+  public record Stream(Iterator<LazyMessage> messages, long ownBytes, long storeBytes) {}
+
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final WorkerPool workers;
+  private final PinnedViews pins = new PinnedViews();
+
+  public StoreReads(ServedMember member, StoreAccess store, WorkerPool workers) {
+    this.member = member;
+    this.store = store;
+    this.workers = workers;
+    member.store().addListener(pins::update);
+  }
+
+  /**
+   * Responds with the result of a read that counts all its work against its budget. The read is
+   * first tried on the event loop, with a small budget.
+   *
+   * @param serializable see {@link StoreAccess#view}
+   */
+  public void respond(Call call, boolean serializable, Read<LazyMessage> read) {
+    store.view(
+        call,
+        serializable,
+        view -> {
+          LazyMessage response;
+          try {
+            response = read.from(view, budget(call, INLINE_KEYS_MAX));
+          } catch (KvException rejected) {
+            if (rejected.error() != KvError.TOO_MANY_KEYS) {
+              throw rejected;
+            }
+            new Unary(call, read).queue();
+            return;
+          }
+          if (response.sizeBytes() <= Call.WHOLE_BYTES_MAX) {
+            call.respond(response.build());
+          } else {
+            new Unary(call, read).deliver(view, response);
+          }
+        });
+  }
+
+  /** Like {@link #respond}, for a read that must never run on the event loop. */
+  public void respondFromWorker(Call call, boolean serializable, Read<LazyMessage> read) {
+    store.view(call, serializable, _ -> new Unary(call, read).queue());
+  }
+
+  /**
+   * Sends the messages of a read as fast as the client receives them, and completes the call. The
+   * call fails if it loses its permission in the meantime.
+   */
+  public void stream(Call call, boolean serializable, Read<Stream> read) {
+    store.view(call, serializable, _ -> new Streaming(call, read).queue());
+  }
+
+  /**
+   * Proposes a write, as by {@link StoreAccess#write}, and responds with the pairs that it has
+   * read. An applied write cannot run again, so it neither waits for memory nor times out.
+   */
+  public void write(Call call, RequestOp request, Function<ResponseOp, LazyMessage> message) {
+    Discarded since = member.store().view().discarded();
+    store.write(
+        call,
+        request,
+        response -> {
+          call.applied();
+          long pairBytes = PairList.sum(response, PairList::heapBytes);
+          if (pairBytes <= Call.WHOLE_BYTES_MAX) {
+            call.respond(message.apply(response).build());
+          } else {
+            Pinning large = new Pinning(call);
+            call.clearTimeout();
+            large.pin.hold(since, pairBytes, 0);
+            large.transfer.charge(Long.BYTES * PairList.sum(response, List::size));
+            workers.run(call, () -> large.transfer.start(message.apply(response)));
+          }
+        });
+  }
+
+  private RequestBudget budget(Call call, long keysMax) {
+    return new RequestBudget(
+        Math.min(keysMax, member.limits().visitedKeysMax()), Long.MAX_VALUE, () -> !call.isOpen());
+  }
+
+  /** A call that retains data of the store until it ends or the budget cancels it. */
+  private class Pinning {
+    final Call call;
+    final ResponseTransfer transfer;
+    final PinnedViews.Pin pin;
+
+    Pinning(Call call) {
+      this.call = call;
+      this.transfer = new ResponseTransfer(call);
+      this.pin = pins.newPin(call.memory(), why -> call.executor().execute(() -> cancel(why)));
+      call.onEnd(pin::close);
+    }
+
+    private void cancel(String reason) {
+      transfer.cancel(
+          ApiError.of(
+              ApiError.UNAVAILABLE,
+              ("balsa: the response retained compacted data and was canceled because %s; retry,"
+                      + " or raise %s")
+                  .formatted(reason, Limit.MEMORY.flag())));
+      pin.close();
+    }
+  }
+
+  /** A read that needs a worker or a transfer. */
+  private abstract class Reader<R> extends Pinning {
+    private final Read<R> read;
+
+    Reader(Call call, Read<R> read) {
+      super(call);
+      this.read = read;
+    }
+
+    final void queue() {
+      workers.run(call, this::run);
+    }
+
+    private void run() {
+      StoreView view = member.store().view();
+      call.checkAccess(view);
+      pin.hold(view.discarded(), view.sizeBytes(), view.nodeBytes());
+      R result;
+      try {
+        result = read.from(view, budget(call, Long.MAX_VALUE));
+      } finally {
+        pin.release();
+      }
+      deliver(view, result);
+    }
+
+    abstract void deliver(StoreView view, R result);
+
+    /** Starts the transfer, or drops the messages and reads again once it has the memory. */
+    final void start(StoreView view, Stream stream, long nodeBytes) {
+      if (transfer.reserve(stream.ownBytes(), () -> call.executor().execute(this::queue))) {
+        long storeBytes = Math.min(stream.storeBytes(), view.sizeBytes());
+        pin.hold(view.discarded(), storeBytes, nodeBytes);
+        transfer.start(stream.messages(), stream.ownBytes());
+      }
+    }
+  }
+
+  private final class Unary extends Reader<LazyMessage> {
+    Unary(Call call, Read<LazyMessage> read) {
+      super(call, read);
+    }
+
+    @Override
+    void deliver(StoreView view, LazyMessage response) {
+      if (response.sizeBytes() <= Call.WHOLE_BYTES_MAX) {
+        call.respond(response.build());
+      } else {
+        Iterator<LazyMessage> only = ResponseTransfer.only(response);
+        start(view, new Stream(only, response.ownBytes(), response.sourceBytes()), 0);
+      }
+    }
+  }
+
+  private final class Streaming extends Reader<Stream> {
+    Streaming(Call call, Read<Stream> read) {
+      super(call, read);
+    }
+
+    @Override
+    void deliver(StoreView view, Stream stream) {
+      Iterator<LazyMessage> messages = stream.messages();
+      Iterator<LazyMessage> checked =
+          new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+              return messages.hasNext();
+            }
+
+            @Override
+            public LazyMessage next() {
+              store.checkAccess(call);
+              return messages.next();
+            }
+          };
+      start(view, new Stream(checked, stream.ownBytes(), stream.storeBytes()), view.nodeBytes());
+    }
+  }
+}
