@@ -77,13 +77,17 @@ class RemoteSessionsTest {
     return SessionResult.decode(applyEncoded(entry));
   }
 
+  private Bytes open(RemoteSessions.Id id) {
+    return member.open(id, "10.0.0.1");
+  }
+
   private Bytes write(RemoteSessions.Id id, long number, Request request) {
     return member.write(id, number, 1, request, Caller.ANONYMOUS);
   }
 
   @Test
   void resendAtAnotherMemberIsAppliedOnce() {
-    apply(member.open(A));
+    apply(open(A));
     Done first = (Done) apply(write(A, 1, ADD));
     assertThat(apply(member(999_999).write(A, 1, 1, ADD, Caller.ANONYMOUS)))
         .isEqualTo(new Done(first.result(), true));
@@ -92,14 +96,14 @@ class RemoteSessionsTest {
 
   @Test
   void duplicatesShareOneCopyOfResult() {
-    apply(member.open(A));
+    apply(open(A));
     apply(write(A, 1, ADD));
     assertThat(applyEncoded(write(A, 1, ADD))).isSameAs(applyEncoded(write(A, 1, ADD)));
   }
 
   @Test
   void sessionRequiresItsSecretAndItsUser() {
-    apply(member.open(A));
+    apply(open(A));
     apply(write(A, 1, ADD));
     for (RemoteSessions.Id other :
         List.of(
@@ -115,30 +119,78 @@ class RemoteSessionsTest {
 
   @Test
   void fullTableRejectsUntilSessionCloses() {
-    apply(member.open(A));
-    apply(member.open(B));
-    assertThat(apply(member.open(C))).isEqualTo(FULL);
+    apply(open(A));
+    apply(open(B));
+    assertThat(apply(open(C))).isEqualTo(FULL);
     assertThat(apply(write(A, 1, ADD))).isInstanceOf(Done.class);
     apply(member.close(B));
-    assertThat(apply(member.open(C))).isInstanceOf(Opened.class);
+    assertThat(apply(open(C))).isInstanceOf(Opened.class);
+  }
+
+  @Test
+  void fullTableIsSharedAmongUsersAndClients() {
+    RemoteSessions.Id anonymous = new RemoteSessions.Id(Bytes.utf8("d"), "");
+    apply(open(A));
+    apply(open(B));
+    assertThat(apply(member.open(C, "10.0.0.2"))).as("the same user").isEqualTo(FULL);
+    assertThat(apply(member.open(anonymous, "10.0.0.2"))).isInstanceOf(Opened.class);
+    assertThat(apply(member.keepAlive(A, 1))).isEqualTo(EXPIRED);
+    assertThat(apply(open(C))).isEqualTo(FULL);
+    assertThat(apply(open(new RemoteSessions.Id(Bytes.utf8("e"), "")))).isEqualTo(FULL);
+    assertThat(apply(member.keepAlive(B, 1))).isInstanceOf(Done.class);
+  }
+
+  @Test
+  void unacknowledgedResultsOfOneUserDoNotBlockAnother() {
+    RemoteSessions.Id bob = new RemoteSessions.Id(Bytes.utf8("b"), "bob");
+    apply(open(A));
+    apply(open(bob));
+    apply(write(A, 1, PutRequest.of(KEY, Bytes.wrap(new byte[2048]))));
+    apply(write(bob, 1, PutRequest.of(Bytes.utf8("b"), KEY)));
+    apply(write(A, 2, RangeRequest.of(KEY)));
+    assertThat(apply(write(A, 3, ADD))).isEqualTo(new Rejected(Reason.TOO_MANY_BYTES));
+    assertThat(apply(write(bob, 2, DeleteRangeRequest.of(KEY)))).isInstanceOf(Done.class);
+    assertThat(apply(write(A, 3, ADD))).isEqualTo(EXPIRED);
+  }
+
+  @Test
+  void idleMembersDoNotEachChargeTheirIdleTime() {
+    List<RemoteSessions> idle = List.of(member(0), member(0), member(0), member(0));
+    millis = 100_000;
+    apply(open(A));
+    apply(open(B));
+    idle.forEach(other -> apply(other.keepAlive(B, 1)));
+    assertThat(apply(member.keepAlive(A, 1))).isInstanceOf(Done.class);
+  }
+
+  @Test
+  void sessionExpiresOnTimeDespiteSlowCommits() {
+    apply(open(A));
+    apply(open(B));
+    for (int commit = 1; commit <= 5; commit++) {
+      assertThat(sessions.remoteStatus().sessions()).isEqualTo(2);
+      millis += 200;
+      apply(member.keepAlive(B, 1));
+    }
+    assertThat(sessions.remoteStatus().sessions()).isEqualTo(1);
   }
 
   @Test
   void abandonedSessionsExpireEvenIfOnlyNewClientsArrive() {
-    apply(member.open(A));
-    apply(member.open(B));
+    apply(open(A));
+    apply(open(B));
     for (millis = 100; millis < LIMITS.timeoutMillis(); millis += 100) {
-      assertThat(apply(member.open(C))).isEqualTo(FULL);
+      assertThat(apply(open(C))).isEqualTo(FULL);
     }
-    assertThat(apply(member.open(C))).isInstanceOf(Opened.class);
+    assertThat(apply(open(C))).isInstanceOf(Opened.class);
     assertThat(sessions.remoteStatus().sessions()).isEqualTo(1);
   }
 
   @Test
   void timeNeitherAddsUpAcrossMembersNorCatchesUpAfterOutage() {
     RemoteSessions other = member(5_000);
-    apply(member.open(A));
-    apply(member.open(B));
+    apply(open(A));
+    apply(open(B));
     for (int step = 0; step < 5; step++) {
       millis += 100;
       apply(member.keepAlive(A, 1));
@@ -155,8 +207,8 @@ class RemoteSessionsTest {
   @Test
   void clientsAtTheirLimitsDoNotAffectMembers() {
     long own = ((Opened) apply(new SessionCommand.Open(LIMITS).encode())).session();
-    apply(member.open(A));
-    apply(member.open(B));
+    apply(open(A));
+    apply(open(B));
     apply(write(A, 1, PutRequest.of(KEY, Bytes.wrap(new byte[2048]))));
     apply(write(A, 2, RangeRequest.of(KEY)));
     assertThat(apply(write(A, 3, RangeRequest.of(KEY))))
@@ -172,7 +224,7 @@ class RemoteSessionsTest {
 
   @Test
   void snapshotKeepsRemoteSessions() throws IOException {
-    apply(member.open(A));
+    apply(open(A));
     millis = 100;
     Done first = (Done) apply(write(A, 1, ADD));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
@@ -214,7 +266,7 @@ class RemoteSessionsTest {
                 List.of(), List.of(RangeRequest.of(KEY), PutRequest.of(KEY, KEY)), List.of()));
     byte[] interesting = {0, 1, 2, '0', 'k', 'm', 127, -128, -1};
     Random random = new Random(1);
-    apply(member.open(A));
+    apply(open(A));
     long number = 1;
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = Commands.encodeRequest(samples.get(round % samples.size())).toArray();

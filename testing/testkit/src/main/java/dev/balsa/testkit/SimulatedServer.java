@@ -108,7 +108,7 @@ final class SimulatedServer {
     SessionLimits limits = settings.sessions();
     Bytes secret = Bytes.utf8(Long.toHexString(member.threads().randomId()));
     var session = new Transport.Session(secret, limits.resultsMax(), limits.timeoutMillis());
-    return propose(sessions.open(id(session)))
+    return propose(sessions.open(id(session), ""))
         .thenApply(result -> {
           if (result instanceof SessionResult.Rejected) {
             throw new NotDone(NotDone.Reason.OVERLOADED, "too many sessions");

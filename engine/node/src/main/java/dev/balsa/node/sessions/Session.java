@@ -7,7 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one client's session: its applied commands and their results. */
 final class Session {
+  /** The longest array that ZGC packs densely in a server's heap. */
+  private static final int SMALL_ARRAY_BYTES = 500 << 10;
+
+  /** The size to which ZGC rounds up a longer array. */
+  private static final long PAGE_BYTES = 2 << 20;
+
   private final long id;
+  private final long owner;
   private final SessionLimits limits;
   private final long openedMillis;
   private final long generation;
@@ -18,8 +25,9 @@ final class Session {
   private long resultBytes;
   private long resultHash;
 
-  Session(long id, SessionLimits limits, long openedMillis, long generation) {
+  Session(long id, long owner, SessionLimits limits, long openedMillis, long generation) {
     this.id = id;
+    this.owner = owner;
     this.limits = limits;
     this.openedMillis = openedMillis;
     this.generation = generation;
@@ -31,6 +39,7 @@ final class Session {
   /** Creates an independent copy. */
   Session(Session from, long generation) {
     this.id = from.id;
+    this.owner = from.owner;
     this.limits = from.limits;
     this.openedMillis = from.openedMillis;
     this.generation = generation;
@@ -44,6 +53,11 @@ final class Session {
 
   long id() {
     return id;
+  }
+
+  /** Returns the {@link SessionCommand.Open#owner}. */
+  long owner() {
+    return owner;
   }
 
   SessionLimits limits() {
@@ -134,12 +148,13 @@ final class Session {
   }
 
   private static long bytes(Bytes result) {
-    return (long) SessionLimits.OVERHEAD_BYTES + result.length();
+    long bytes = (long) SessionLimits.OVERHEAD_BYTES + result.length();
+    return bytes <= SMALL_ARRAY_BYTES ? bytes : Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
   }
 
   /** Returns a hash that depends only on the session's content. */
   long hash() {
-    long hash = mixed(id);
+    long hash = mixed(mixed(id) ^ owner);
     hash = mixed(hash ^ limits.sessionsMax());
     hash = mixed(hash ^ limits.resultsMax());
     hash = mixed(hash ^ limits.resultBytesMax());

@@ -34,11 +34,14 @@ public sealed interface SessionCommand {
    * @param limits the limits of the session
    * @param session the ID of a remote session, or 0 for a session whose ID is this entry's index
    * @param timeMillis the log time claimed for a remote session, or 0
+   * @param owner identifies the user or client of a remote session, or 0. A full table is shared
+   *     equally among owners
    */
-  record Open(SessionLimits limits, long session, long timeMillis) implements SessionCommand {
+  record Open(SessionLimits limits, long session, long timeMillis, long owner)
+      implements SessionCommand {
     /** Creates a command that opens a session whose ID is the index of its entry. */
     public Open(SessionLimits limits) {
-      this(limits, 0, 0);
+      this(limits, 0, 0, 0);
     }
   }
 
@@ -90,7 +93,10 @@ public sealed interface SessionCommand {
         ByteWriter out =
             open.session() == 0
                 ? start(1, OVERHEAD_BYTES)
-                : start(7, OVERHEAD_BYTES).varint(open.session()).varint(open.timeMillis());
+                : start(8, OVERHEAD_BYTES)
+                    .varint(open.session())
+                    .varint(open.timeMillis())
+                    .varint(open.owner());
         yield out.varint(limits.sessionsMax())
             .varint(limits.resultsMax())
             .varint(limits.resultBytesMax())
@@ -158,13 +164,14 @@ public sealed interface SessionCommand {
               in.varint("answeredBelow"),
               in.varint("elapsedMillis"),
               in.rest());
-      case 7 -> {
+      case 8 -> {
         long session = in.varint("its session");
         long timeMillis = in.varint("timeMillis");
+        long owner = in.varint("its owner");
         if (!isRemote(session)) {
           throw in.malformed("opens a remote session with the ID " + session);
         }
-        yield new Open(limits(in), session, timeMillis);
+        yield new Open(limits(in), session, timeMillis, owner);
       }
       default -> throw in.malformed("has unknown kind " + kind);
     };

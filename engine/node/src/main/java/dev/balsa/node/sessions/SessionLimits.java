@@ -6,22 +6,25 @@ import dev.balsa.core.Check;
  * The limits of sessions. They are stored in the log by the command that opens a session, so that
  * members with different settings still return the same results.
  *
- * @param sessionsMax the maximum number of open sessions. Beyond it, a remote session is rejected,
- *     and any other replaces the least recently used; 1 to 100,000; the default is 1,000
+ * @param sessionsMax the maximum number of open sessions. Beyond it, a remote session replaces one
+ *     of an owner that has at least two more, or is rejected; any other replaces the least recently
+ *     used; 1 to 100,000; the default is 1,000
  * @param resultsMax the maximum number of unacknowledged results per session, which also limits how
  *     far a client can run ahead of its oldest outstanding command; 1 to 65,536; the default is
  *     4,096
  * @param resultBytesMax the maximum total size of those results, plus {@value #OVERHEAD_BYTES}
  *     bytes each. Commands are rejected once it is reached, so it is exceeded by at most one
  *     result; 1 KiB to 1 GiB; the default is 4 MiB
- * @param bytesMax the same limit across all sessions; 1 KiB to 16 GiB; the default is 256 MiB
+ * @param bytesMax the same limit across all sessions. When it is reached, a command closes the
+ *     largest sessions of any owner that holds over twice as much as its own; 1 KiB to 16 GiB; the
+ *     default is 256 MiB
  * @param timeoutMillis the idle time, in log time, after which a session expires; 100 to
  *     86,400,000; the default is 60,000
  */
 public record SessionLimits(
     int sessionsMax, int resultsMax, int resultBytesMax, long bytesMax, int timeoutMillis) {
   /** The per-result overhead, in bytes. */
-  public static final int OVERHEAD_BYTES = 64;
+  public static final int OVERHEAD_BYTES = 160;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;

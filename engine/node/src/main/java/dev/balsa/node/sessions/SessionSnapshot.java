@@ -24,8 +24,8 @@ import java.util.zip.CheckedOutputStream;
 record SessionSnapshot(long nowMillis, List<Session> sessions) {
   /*
    * Format: "sessions", followed by 8-byte numbers: format version, log time, session count. For
-   * each session: ID, five limits, log times of the opening and the last use, index of the last
-   * use, first unacknowledged number, result count. For each result: number, length, bytes.
+   * each session: ID, owner, five limits, log times of the opening and the last use, index of the
+   * last use, first unacknowledged number, result count. For each result: number, length, bytes.
    * Finally, the hash of the table, which the reader recomputes to detect omitted fields, and the
    * CRC32C of everything before it. Once a remote session has been opened, all this is preceded
    * by "rclients" and the table of remote sessions in the same format.
@@ -33,7 +33,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
 
   static final Bytes MARK = Bytes.utf8("sessions");
   static final Bytes REMOTE_MARK = Bytes.utf8("rclients");
-  private static final long FORMAT = 2;
+  private static final long FORMAT = 3;
   private static final int RESULT_BYTES_MAX = 1 << 30;
 
   void write(OutputStream to, long hash) throws IOException {
@@ -54,6 +54,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
   private static void write(Session session, DataOutputStream out) throws IOException {
     SessionLimits limits = session.limits();
     out.writeLong(session.id());
+    out.writeLong(session.owner());
     out.writeLong(limits.sessionsMax());
     out.writeLong(limits.resultsMax());
     out.writeLong(limits.resultBytesMax());
@@ -68,7 +69,7 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
       Bytes value = Session.unwrapped(result.getValue());
       out.writeLong(result.getKey());
       out.writeLong(value.length());
-      out.write(value.toArray());
+      out.write(value.sharedArray(), value.sharedOffset(), value.length());
     }
   }
 
@@ -124,9 +125,10 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
 
   private static Session readSession(DataInputStream in) throws IOException {
     long id = in.readLong();
+    long owner = in.readLong();
     SessionLimits limits =
         new SessionLimits(small(in), small(in), small(in), in.readLong(), small(in));
-    Session session = new Session(id, limits, in.readLong(), 0);
+    Session session = new Session(id, owner, limits, in.readLong(), 0);
     long usedMillis = in.readLong();
     session.used(in.readLong(), usedMillis);
     session.forget(in.readLong());

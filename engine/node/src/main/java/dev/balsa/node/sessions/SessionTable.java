@@ -3,8 +3,11 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,14 @@ final class SessionTable {
 
   /** Sessions by their deadline in log time. */
   private final TreeMap<Long, List<Long>> deadlines = new TreeMap<>();
+
+  /** What the sessions of one owner hold. */
+  private static final class Usage {
+    int sessions;
+    long resultBytes;
+  }
+
+  private final Map<Long, Usage> owners = new HashMap<>();
 
   private long nowMillis;
   private long resultBytes;
@@ -81,27 +92,67 @@ final class SessionTable {
     while (sessions.size() >= limits.sessionsMax()) {
       remove(sessions.values().iterator().next());
     }
-    add(new Session(id, limits, nowMillis, generation));
+    add(new Session(id, 0, limits, nowMillis, generation));
   }
 
   /**
-   * Advances log time and opens a remote session, unless the table is full. Evicting would let any
-   * client end the sessions of others. The session counts as opened at log time 0, because its
-   * commands carry the log time itself.
+   * Advances log time and opens a remote session, unless the table is full and its owner has an
+   * equal share. The session counts as opened at log time 0, because its commands carry the log
+   * time itself.
    *
    * @return whether the session was opened
    */
   boolean openRemote(long index, SessionCommand.Open command) {
     advance(command.timeMillis(), command.limits());
     expire();
-    if (sessions.size() >= command.limits().sessionsMax()
-        || sessions.containsKey(command.session())) {
+    if (sessions.containsKey(command.session())
+        || (sessions.size() >= command.limits().sessionsMax() && !evictFor(command.owner()))) {
       return false;
     }
-    Session session = new Session(command.session(), command.limits(), 0, generation);
+    Session session =
+        new Session(command.session(), command.owner(), command.limits(), 0, generation);
     session.used(index, nowMillis);
     add(session);
     return true;
+  }
+
+  /**
+   * Closes the least recently used session of the owner with the most, unless that owner would then
+   * have fewer than the given one. Returns whether it closed a session.
+   */
+  private boolean evictFor(long owner) {
+    int most = owners.values().stream().mapToInt(usage -> usage.sessions).max().orElse(0);
+    if (most < usage(owner).sessions + 2) {
+      return false;
+    }
+    remove(
+        sessions.values().stream()
+            .filter(each -> usage(each.owner()).sessions == most)
+            .findFirst()
+            .orElseThrow());
+    return true;
+  }
+
+  /**
+   * Closes the largest sessions of the owners with the most results while the table is full,
+   * because only a client can acknowledge its results.
+   */
+  void reclaimFor(Session session) {
+    while (resultBytes >= session.limits().bytesMax()) {
+      long most = owners.values().stream().mapToLong(usage -> usage.resultBytes).max().orElse(0);
+      if (most <= 2 * usage(session.owner()).resultBytes) {
+        return;
+      }
+      remove(
+          sessions.values().stream()
+              .filter(each -> usage(each.owner()).resultBytes == most)
+              .max(Comparator.comparingLong(Session::resultBytes).thenComparingLong(Session::id))
+              .orElseThrow());
+    }
+  }
+
+  private Usage usage(long owner) {
+    return Objects.requireNonNullElseGet(owners.get(owner), Usage::new);
   }
 
   /** Closes a session. Returns whether it was open. */
@@ -161,18 +212,26 @@ final class SessionTable {
 
   /** Stores the result of a command in a session that {@link #use} returned. */
   void keep(Session session, long number, Bytes result) {
-    hash -= session.hash();
-    resultBytes -= session.resultBytes();
+    count(session, -1);
     session.keep(number, result);
-    hash += session.hash();
-    resultBytes += session.resultBytes();
+    count(session, 1);
+  }
+
+  private void count(Session session, int sign) {
+    hash += sign * session.hash();
+    resultBytes += sign * session.resultBytes();
+    Usage usage = owners.computeIfAbsent(session.owner(), owner -> new Usage());
+    usage.sessions += sign;
+    usage.resultBytes += sign * session.resultBytes();
+    if (usage.sessions == 0) {
+      owners.remove(session.owner());
+    }
   }
 
   private void add(Session session) {
     sessions.put(session.id(), session);
     deadlines.computeIfAbsent(session.deadlineMillis(), at -> new ArrayList<>(1)).add(session.id());
-    hash += session.hash();
-    resultBytes += session.resultBytes();
+    count(session, 1);
   }
 
   private void remove(Session session) {
@@ -182,8 +241,7 @@ final class SessionTable {
     if (same.isEmpty()) {
       deadlines.remove(session.deadlineMillis());
     }
-    hash -= session.hash();
-    resultBytes -= session.resultBytes();
+    count(session, -1);
   }
 
   /**

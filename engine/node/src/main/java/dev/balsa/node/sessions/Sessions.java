@@ -144,6 +144,7 @@ public final class Sessions implements StateMachine {
     if (command.number() > session.next()) {
       return new Rejected(Reason.OUT_OF_ORDER).encode();
     }
+    sessions.reclaimFor(session);
     Reason full = sessions.full(session);
     if (full != null) {
       return new Rejected(full).encode();

@@ -251,7 +251,7 @@ class SessionsTest {
     while (one.ask(large, kept + 1, 1, 0, "a") instanceof Done) {
       kept++;
     }
-    assertThat(kept).isBetween(1024 / 66, 1024 / 64);
+    assertThat(kept).isEqualTo(Math.ceilDiv(1024, SessionLimits.OVERHEAD_BYTES + 1));
     assertThat(one.ask(large, kept + 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.TOO_MANY_BYTES));
     long other = one.open(new SessionLimits(10, 1000, 1 << 20, 1024, 1000));
     assertThat(one.ask(other, 1, 1, 0, "b")).isEqualTo(new Rejected(Reason.TOO_MANY_BYTES));

@@ -84,7 +84,7 @@ public final class SessionService {
     ByteString secret = ByteString.copyFrom(bytes);
     store.propose(
         call,
-        entries.open(id(call, secret)),
+        entries.open(id(call, secret), call.client().name()),
         null,
         result -> {
           if (SessionResult.decode(result) instanceof SessionResult.Opened) {

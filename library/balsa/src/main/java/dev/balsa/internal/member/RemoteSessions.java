@@ -42,13 +42,8 @@ public final class RemoteSessions {
      * and the secret is useless to another user.
      */
     long key() {
-      byte[] input = new ByteWriter(64).bytes(secret).raw(Bytes.utf8(user)).written().toArray();
-      try {
-        long hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(input)).getLong();
-        return SessionCommand.REMOTE_MIN | (hash >>> 2);
-      } catch (NoSuchAlgorithmException e) {
-        throw new AssertionError("every JVM supports SHA-256", e);
-      }
+      return SessionCommand.REMOTE_MIN
+          | hash(new ByteWriter(64).bytes(secret).raw(Bytes.utf8(user)).written());
     }
   }
 
@@ -78,9 +73,24 @@ public final class RemoteSessions {
     this.estimatedNanos = clock.nanos();
   }
 
-  /** Returns the entry that opens a session, whose secret must be new and unpredictable. */
-  public Bytes open(Id id) {
-    return new SessionCommand.Open(limits, id.key(), timeMillis()).encode();
+  /** Returns 62 bits of a SHA-256 hash. */
+  private static long hash(Bytes input) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(input.toArray());
+      return ByteBuffer.wrap(digest).getLong() >>> 2;
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM supports SHA-256", e);
+    }
+  }
+
+  /**
+   * Returns the entry that opens a session, whose secret must be new and unpredictable.
+   *
+   * @param client the client's name, which owns the session while authentication is disabled
+   */
+  public Bytes open(Id id, String client) {
+    long owner = hash(Bytes.utf8(id.user().isEmpty() ? client : id.user()));
+    return new SessionCommand.Open(limits, id.key(), timeMillis(), owner).encode();
   }
 
   /**
@@ -132,15 +142,16 @@ public final class RemoteSessions {
   /**
    * Advances the estimate of the log time by this member's clock. The estimate stays within one
    * step of the applied log time, so an outage or an idle period is not later charged to the
-   * sessions.
+   * sessions. If another member is ahead, it has already counted the time since the last estimate.
    */
   private synchronized long timeMillis() {
     long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - estimatedNanos);
     estimatedNanos += TimeUnit.MILLISECONDS.toNanos(elapsedMillis);
     long appliedMillis = sessions.remoteStatus().timeMillis();
     estimateMillis =
-        Math.clamp(
-            estimateMillis + elapsedMillis, appliedMillis, appliedMillis + limits.stepMillis());
+        appliedMillis > estimateMillis
+            ? appliedMillis
+            : Math.min(estimateMillis + elapsedMillis, appliedMillis + limits.stepMillis());
     return estimateMillis;
   }
 }
