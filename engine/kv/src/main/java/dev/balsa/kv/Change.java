@@ -12,6 +12,9 @@ public final class Change {
   /** The memory used by a change, excluding its pairs, in bytes. */
   static final int OVERHEAD_BYTES = 56;
 
+  /** The memory used by {@link #ownKey}, excluding its content, in bytes. */
+  static final int KEY_OVERHEAD_BYTES = 64;
+
   private final long revision;
   private final int sub;
   private final @Nullable KeyValue before;
@@ -67,8 +70,11 @@ public final class Change {
    * later change.
    */
   long sizeBytes() {
+    if (before != null) {
+      return OVERHEAD_BYTES + before.heapBytes();
+    }
     return OVERHEAD_BYTES
-        + (before != null ? before.heapBytes() : KeyValue.arrayBytes(ownKey.length()));
+        + (after != null ? 0 : KEY_OVERHEAD_BYTES + KeyValue.arrayBytes(ownKey.length()));
   }
 
   /** Returns this change without any pair from an earlier revision. */

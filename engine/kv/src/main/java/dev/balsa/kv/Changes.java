@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
@@ -42,9 +43,14 @@ final class Changes {
   /** The length of Long.MIN_VALUE in decimal, including the sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
+  /** The values that one command copies may exceed the quota by the quota divided by this. */
+  private static final int COPIES_DIVISOR = 8;
+
   private final StoreView before;
   private final RequestBudget budget;
   private final Draft draft;
+  private long quotaBytes = QuotaRequest.NONE;
+  private long copiedBytes;
 
   Changes(StoreView before, RequestBudget budget) {
     this.before = before;
@@ -54,6 +60,7 @@ final class Changes {
 
   /** Applies the command of an entry, or rejects it if it would exceed the quota. */
   StoreView.Trial apply(Command command, long index) {
+    quotaBytes = StoreQuota.quotaBytes(command, before.control());
     Response response = run(command.request(), command.caller());
     if (response instanceof ErrorResponse) {
       return new StoreView.Trial(response, before.unchangedAt(index));
@@ -74,13 +81,15 @@ final class Changes {
       return new ErrorResponse(error);
     }
     try {
-      new Access(before, caller).check(request);
+      Access access = new Access(before, caller);
+      access.check(request);
       return switch (request) {
         case PutSequentialRequest put -> putSequential(put);
         case TakeRequest take -> take(take);
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
-        case ControlRequest control -> new ControlChanges(before, draft).run(control);
+        case ControlRequest control ->
+            new ControlChanges(before, draft).run(control, access, quotaBytes);
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
             Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
@@ -119,12 +128,27 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.addToResponse(old);
     }
+    if (request.ignoreValue() && old != null) {
+      checkCopy(old);
+    }
     draft.put(
         old,
         request.key(),
         request.ignoreValue() && old != null ? old.value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
     return new PutResponse(draft.revision(), request.prevKv() ? old : null);
+  }
+
+  /**
+   * A small transaction could otherwise duplicate the whole store before the quota is checked. The
+   * first copy is like any other put.
+   */
+  private void checkCopy(KeyValue pair) {
+    if (copiedBytes > 0
+        && copiedBytes + before.liveBytes() - quotaBytes / COPIES_DIVISOR > quotaBytes) {
+      throw new KvException(KvError.NO_SPACE);
+    }
+    copiedBytes += pair.valueLength();
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {

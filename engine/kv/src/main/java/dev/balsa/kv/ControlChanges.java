@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthChanges;
+import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AuthRequest;
@@ -38,6 +39,12 @@ final class ControlChanges {
   /** The maximum number of alarms that clients may raise. */
   static final int ALARMS_MAX = 256;
 
+  /** The maximum number of members with attributes, which failed additions also leave behind. */
+  static final int MEMBERS_MAX = 128;
+
+  /** The leases of a user other than root may fill the quota divided by this value. */
+  private static final int USER_LEASES_DIVISOR = 8;
+
   private final StoreView before;
   private final Draft draft;
 
@@ -46,29 +53,35 @@ final class ControlChanges {
     this.draft = draft;
   }
 
-  /** Executes the request, or throws a {@link KvException} to reject it. */
-  ControlResponse run(ControlRequest request) {
+  /** Executes an authorized request, or throws a {@link KvException} to reject it. */
+  ControlResponse run(ControlRequest request, Access access, long quotaBytes) {
     return switch (request) {
       case CompactionRequest compaction -> compact(compaction.revision());
-      case LeaseGrantRequest grant -> grant(grant);
+      case LeaseGrantRequest grant -> grant(grant, owner(access), quotaBytes);
       case LeaseRevokeRequest revoke -> revoke(revoke.id());
       case LeaseRenewRequest renew -> renew(renew.ids());
       case TickRequest tick -> tick(tick);
       case AuthRequest change -> {
-        draft.control(
-            draft
-                .control()
-                .withAuth(AuthChanges.apply(before.auth(), change, before.logTimeMillis())));
+        AuthState auth =
+            AuthChanges.apply(before.auth(), change, before.logTimeMillis(), quotaBytes);
+        draft.control(draft.control().withAuth(auth));
         yield done();
       }
       case RestoreRequest restore -> restore();
       case QuotaRequest quota -> recordQuota(quota);
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
-      case MemberAttributesRequest member -> {
-        draft.control(draft.control().withMember(member.attributes()));
-        yield done();
-      }
+      case MemberAttributesRequest member -> publish(member.attributes());
     };
+  }
+
+  /** A member that has started has a name, and is never rejected. */
+  private RevisionResponse publish(MemberAttributes member) {
+    draft.control(draft.control().withMember(member));
+    if (member.name().isEmpty()
+        && draft.control().members().size() > Math.max(MEMBERS_MAX, before.members().size())) {
+      throw new KvException(KvError.TOO_LARGE);
+    }
+    return done();
   }
 
   private RevisionResponse compact(long revision) {
@@ -91,7 +104,7 @@ final class ControlChanges {
     for (long member : before.control().quotas().keys()) {
       draft.control(draft.control().withQuota(member, QuotaRequest.NONE));
     }
-    before.leases().all().forEach(lease -> start(lease.id(), lease.ttlSeconds()));
+    before.leases().all().forEach(this::refresh);
     return done();
   }
 
@@ -112,13 +125,24 @@ final class ControlChanges {
         draft.control().withAuth(before.auth().raisedTo(authRevision)).withRestoring(false));
   }
 
-  private LeaseGrantResponse grant(LeaseGrantRequest request) {
+  private static long owner(Access access) {
+    return access.isUnchecked() || access.user().has(AuthState.ROOT)
+        ? 0
+        : ContentHash.mixed(ContentHash.add(0, Bytes.utf8(access.user().name())));
+  }
+
+  /** A grant needs no permission, so any user could otherwise fill the store. */
+  private LeaseGrantResponse grant(LeaseGrantRequest request, long owner, long quotaBytes) {
     long id = request.id() != 0 ? request.id() : unusedId();
     if (leases().get(id) != null) {
       throw new KvException(KvError.LEASE_EXISTS);
     }
+    long leasesMax = quotaBytes / USER_LEASES_DIVISOR / Leases.LEASE_BYTES;
+    if (owner != 0 && leases().count(owner) >= leasesMax) {
+      throw new KvException(KvError.TOO_MANY_LEASES);
+    }
     long ttlSeconds = Math.max(1, request.ttlSeconds());
-    start(id, ttlSeconds);
+    start(id, ttlSeconds, owner);
     return new LeaseGrantResponse(draft.revision(), id, ttlSeconds);
   }
 
@@ -141,14 +165,18 @@ final class ControlChanges {
       Lease lease = leases().get(id);
       ttlSeconds.add(lease == null ? 0 : lease.ttlSeconds());
       if (lease != null) {
-        start(id, lease.ttlSeconds());
+        refresh(lease);
       }
     }
     return new LeaseRenewResponse(draft.revision(), ttlSeconds);
   }
 
-  private void start(long id, long ttlSeconds) {
-    Lease lease = Lease.startingAt(before.logTimeMillis(), id, ttlSeconds);
+  private void refresh(Lease lease) {
+    start(lease.id(), lease.ttlSeconds(), lease.owner());
+  }
+
+  private void start(long id, long ttlSeconds, long owner) {
+    Lease lease = Lease.startingAt(before.logTimeMillis(), id, ttlSeconds, owner);
     draft.control(draft.control().withLeases(leases().with(lease)));
   }
 
@@ -163,7 +191,10 @@ final class ControlChanges {
 
   private TickResponse tick(TickRequest tick) {
     long now = Math.max(before.logTimeMillis(), tick.fromMillis() + tick.elapsedMillis());
-    draft.control(draft.control().withLogTime(now).withAuth(before.auth().at(now)));
+    if (now > before.logTimeMillis()) {
+      ControlState advanced = draft.control().advanced(tick, now);
+      draft.control(advanced.withAuth(advanced.auth().at(now)));
+    }
     List<Long> expired = new ArrayList<>();
     int keys = 0;
     for (Lease due = leases().due(now);

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.QuotaRequest;
+import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.Objects;
  * @param restoring whether a restore is waiting for the next term to raise the revisions
  */
 record ControlState(
-    long logTimeMillis,
+    LogTime logTime,
     Leases leases,
     List<Alarm> alarms,
     ImmutableTreeMap<Long, MemberAttributes> members,
@@ -33,7 +34,7 @@ record ControlState(
     boolean restoring) {
   static final ControlState EMPTY =
       new ControlState(
-          0,
+          new LogTime(0, 0),
           Leases.EMPTY,
           List.of(),
           ImmutableTreeMap.empty(),
@@ -41,12 +42,28 @@ record ControlState(
           ImmutableTreeMap.empty(),
           false);
 
-  ControlState withLogTime(long millis) {
-    return new ControlState(millis, leases, alarms, members, auth, quotas, restoring);
+  /** See {@link StoreView#logTimeMillis()} and {@link StoreView#tickFromMillis()}. */
+  record LogTime(long millis, long tickFromMillis) {}
+
+  long logTimeMillis() {
+    return logTime.millis();
+  }
+
+  /** Returns the state after a tick that advances log time, before anything expires. */
+  ControlState advanced(TickRequest tick, long millis) {
+    long from = tick.fromMillis();
+    return new ControlState(
+        new LogTime(millis, from),
+        tick.isLong() ? leases.restarted(from, millis) : leases,
+        alarms,
+        members,
+        tick.isLong() ? auth.withTokensRestarted(from, millis) : auth,
+        quotas,
+        restoring);
   }
 
   ControlState withLeases(Leases newLeases) {
-    return new ControlState(logTimeMillis, newLeases, alarms, members, auth, quotas, restoring);
+    return new ControlState(logTime, newLeases, alarms, members, auth, quotas, restoring);
   }
 
   ControlState withAlarm(Alarm alarm, boolean raised) {
@@ -58,12 +75,12 @@ record ControlState(
       changed.add(alarm);
     }
     return new ControlState(
-        logTimeMillis, leases, List.copyOf(changed), members, auth, quotas, restoring);
+        logTime, leases, List.copyOf(changed), members, auth, quotas, restoring);
   }
 
   ControlState withMember(MemberAttributes member) {
     return new ControlState(
-        logTimeMillis,
+        logTime,
         leases,
         alarms,
         member.isEmpty() ? members.without(member.id()) : members.with(member.id(), member),
@@ -73,12 +90,12 @@ record ControlState(
   }
 
   ControlState withAuth(AuthState newAuth) {
-    return new ControlState(logTimeMillis, leases, alarms, members, newAuth, quotas, restoring);
+    return new ControlState(logTime, leases, alarms, members, newAuth, quotas, restoring);
   }
 
   ControlState withQuota(long member, long bytes) {
     return new ControlState(
-        logTimeMillis,
+        logTime,
         leases,
         alarms,
         members,
@@ -88,7 +105,7 @@ record ControlState(
   }
 
   ControlState withRestoring(boolean isRestoring) {
-    return new ControlState(logTimeMillis, leases, alarms, members, auth, quotas, isRestoring);
+    return new ControlState(logTime, leases, alarms, members, auth, quotas, isRestoring);
   }
 
   long quotaBytes() {
@@ -108,7 +125,7 @@ record ControlState(
     return !leases.isEmpty() || auth.tokenCount() > 0;
   }
 
-  /** Returns the memory that counts toward the quota. Alarms and members are negligible. */
+  /** Returns the memory that counts toward the quota. The rest has separate limits. */
   long sizeBytes() {
     return leases.sizeBytes();
   }
@@ -116,7 +133,7 @@ record ControlState(
   long hash() {
     return ContentHash.mixed(
         ContentHash.add(
-            ContentHash.add(leases.hash() + auth.hash(), logTimeMillis), alarmsAndMembers()));
+            ContentHash.add(leases.hash() + auth.hash(), logTimeMillis()), alarmsAndMembers()));
   }
 
   private Bytes alarmsAndMembers() {
@@ -134,9 +151,10 @@ record ControlState(
    * lease.
    */
   void write(SnapshotOutput out) throws IOException {
-    out.buffer().varint(logTimeMillis).varint(leases.size());
+    out.buffer().varint(logTimeMillis()).varint(leases.size());
     for (Lease lease : leases.all()) {
       out.buffer().varint(lease.id()).varint(lease.ttlSeconds()).varint(lease.expiryMillis());
+      out.buffer().varint(lease.renewedMillis()).varint(lease.owner());
       out.flushIfFull();
     }
     out.buffer().bytes(alarmsAndMembers()).bytes(AuthSnapshot.encodeState(auth));
@@ -151,6 +169,8 @@ record ControlState(
               new Lease(
                   in.varint(),
                   in.varint("a time to live", 1, LeaseGrantRequest.TTL_SECONDS_MAX),
+                  in.varint(),
+                  in.varint(),
                   in.varint()));
     }
     ByteReader rest =
@@ -159,7 +179,7 @@ record ControlState(
     AuthState auth = AuthSnapshot.decodeState(in.bytes("users and roles"));
     ControlState state =
         new ControlState(
-            logTimeMillis,
+            new LogTime(logTimeMillis, logTimeMillis),
             leases,
             alarms,
             ImmutableTreeMap.empty(),

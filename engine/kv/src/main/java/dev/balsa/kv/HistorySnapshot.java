@@ -5,9 +5,9 @@ import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.KeyValue;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Queue;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,10 @@ final class HistorySnapshot {
   private int[] subs = new int[0];
   private @Nullable KeyValue[] befores = new KeyValue[0];
   private @Nullable KeyValue[] afters = new KeyValue[0];
-  private final Map<Integer, Bytes> deletedKeys = new HashMap<>();
+
+  /** The deletions without a previous pair, in order. */
+  private final Queue<Change> deletions = new ArrayDeque<>();
+
   private int size;
   private int unlinked;
   private long sizeBytes;
@@ -76,13 +79,14 @@ final class HistorySnapshot {
         KeyValue before = Snapshot.readPair(in, revision, Bytes.EMPTY);
         befores[size] = before;
         link(before);
-        sizeBytes += before.heapBytes();
+        sizeBytes += Change.OVERHEAD_BYTES + before.heapBytes();
       } else if (kind == 0) {
-        Bytes key = in.bytes("a key");
-        deletedKeys.put(size, key);
-        sizeBytes += KeyValue.arrayBytes(key.length());
+        Change deletion = new Change(revision, subs[size], in.bytes("a key"), null, null);
+        deletions.add(deletion);
+        sizeBytes += deletion.sizeBytes();
+      } else {
+        sizeBytes += Change.OVERHEAD_BYTES;
       }
-      sizeBytes += Change.OVERHEAD_BYTES;
       sizeCheck.accept(sizeBytes);
     }
   }
@@ -131,8 +135,14 @@ final class HistorySnapshot {
     }
     History history = History.startingAt(compactRevision);
     for (int i = 0; i < size; i++) {
-      Bytes key = afters[i] == null ? deletedKeys.getOrDefault(i, Bytes.EMPTY) : Bytes.EMPTY;
-      history = history.with(new Change(revisions[i], subs[i], key, befores[i], afters[i]));
+      Change change =
+          befores[i] == null && afters[i] == null
+              ? deletions.poll()
+              : new Change(revisions[i], subs[i], Bytes.EMPTY, befores[i], afters[i]);
+      if (change == null) {
+        throw in.malformed("has a put without a pair in its history");
+      }
+      history = history.with(change);
     }
     return history;
   }

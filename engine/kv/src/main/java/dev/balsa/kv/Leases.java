@@ -15,22 +15,27 @@ public final class Leases {
   /** The memory used by attaching a key, excluding the copy of the key, in bytes. */
   static final int ATTACHMENT_BYTES = 100;
 
-  static final Leases EMPTY = new Leases(ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
+  static final Leases EMPTY =
+      new Leases(
+          ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
 
   private record WithKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys) {}
 
   private final ImmutableTreeMap<Long, WithKeys> byId;
   private final ImmutableTreeMap<Lease, Lease> byExpiry;
+  private final ImmutableTreeMap<Long, Integer> countByOwner;
   private final long sizeBytes;
   private final long hash;
 
   private Leases(
       ImmutableTreeMap<Long, WithKeys> byId,
       ImmutableTreeMap<Lease, Lease> byExpiry,
+      ImmutableTreeMap<Long, Integer> countByOwner,
       long sizeBytes,
       long hash) {
     this.byId = byId;
     this.byExpiry = byExpiry;
+    this.countByOwner = countByOwner;
     this.sizeBytes = sizeBytes;
     this.hash = hash;
   }
@@ -101,6 +106,7 @@ public final class Leases {
       return new Leases(
           byId.with(lease.id(), new WithKeys(lease, ImmutableTreeMap.empty())),
           byExpiry.with(lease, lease),
+          counted(lease.owner(), 1),
           sizeBytes + LEASE_BYTES,
           hash + lease.contentHash());
     }
@@ -109,8 +115,30 @@ public final class Leases {
         : new Leases(
             byId.with(lease.id(), new WithKeys(lease, old.keys)),
             byExpiry.without(old.lease).with(lease, lease),
+            countByOwner,
             sizeBytes,
             hash + lease.contentHash() - old.lease.contentHash());
+  }
+
+  /** Restarts, at a log time, the leases that were renewed at or after an earlier one. */
+  Leases restarted(long renewedSinceMillis, long logTimeMillis) {
+    Leases changed = this;
+    for (Lease lease : all()) {
+      if (lease.renewedMillis() >= renewedSinceMillis) {
+        changed = changed.with(lease.restartedAt(logTimeMillis));
+      }
+    }
+    return changed;
+  }
+
+  /** Returns the number of leases with the given {@link Lease#owner}. */
+  int count(long owner) {
+    return Objects.requireNonNullElse(countByOwner.get(owner), 0);
+  }
+
+  private ImmutableTreeMap<Long, Integer> counted(long owner, int more) {
+    int count = count(owner) + more;
+    return count == 0 ? countByOwner.without(owner) : countByOwner.with(owner, count);
   }
 
   /** Removes a lease. Its keys must already be detached. */
@@ -118,6 +146,7 @@ public final class Leases {
     return new Leases(
         byId.without(lease.id()),
         byExpiry.without(lease),
+        counted(lease.owner(), -1),
         sizeBytes - LEASE_BYTES,
         hash - lease.contentHash());
   }
@@ -140,6 +169,10 @@ public final class Leases {
 
   private Leases withKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, long moreBytes) {
     return new Leases(
-        byId.with(lease.id(), new WithKeys(lease, keys)), byExpiry, sizeBytes + moreBytes, hash);
+        byId.with(lease.id(), new WithKeys(lease, keys)),
+        byExpiry,
+        countByOwner,
+        sizeBytes + moreBytes,
+        hash);
   }
 }

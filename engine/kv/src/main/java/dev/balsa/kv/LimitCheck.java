@@ -13,10 +13,14 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a request against {@link StoreLimits}. */
 record LimitCheck(StoreLimits limits) {
+  /** Nested transactions may contain this many times {@code txnOpsMax} elements in all. */
+  static final int TXN_TOTAL_FACTOR = 128;
+
   @Nullable KvError check(Request request) {
     return switch (request) {
       case PutRequest put -> pair(put.key(), put.value());
@@ -25,9 +29,27 @@ record LimitCheck(StoreLimits limits) {
       case AddRequest add -> pair(add.key(), Bytes.EMPTY);
       case RangeRequest range -> keys(range.key(), range.rangeEnd());
       case DeleteRangeRequest delete -> keys(delete.key(), delete.rangeEnd());
-      case TxnRequest txn -> txn(txn, limits.txnOpsMax(), 1);
+      case TxnRequest txn -> {
+        KvError error = txn(txn, limits.txnOpsMax(), 1);
+        yield error == null && elements(txn) > TXN_TOTAL_FACTOR * limits.txnOpsMax()
+            ? KvError.TOO_MANY_OPS
+            : error;
+      }
       case ControlRequest control -> null;
     };
+  }
+
+  /** An element takes a few bytes in a command, but hundreds on each member that applies it. */
+  private static int elements(TxnRequest txn) {
+    return txn.compare().size() + elements(txn.success()) + elements(txn.failure());
+  }
+
+  private static int elements(List<RequestOp> ops) {
+    int count = ops.size();
+    for (RequestOp op : ops) {
+      count += op instanceof TxnRequest txn ? elements(txn) : 0;
+    }
+    return count;
   }
 
   private @Nullable KvError txn(TxnRequest txn, int opsMax, int depth) {

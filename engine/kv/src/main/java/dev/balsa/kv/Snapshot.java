@@ -36,7 +36,7 @@ public final class Snapshot {
    */
 
   /** The format version. Everything after it may differ between versions. */
-  static final int FORMAT = 3;
+  static final int FORMAT = 4;
 
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;

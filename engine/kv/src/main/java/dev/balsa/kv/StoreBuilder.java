@@ -109,8 +109,7 @@ public final class StoreBuilder {
     tree.scan(KeyRange.ALL, pairs::add);
     Leases leases = Leases.EMPTY;
     for (Map.Entry<Long, Long> lease : ttlSecondsById.entrySet()) {
-      leases =
-          leases.with(Lease.startingAt(control.logTimeMillis(), lease.getKey(), lease.getValue()));
+      leases = leases.with(Lease.startingAt(0, lease.getKey(), lease.getValue(), 0));
     }
     long bytes = 0;
     long hash = 0;
@@ -119,7 +118,7 @@ public final class StoreBuilder {
       hash += ContentHash.of(pair);
       if (pair.lease() != 0) {
         if (leases.get(pair.lease()) == null) {
-          leases = leases.with(Lease.startingAt(control.logTimeMillis(), pair.lease(), 1));
+          leases = leases.with(Lease.startingAt(0, pair.lease(), 1, 0));
         }
         leases = leases.attached(pair);
       }

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  * have different limits. The last four affect how a command is applied, so they are included in the
  * command.
  *
- * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 1 MiB; the default
+ * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the default
  *     is 64 KiB
  * @param valueBytesMax the maximum length of a value. 0 to 64 MiB; the default is 1.5 MiB
  * @param commandBytesMax the maximum size of an encoded command, which should not exceed the core's
  *     {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB
  * @param txnOpsMax the maximum number of comparisons, and of operations per branch, in a
  *     transaction. For a nested transaction, the limit is reduced by the length of its parent's
- *     longest list. 1 to 10,000; the default is 128
+ *     longest list, and all levels together have at most 128 times as many. 1 to 10,000; the
+ *     default is 128
  * @param txnDepthMax the maximum nesting depth of transactions, including the outermost. 1 to 64;
  *     the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
@@ -77,7 +78,7 @@ public record StoreLimits(
    * @throws IllegalArgumentException if a limit is out of range
    */
   public StoreLimits {
-    Check.range("keyBytesMax", keyBytesMax, 1, MIB);
+    Check.range("keyBytesMax", keyBytesMax, 1, 64 * MIB);
     Check.range("valueBytesMax", valueBytesMax, 0, 64 * MIB);
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, 10_000);

@@ -196,11 +196,19 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * Returns the log time, which is advanced by ticks. It never runs faster than real time and stops
+   * Returns the log time, which is advanced by ticks. It never gets ahead of real time and stops
    * while there is no leader.
    */
   public long logTimeMillis() {
     return control.logTimeMillis();
+  }
+
+  /**
+   * Returns the {@code fromMillis} of the tick that set the log time, or the log time itself if a
+   * snapshot did. It is not part of the replicated state and affects no response.
+   */
+  public long tickFromMillis() {
+    return control.logTime().tickFromMillis();
   }
 
   /** Returns the active leases. */

@@ -99,7 +99,8 @@ class HistoryModelTest {
     assertThat(restored.history().from(0))
         .hasSize(3000)
         .allMatch(change -> change.before() == null && change.key().length() == 5);
-    assertThat(log.store.sizeBytes()).isEqualTo(3000L * (Change.OVERHEAD_BYTES + 5));
+    assertThat(log.store.sizeBytes())
+        .isEqualTo(3000L * (Change.OVERHEAD_BYTES + Change.KEY_OVERHEAD_BYTES + 5));
   }
 
   @Test

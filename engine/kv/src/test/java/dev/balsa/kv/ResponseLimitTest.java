@@ -6,6 +6,7 @@ import static dev.balsa.kv.Fixtures.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -23,9 +24,11 @@ import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.kv.responses.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -62,6 +65,30 @@ class ResponseLimitTest {
     assertThat(log.apply(Fixtures.command(replace, limits))).isEqualTo(TOO_LARGE);
     assertThat(log.apply(Fixtures.command(Fixtures.delete("a", ""), limits)))
         .isEqualTo(new DeleteRangeResponse(3, 1, List.of()));
+  }
+
+  @Test
+  void waiterReceivesLargeResponseWithoutCopiesAndResultsAgree() {
+    Fixtures.Log other = new Fixtures.Log();
+    for (int i = 0; i < 5000; i++) {
+      log.apply(put("k" + i, "v".repeat(1000)));
+      other.apply(put("k" + i, "v".repeat(1000)));
+    }
+    List<KeyValue> stored = log.store.range(range("k", "l")).kvs();
+    TxnRequest txn =
+        Fixtures.txn(range("k", "l"), new DeleteRangeRequest(bytes("k"), bytes("l"), true));
+    Bytes command = Commands.encode(txn, StoreLimits.DEFAULT, Caller.TRUSTED, 42);
+    try (Waiter waiter = log.store.waiters().register(42);
+        Waiter unrelated = other.store.waiters().register(43)) {
+      Bytes result = log.store.apply(log.entry(command));
+      assertThat(other.store.apply(other.entry(command))).isEqualTo(result);
+      assertThat(result.length()).isLessThan(50);
+      assertThat(unrelated.response()).isNull();
+      var responses = Objects.requireNonNull(waiter.response()).as(TxnResponse.class).responses();
+      assertThat(responses.get(0).as(RangeResponse.class).kvs()).isEqualTo(stored);
+      List<KeyValue> deleted = responses.get(1).as(DeleteRangeResponse.class).prevKvs();
+      assertThat(deleted).isEqualTo(stored).last().isSameAs(stored.getLast());
+    }
   }
 
   /** A command succeeds normally if its response fits, and otherwise changes nothing. */

@@ -57,7 +57,7 @@ class RestoreTest {
     Bytes key = Bytes.utf8("k");
     apply(PutRequest.of(key, key));
     apply(new LeaseGrantRequest(7, 10));
-    apply(new TickRequest(0, TickRequest.ELAPSED_MILLIS_MAX));
+    apply(new TickRequest(0, TickRequest.MARGIN_MILLIS));
     apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.CORRUPT));
     apply(new MemberAttributesRequest(new MemberAttributes(3, "former", List.of(), List.of())));
     apply(new RestoreRequest());

@@ -112,7 +112,7 @@ class StoreLimitsTest {
   void reportsOutOfRangeLimit() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new StoreLimits(0, 16, 100, 4, 3, 0))
-        .withMessage("keyBytesMax is 0; it must be from 1 to 1048576");
+        .withMessage("keyBytesMax is 0; it must be from 1 to 67108864");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new StoreLimits(8, 16, 100, 4, 65, 0))
         .withMessageContaining("txnDepthMax is 65");

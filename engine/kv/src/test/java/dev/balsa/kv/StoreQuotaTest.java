@@ -9,13 +9,16 @@ import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.AlarmResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.ErrorResponse;
@@ -23,6 +26,9 @@ import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -55,7 +61,7 @@ class StoreQuotaTest {
     long id = log.store.view().leases().all().getFirst().id();
     assertThat(apply(new LeaseRenewRequest(List.of(id))))
         .isEqualTo(new LeaseRenewResponse(1, List.of(1L)));
-    apply(new TickRequest(0, 2000));
+    apply(new TickRequest(1500, 500));
     assertThat(log.store.sizeBytes()).isZero();
     assertThat(log.store.view().alarms()).isEmpty();
   }
@@ -132,6 +138,54 @@ class StoreQuotaTest {
       apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, i, Alarm.Type.CORRUPT));
     }
     assertThat(log.store.view().alarms()).hasSize(ControlChanges.ALARMS_MAX);
+  }
+
+  @Test
+  void memberAttributesAreLimited() {
+    for (int id = 1; id <= 2 * ControlChanges.MEMBERS_MAX; id++) {
+      apply(new MemberAttributesRequest(new MemberAttributes(id, "", List.of("u"), List.of())));
+    }
+    apply(new MemberAttributesRequest(new MemberAttributes(999, "started", List.of(), List.of())));
+    assertThat(log.store.view().members().size()).isEqualTo(ControlChanges.MEMBERS_MAX + 1);
+  }
+
+  @Test
+  void transactionCannotDuplicateFullStore() {
+    limits = limits.withHistoryBytes(1000);
+    List<RequestOp> touches = new ArrayList<>();
+    for (int i = 0; i < 80; i++) {
+      Bytes key = Fixtures.bytes("k" + i);
+      apply(PutRequest.of(key, PUT.value())).as(PutResponse.class);
+      touches.add(new PutRequest(key, Bytes.EMPTY, 0, false, true, false));
+    }
+    assertThat(apply(new TxnRequest(List.of(), touches, List.of()))).isEqualTo(NO_SPACE);
+    assertThat(apply(new TxnRequest(List.of(), touches.subList(0, 10), List.of())))
+        .isInstanceOf(TxnResponse.class);
+  }
+
+  @Test
+  void nestingDoesNotMultiplyOperationsWithoutLimit() {
+    RequestOp nested = Fixtures.delete("k", "");
+    for (int depth = 1; depth <= 3; depth++) {
+      assertThat(limits.check(nested)).isNull();
+      nested = new TxnRequest(List.of(), Collections.nCopies(32, nested), List.of());
+    }
+    assertThat(limits.check(nested)).isEqualTo(KvError.TOO_MANY_OPS);
+  }
+
+  @Test
+  void storeFarAboveLoweredQuotaAllowsWhatFreesIt() {
+    apply(new LeaseGrantRequest(7, 10));
+    for (int i = 0; i < 40; i++) {
+      apply(Fixtures.put("k" + i, "").withLease(i % 2 * 7L)).as(PutResponse.class);
+    }
+    apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 3, Alarm.Type.NOSPACE));
+    limits = Fixtures.limits(0, 1).withStoreBytes(1).withHistoryBytes(0);
+    apply(new LeaseRevokeRequest(7)).as(Response.class);
+    assertThat(apply(Fixtures.delete("k", "l")).as(DeleteRangeResponse.class).deleted())
+        .isEqualTo(20);
+    apply(new CompactionRequest(log.store.revision())).as(Response.class);
+    assertThat(log.store.view().liveBytes()).isZero();
   }
 
   private void fillWith(Request request) {

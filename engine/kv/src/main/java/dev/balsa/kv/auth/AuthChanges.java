@@ -14,9 +14,11 @@ public final class AuthChanges {
   /**
    * Returns the state after a request that {@link dev.balsa.kv.Access} has authorized.
    *
+   * @param quotaBytes the store's quota, on which the limits for users, roles and tokens depend
    * @throws KvException if the request is rejected
    */
-  public static AuthState apply(AuthState state, AuthRequest request, long logTimeMillis) {
+  public static AuthState apply(
+      AuthState state, AuthRequest request, long logTimeMillis, long quotaBytes) {
     AuthState next =
         switch (request) {
           case AuthRequest.Enable enable -> enable(state);
@@ -50,12 +52,13 @@ public final class AuthChanges {
               state
                   .with(state.requireRole(revoke.role()).without(revoke.key(), revoke.rangeEnd()))
                   .revised();
-          case AuthRequest.Authenticate login -> authenticate(state, login, logTimeMillis);
+          case AuthRequest.Authenticate login ->
+              authenticate(state, login, logTimeMillis, AuthState.tokensMax(quotaBytes));
           case AuthRequest.TokenRenew renew ->
               state.with(state.tokens().renewed(renew.tokenHash(), logTimeMillis));
         };
-    require(
-        next.sizeBytes() <= Math.max(AuthState.BYTES_MAX, state.sizeBytes()), KvError.AUTH_FULL);
+    long bytesMax = Math.max(AuthState.bytesMax(quotaBytes), state.sizeBytes());
+    require(next.sizeBytes() <= bytesMax, KvError.AUTH_FULL);
     return next;
   }
 
@@ -113,7 +116,7 @@ public final class AuthChanges {
   }
 
   private static AuthState authenticate(
-      AuthState state, AuthRequest.Authenticate login, long logTimeMillis) {
+      AuthState state, AuthRequest.Authenticate login, long logTimeMillis, int tokensMax) {
     require(state.enabled(), KvError.AUTH_NOT_ENABLED);
     User user = state.user(login.user());
     if (user == null || user.noPassword() || user.passwordRevision() != login.passwordRevision()) {
@@ -121,7 +124,8 @@ public final class AuthChanges {
     }
     long ttlMillis = Math.clamp(login.ttlMillis(), 0, Token.TTL_MILLIS_MAX);
     Bytes hash = Bytes.wrap(login.tokenHash().toArray());
-    return state.with(state.tokens().with(new Token(hash, user.name(), ttlMillis, logTimeMillis)));
+    Token token = new Token(hash, user.name(), ttlMillis, logTimeMillis, logTimeMillis);
+    return state.with(state.tokens().limitedTo(tokensMax - 1).with(token));
   }
 
   private static void protectRoot(AuthState state, String name) {

@@ -76,12 +76,18 @@ public final class AuthSnapshot {
         .bytes(token.hash())
         .varint(token.ttlMillis())
         .varint(token.renewedMillis())
+        .varint(token.startMillis())
         .written();
   }
 
   private static Token readToken(User user, ByteReader in) {
     Bytes hash = Bytes.wrap(in.bytes("tokenHash").toArray());
-    return new Token(hash, user.name(), in.varint("ttlMillis"), in.varint("renewedMillis"));
+    return new Token(
+        hash,
+        user.name(),
+        in.varint("ttlMillis"),
+        in.varint("renewedMillis"),
+        in.varint("startMillis"));
   }
 
   static long checksum(Bytes encoded) {

@@ -1,8 +1,10 @@
 package dev.balsa.kv.auth;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,40 +17,54 @@ public final class AuthState {
   /** The maximum length of a user or role name. */
   public static final int NAME_CHARS_MAX = 1024;
 
-  /**
-   * The maximum memory for users and roles. It is separate from the quota, so that root can log in
-   * to a full store.
-   */
-  public static final long BYTES_MAX = 32 << 20;
+  /** Users and roles, and also tokens, may each use the quota divided by this value. */
+  private static final int QUOTA_DIVISOR = 16;
 
-  /**
-   * The maximum number of tokens, each of which uses about 250 bytes. At the limit, a login
-   * invalidates the oldest token of the user with the most tokens.
-   */
-  public static final int TOKENS_MAX = 50_000;
+  /** The memory used by a token, in bytes. */
+  private static final int TOKEN_BYTES = 320;
 
   /** The state of a new store. */
   public static final AuthState EMPTY = of(false, 1, List.of(), List.of());
 
-  /** The fixed memory overhead of a user, role, grant or permission. */
-  private static final int OVERHEAD_BYTES = 256;
+  /** The memory used by a user, role or permission, excluding its strings and keys, in bytes. */
+  private static final int OVERHEAD_BYTES = 512;
+
+  /** The memory used by a name, excluding its characters, in bytes. */
+  private static final int NAME_BYTES = 64;
 
   /** The total size and hash of all users and roles, updated incrementally. */
   private record Sums(long bytes, long hash) {
     Sums add(int sign, @Nullable User user) {
-      return user == null ? this : add(sign, AuthSnapshot.encodeUser(user), user.roles().size());
+      if (user == null) {
+        return this;
+      }
+      long size = nameBytes(user.name()) + KeyValue.arrayBytes(user.passwordHash().length());
+      for (String role : user.roles()) {
+        size += nameBytes(role);
+      }
+      return add(sign, size, AuthSnapshot.encodeUser(user));
     }
 
     Sums add(int sign, @Nullable Role role) {
-      return role == null
-          ? this
-          : add(sign, AuthSnapshot.encodeRole(role), role.permissions().size());
+      if (role == null) {
+        return this;
+      }
+      long size = nameBytes(role.name());
+      for (Permission permission : role.permissions()) {
+        // The readable and the writable range of a single key each end with a copy of it.
+        size += OVERHEAD_BYTES + 3 * KeyValue.arrayBytes(permission.key().length());
+        size += KeyValue.arrayBytes(permission.rangeEnd().length());
+      }
+      return add(sign, size, AuthSnapshot.encodeRole(role));
     }
 
-    private Sums add(int sign, Bytes encoded, int parts) {
+    private Sums add(int sign, long size, Bytes encoded) {
       return new Sums(
-          bytes + sign * (encoded.length() + (1L + parts) * OVERHEAD_BYTES),
-          hash + sign * AuthSnapshot.checksum(encoded));
+          bytes + sign * (OVERHEAD_BYTES + size), hash + sign * AuthSnapshot.checksum(encoded));
+    }
+
+    private static long nameBytes(String name) {
+      return NAME_BYTES + 2L * name.length();
     }
   }
 
@@ -91,6 +107,22 @@ public final class AuthState {
       state = state.with(role);
     }
     return state;
+  }
+
+  /**
+   * Returns the maximum memory for users and roles, 1 to 64 MiB. It is in addition to the quota, so
+   * that root can administer a full store.
+   */
+  public static long bytesMax(long quotaBytes) {
+    return Math.clamp(quotaBytes / QUOTA_DIVISOR, 1L << 20, 64L << 20);
+  }
+
+  /**
+   * Returns the maximum number of tokens, 1,000 to 50,000. At the limit, a login invalidates the
+   * oldest token of the user with the most tokens, so it succeeds even in a full store.
+   */
+  public static int tokensMax(long quotaBytes) {
+    return Math.clamp(quotaBytes / QUOTA_DIVISOR / TOKEN_BYTES, 1_000, 50_000);
   }
 
   /** Returns whether authentication is enabled. */
@@ -159,6 +191,11 @@ public final class AuthState {
     return with(tokens.at(logTimeMillis));
   }
 
+  /** Returns a copy in which the tokens renewed since a log time start again at a later one. */
+  public AuthState withTokensRestarted(long renewedSinceMillis, long logTimeMillis) {
+    return with(tokens.restarted(renewedSinceMillis, logTimeMillis));
+  }
+
   /** Returns a copy at a higher revision, which invalidates all previously issued JWTs. */
   public AuthState raisedTo(long newRevision) {
     AuthState state = new AuthState(enabled, newRevision, users, roles, tokens, sums);
@@ -176,7 +213,8 @@ public final class AuthState {
     return ((sums.hash() * 31 + tokens.hash()) * 31 + revision) * 2 + (enabled ? 1 : 0);
   }
 
-  long sizeBytes() {
+  /** Returns the memory used by users and roles; see {@link #bytesMax}. */
+  public long sizeBytes() {
     return sums.bytes();
   }
 

@@ -5,6 +5,7 @@ import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The valid tokens.
@@ -36,15 +37,21 @@ record Tokens(
   }
 
   /**
-   * At the limit, evicts a token of the user with the most, so that a flood of logins does not
-   * affect other users.
+   * Evicts tokens until at most the given number remain. Each belongs to the user with the most, so
+   * that a flood of logins does not affect other users.
    */
+  Tokens limitedTo(int count) {
+    Tokens rest = this;
+    while (rest.byHash.size() > count) {
+      var most =
+          Collections.max(rest.byUser.values(), Comparator.comparingInt(ImmutableTreeMap::size));
+      rest = rest.without(Objects.requireNonNull(most.first()));
+    }
+    return rest;
+  }
+
   Tokens with(Token token) {
     Token replaced = byHash.get(token.hash());
-    if (replaced == null && byHash.size() >= AuthState.TOKENS_MAX) {
-      replaced =
-          Collections.max(byUser.values(), Comparator.comparingInt(ImmutableTreeMap::size)).first();
-    }
     if (replaced != null) {
       return without(replaced).with(token);
     }
@@ -58,7 +65,20 @@ record Tokens(
     Token old = byHash.get(tokenHash);
     return old == null
         ? this
-        : with(new Token(old.hash(), old.user(), old.ttlMillis(), logTimeMillis));
+        : with(new Token(old.hash(), old.user(), old.ttlMillis(), logTimeMillis, logTimeMillis));
+  }
+
+  Tokens restarted(long renewedSinceMillis, long logTimeMillis) {
+    Tokens changed = this;
+    for (Token old : byHash.values()) {
+      if (old.renewedMillis() >= renewedSinceMillis) {
+        changed =
+            changed.with(
+                new Token(
+                    old.hash(), old.user(), old.ttlMillis(), old.renewedMillis(), logTimeMillis));
+      }
+    }
+    return changed;
   }
 
   Tokens withoutUser(String user) {

@@ -59,8 +59,7 @@ public final class LeaderDuties {
   public List<ControlRequest> poll(StoreView view, boolean isLeader, long nowNanos) {
     List<ControlRequest> requests = new ArrayList<>();
     if (isLeader && view.needsTicks()) {
-      TickRequest tick =
-          ticks.poll(view.logTimeMillis(), view.leases().nextExpiryMillis(), nowNanos);
+      TickRequest tick = ticks.poll(view, nowNanos);
       if (tick != null) {
         requests.add(tick);
       }

@@ -1,24 +1,32 @@
 package dev.balsa.kv.duties;
 
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.TickRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules a leader's ticks so that no lease expires early in real time. */
 final class Ticks {
   /*
-   * Let S be TickRequest.ELAPSED_MILLIS_MAX, and let a renewal commit at real time c and log time
-   * L. The lease expires at L + TTL + S, so it suffices that no tick proposed at time t targets a
-   * log time above L + S + max(0, t - c).
+   * Let S be TickRequest.MARGIN_MILLIS, and let a lease be renewed at real time c and log time L.
+   * It expires at log time B + TTL, where B is at least L + S. Call a time V "safe" for the lease at
+   * real time t if V <= B + (t - c). The lease does not expire early if log time is always safe.
    *
-   * A tick targets a log time that this member has observed, plus at most S of the time since
-   * that observation. If the observed time is at most L, the bound holds trivially. Otherwise, it
-   * was observed after c, and the tick that set it was within the bound. The argument does not
-   * depend on which member is leader, or on the delay, duplication or order of ticks.
+   * The leader has a clock that starts at an observed log time and never runs faster than real
+   * time. It also has a log time F such that the clock is safe for every lease with L < F. A tick
+   * carries F and moves log time to the clock's value T. That is safe for the leases with L < F.
+   * For the others, either T <= F + S <= B, or the tick is long and raises B above T. The argument
+   * does not depend on which member is leader, or on the delay, duplication or order of ticks.
    *
-   * This alone would lose the time that each tick is in flight, and long leases would expire
-   * late. After its own tick of e milliseconds, a member therefore counts from the end of that
-   * interval, but goes back at most S - e, the part of S that remains for a renewal that overtook
-   * the tick.
+   * Initially, F is the observed log time: earlier renewals had committed, and log time is safe.
+   * F must then advance, or long ticks would restart leases forever. After observing log time G
+   * with the clock at K, the leader may set F to G once every lease with F <= L < G has B >= K,
+   * because those renewals preceded the observation. There are two ways to know that:
+   *
+   * - K <= F + S, which is the usual case.
+   * - A tick that carried F or less has moved log time to K or beyond, which takes one commit.
+   *
+   * The clock keeps running while ticks are in flight, so slow commits delay an expiration by a few
+   * commits, however long the TTL is.
    */
 
   /** The interval between ticks, unless a lease is due sooner. */
@@ -28,48 +36,75 @@ final class Ticks {
   private static final long RETRY_MILLIS = 500;
 
   private static final long MILLI = 1_000_000;
-  private static final long NOT_COUNTING = -1;
+  private static final long MARGIN_NANOS = TickRequest.MARGIN_MILLIS * MILLI;
 
-  private long seenMillis = NOT_COUNTING;
-  private long countedFromNanos;
-  private @Nullable TickRequest proposed;
+  /** G and K in the proof. */
+  private record Observation(long logTimeMillis, long clockMillis) {}
+
+  private boolean isCounting;
+  private long clockNanos;
+  private long polledNanos;
+
+  /** F in the proof. */
+  private long fromMillis;
+
+  private @Nullable Observation unconfirmed;
+  private long proposedMillis;
   private long proposedNanos;
 
   /** Stops counting time until the next {@link #poll}. */
-  public void pause() {
-    seenMillis = NOT_COUNTING;
-    proposed = null;
+  void pause() {
+    isCounting = false;
   }
 
   /**
    * Returns the tick to propose now, or null.
    *
-   * @param expiryMillis the log time at which the next lease expires
-   * @param nowNanos the monotonic time, read after the log time
+   * @param nowNanos the monotonic time, read after the view was obtained
    */
-  public @Nullable TickRequest poll(long logTimeMillis, long expiryMillis, long nowNanos) {
-    if (logTimeMillis != seenMillis) {
-      long ownMillis = proposed == null ? 0 : proposed.elapsedMillis();
-      long backNanos =
-          proposed != null && logTimeMillis == seenMillis + ownMillis
-              ? Math.min(nowNanos - countedFromNanos, TickRequest.ELAPSED_MILLIS_MAX * MILLI)
-                  - ownMillis * MILLI
-              : 0;
-      countedFromNanos = nowNanos - backNanos;
-      seenMillis = logTimeMillis;
-      proposed = null;
+  @Nullable TickRequest poll(StoreView view, long nowNanos) {
+    long logTimeMillis = view.logTimeMillis();
+    // Clients could not renew their leases while this process was suspended.
+    clockNanos += Math.min(nowNanos - polledNanos, MARGIN_NANOS);
+    polledNanos = nowNanos;
+    if (!isCounting || logTimeMillis > clockNanos / MILLI || view.tickFromMillis() > fromMillis) {
+      start(logTimeMillis);
     }
-    long elapsedMillis =
-        Math.min((nowNanos - countedFromNanos) / MILLI, TickRequest.ELAPSED_MILLIS_MAX);
+    advanceFrom(logTimeMillis);
+    long clockMillis = clockNanos / MILLI;
+    long expiryMillis = view.leases().nextExpiryMillis();
     boolean due =
-        proposed != null
+        proposedMillis > logTimeMillis
             ? nowNanos - proposedNanos >= RETRY_MILLIS * MILLI
-            : elapsedMillis >= Math.clamp(expiryMillis - seenMillis, 1, EVERY_MILLIS);
+                || (proposedMillis < expiryMillis && expiryMillis <= clockMillis)
+            : clockMillis - logTimeMillis
+                >= Math.clamp(expiryMillis - logTimeMillis, 1, EVERY_MILLIS);
     if (!due) {
       return null;
     }
-    proposed = new TickRequest(seenMillis, elapsedMillis);
+    proposedMillis = clockMillis;
     proposedNanos = nowNanos;
-    return proposed;
+    return new TickRequest(fromMillis, clockMillis - fromMillis);
+  }
+
+  /** Sets the clock, after a pause or another member's tick. */
+  private void start(long logTimeMillis) {
+    isCounting = true;
+    clockNanos = logTimeMillis * MILLI;
+    fromMillis = logTimeMillis;
+    proposedMillis = logTimeMillis;
+    unconfirmed = null;
+  }
+
+  private void advanceFrom(long logTimeMillis) {
+    if (unconfirmed != null && logTimeMillis >= unconfirmed.clockMillis()) {
+      fromMillis = unconfirmed.logTimeMillis();
+      unconfirmed = null;
+    }
+    if (clockNanos - fromMillis * MILLI <= MARGIN_NANOS) {
+      fromMillis = logTimeMillis;
+    } else if (unconfirmed == null && logTimeMillis > fromMillis) {
+      unconfirmed = new Observation(logTimeMillis, clockNanos / MILLI);
+    }
   }
 }

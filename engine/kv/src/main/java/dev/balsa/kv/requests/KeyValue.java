@@ -26,10 +26,12 @@ public final class KeyValue {
   private static final int SMALL_ARRAY_BYTES = 128 << 10;
 
   /**
-   * The size to which ZGC rounds up a large array. G1 allocates no more than this for the longest
-   * key.
+   * The size to which ZGC rounds up a large array. G1 allocates at most twice an array's length.
    */
   private static final long PAGE_BYTES = 2 << 20;
+
+  /** The longest key whose copy in a branch of the tree is covered by {@link #OVERHEAD_BYTES}. */
+  private static final int SHORT_KEY_BYTES = 256;
 
   private static final byte[][] NO_CHUNKS = {};
 
@@ -187,10 +189,12 @@ public final class KeyValue {
   }
 
   /**
-   * Returns the size that counts toward the quota: {@link #sizeBytes}, or more for a very long key.
+   * Returns the size that counts toward the quota: {@link #sizeBytes}, or more for a long key,
+   * which the tree may store twice.
    */
   public long heapBytes() {
-    return sizeBytes() - keyAndValue.length + arrayBytes(keyAndValue.length);
+    long copyBytes = Math.max(0, arrayBytes(keyLength) - SHORT_KEY_BYTES);
+    return sizeBytes() - keyAndValue.length + arrayBytes(keyAndValue.length) + copyBytes;
   }
 
   public KeyValue withoutValue() {

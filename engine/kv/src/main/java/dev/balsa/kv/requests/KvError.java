@@ -49,6 +49,8 @@ public enum KvError {
   LEASE_TTL_TOO_LARGE(18, Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
   /** The maximum number of alarms has been reached. */
   TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some"),
+  /** The user's leases fill its share of the quota. */
+  TOO_MANY_LEASES(20, Code.RESOURCE_EXHAUSTED, "balsa: the user has too many leases; revoke some"),
   /** The request has no credentials, or a new user has no name. */
   USER_EMPTY(40, Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
   /** A new role has no name. */

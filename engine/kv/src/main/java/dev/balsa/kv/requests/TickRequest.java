@@ -1,17 +1,23 @@
 package dev.balsa.kv.requests;
 
 /**
- * Advances log time to at least {@code fromMillis + elapsedMillis} and expires the leases that are
- * due. A tick that is duplicated, or arrives after those of a later leader, therefore never counts
- * time twice. The response is a {@link dev.balsa.kv.responses.TickResponse}.
+ * Advances log time to at least {@code fromMillis + elapsedMillis} and expires the leases and
+ * tokens that are due. A tick that is duplicated, or arrives after those of a later leader,
+ * therefore never counts time twice. The response is a {@link dev.balsa.kv.responses.TickResponse}.
  *
- * @param fromMillis the log time that the proposer observed in its store
- * @param elapsedMillis the real time since that observation; more than {@link #ELAPSED_MILLIS_MAX}
- *     may expire leases early
+ * @param fromMillis a log time that the proposer has observed. The tick may count time from before
+ *     a renewal at this log time or later
+ * @param elapsedMillis how far the proposer's clock is ahead of that log time
  */
 public record TickRequest(long fromMillis, long elapsedMillis) implements ControlRequest {
+  /** The time that is added to the time to live of each lease and token. */
+  public static final long MARGIN_MILLIS = 500;
+
   /**
-   * The maximum time that a leader counts in one tick. It is added to each lease's time to live.
+   * Returns whether the tick counts more than the margin. It then restarts the leases and tokens
+   * that were renewed at {@code fromMillis} or later, instead of charging them.
    */
-  public static final long ELAPSED_MILLIS_MAX = 500;
+  public boolean isLong() {
+    return elapsedMillis > MARGIN_MILLIS;
+  }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Branch extends Node {
   /**
    * Keys less than {@code separators[i]} are in children 0 to i; the others are in later children.
+   * Each is a copy of a key in the tree, because the quota would not count a deleted key.
    */
   private final Bytes[] separators;
 
@@ -110,7 +111,14 @@ final class Branch extends Node {
   @Override
   Node without(Bytes key) {
     int at = childOf(key);
-    return replaced(at, children[at].without(key));
+    Node child = children[at].without(key);
+    if (at == 0 || !separators[at - 1].equals(key)) {
+      return replaced(at, child);
+    }
+    Bytes[] keys = separators.clone();
+    keys[at - 1] = child.at(0).copyOfKey();
+    return new Branch(keys, Heads.of(keys.length, i -> keys[i]), children, size)
+        .replaced(at, child);
   }
 
   @Override

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 final class AuthTest {
   private static final Caller ANN = new Caller.Named("ann");
   private final Store store = new Store();
+  private StoreLimits limits = StoreLimits.DEFAULT;
 
   @BeforeEach
   void enable() {
@@ -188,7 +189,7 @@ final class AuthTest {
   void idleTokenExpiresAndRenewedTokenDoesNot() {
     Caller idle = login("root", "idle");
     Caller used = login("root", "used");
-    for (int tick = 1; tick <= 9; tick++) {
+    for (int tick = 1; tick <= 14; tick++) {
       assertNull(submit(idle, put("k", 0)));
       done(new TickRequest(store.view().logTimeMillis(), 100));
       done(new AuthRequest.TokenRenew(utf8("used")));
@@ -200,12 +201,43 @@ final class AuthTest {
 
   @Test
   void loginFloodEvictsOnlySameUsersTokens() {
+    limits = limits.withStoreBytes(0);
     Caller root = login("root", "0");
-    for (int i = 0; i < AuthState.TOKENS_MAX + 10; i++) {
+    for (int i = 0; i < 1010; i++) {
       done(authenticate("ann", "t" + i));
     }
-    assertEquals(AuthState.TOKENS_MAX, auth().tokenCount());
+    assertEquals(1000, auth().tokenCount());
+    assertNull(submit(root, new CompactionRequest(1)));
+  }
+
+  @Test
+  void longTickDoesNotChargeTokenForTimeBeforeLogin() {
+    Caller root = login("root", "t");
+    done(new TickRequest(0, 5000));
+    done(new TickRequest(5000, 1399));
+    done(new TickRequest(6399, 0));
     assertNull(submit(root, put("k", 0)));
+    done(new TickRequest(6399, 1));
+    assertEquals(KvError.INVALID_AUTH_TOKEN, submit(root, put("k", 0)));
+  }
+
+  @Test
+  void oneUserCannotFillStoreWithLeases() throws IOException {
+    limits = limits.withStoreBytes(10 * 8 * 256);
+    Caller ann = login("ann", "t");
+    for (int id = 1; id <= 10; id++) {
+      assertNull(submit(ann, new LeaseGrantRequest(id, 10)));
+    }
+    done(new LeaseRenewRequest(List.of(1L)));
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    store.view().writeTo(snapshot);
+    store.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    assertEquals(KvError.TOO_MANY_LEASES, submit(ann, new LeaseGrantRequest(11, 10)));
+    for (int id = 20; id < 40; id++) {
+      assertNull(submit(new Caller.Named("root"), new LeaseGrantRequest(id, 10)));
+    }
+    done(new LeaseRevokeRequest(1));
+    assertNull(submit(ann, new LeaseGrantRequest(11, 10)));
   }
 
   @Test
@@ -213,8 +245,9 @@ final class AuthTest {
     assertEquals(
         KvError.TOO_LARGE,
         submit(Caller.TRUSTED, new AuthRequest.RoleAdd("x".repeat(AuthState.NAME_CHARS_MAX + 1))));
-    Bytes large = Bytes.wrap(new byte[1 << 20]);
-    for (int i = 1; i < AuthState.BYTES_MAX >> 20; i++) {
+    limits = limits.withStoreBytes(32 << 20);
+    Bytes large = Bytes.wrap(new byte[128 << 10]);
+    for (int i = 1; i < 16; i++) {
       done(new AuthRequest.UserAdd("u" + i, large, false));
     }
     assertEquals(
@@ -279,7 +312,7 @@ final class AuthTest {
   }
 
   private @Nullable KvError submit(Caller caller, Request request) {
-    Bytes command = Commands.encode(request, StoreLimits.DEFAULT, caller);
+    Bytes command = Commands.encode(request, limits, caller);
     Bytes response =
         store.apply(new Entry(store.appliedIndex() + 1, 1, EntryKind.COMMAND, command));
     return Commands.decodeResponse(response) instanceof ErrorResponse rejected

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.Fixtures;
+import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -13,10 +14,13 @@ import dev.balsa.kv.requests.TickRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderDutiesTest {
@@ -29,45 +33,80 @@ class LeaderDutiesTest {
 
   /**
    * Up to three members intermittently act as leader with stale views, and their ticks are delayed
-   * and duplicated.
+   * and duplicated. Leases are granted at random times.
    */
   @Test
-  void logTimeGainStaysWithinLeaseMargin() {
+  void logTimeNeverChargesLeaseForTimeBeforeGrant() {
     long closest = Long.MAX_VALUE;
     for (int seed = 0; seed < 100; seed++) {
-      long spare = TickRequest.ELAPSED_MILLIS_MAX - greatestGain(new Random(seed));
+      long spare = leastSpareMillis(new Random(seed));
       assertThat(spare).as("seed %d", seed).isNotNegative();
       closest = Math.min(closest, spare);
     }
-    assertThat(closest).as("the runs reach the bound").isZero();
+    assertThat(closest).as("the runs approach the bound").isLessThan(50);
   }
 
-  private static long greatestGain(Random random) {
+  private static long leastSpareMillis(Random random) {
     Fixtures.Log log = new Fixtures.Log();
-    log.apply(new LeaseGrantRequest(1, 1_000_000));
     LeaderDuties[] members = new LeaderDuties[1 + random.nextInt(3)];
     Arrays.setAll(members, i -> new LeaderDuties(AutoCompaction.OFF, AS_ETCD));
     StoreView[] seen = new StoreView[members.length];
     Arrays.fill(seen, log.store.view());
     List<ControlRequest> underWay = new ArrayList<>();
+    Map<Long, Long> grantedMillis = new HashMap<>();
+    int slowness = 1 + random.nextInt(60);
     long now = 0;
-    long greatestLag = 0;
-    long gain = 0;
-    for (int step = 0; step < 2000; step++) {
+    long spare = Long.MAX_VALUE;
+    for (int step = 0; step < 1000; step++) {
       now += random.nextInt(random.nextInt(20) == 0 ? 1500 : 40);
-      greatestLag = Math.max(greatestLag, now - log.store.view().logTimeMillis());
       int member = random.nextInt(members.length);
       seen[member] = random.nextInt(4) == 0 ? seen[member] : log.store.view();
       underWay.addAll(
           members[member].poll(
-              seen[member], random.nextInt(50) > 0, (now - member * 77_777L) * MILLI));
-      while (!underWay.isEmpty() && random.nextInt(3) == 0) {
+              seen[member], random.nextInt(200) > 0, (now - member * 77_777L) * MILLI));
+      if (random.nextInt(5) == 0) {
+        log.apply(new LeaseGrantRequest(step + 1, 2));
+        grantedMillis.put(step + 1L, now);
+      }
+      while (!underWay.isEmpty() && random.nextInt(slowness) < 1 + underWay.size() / 4) {
         int at = random.nextInt(underWay.size());
         log.apply(random.nextInt(4) == 0 ? underWay.get(at) : underWay.remove(at));
       }
-      gain = Math.max(gain, greatestLag - (now - log.store.view().logTimeMillis()));
+      StoreView view = log.store.view();
+      for (var granted : List.copyOf(grantedMillis.entrySet())) {
+        Lease lease = view.leases().get(granted.getKey());
+        long leftMillis = lease == null ? 0 : lease.expiryMillis() - view.logTimeMillis();
+        spare = Math.min(spare, now + leftMillis - granted.getValue() - 2000);
+      }
+      grantedMillis.keySet().removeIf(id -> view.leases().get(id) == null);
     }
-    return gain;
+    return spare;
+  }
+
+  /** Each sync commits the requests that were proposed before it started. */
+  @ParameterizedTest
+  @CsvSource({"3, 700", "600, 700", "600, 300", "3, 5000", "600, 5000"})
+  void leaseExpiresWithinFewSlowCommits(long ttlSeconds, long syncMillis) {
+    LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
+    log.apply(new LeaseGrantRequest(1, 1_000_000));
+    List<ControlRequest> syncing = List.of();
+    List<ControlRequest> queued = new ArrayList<>();
+    long grantedMillis = 10 * syncMillis;
+    for (; nowMillis <= grantedMillis || log.store.view().leases().size() > 1; nowMillis += 100) {
+      if (nowMillis % syncMillis == 0) {
+        syncing.forEach(log::apply);
+        syncing = List.copyOf(queued);
+        queued.clear();
+      }
+      if (nowMillis == grantedMillis) {
+        log.apply(new LeaseGrantRequest(2, ttlSeconds));
+      }
+      queued.addAll(duties.poll(log.store.view(), true, nowMillis * MILLI));
+      long commitMillis = 2 * syncMillis;
+      assertThat(nowMillis - grantedMillis)
+          .isLessThan(1000 * ttlSeconds + 1000 + 3 * commitMillis);
+    }
+    assertThat(nowMillis - grantedMillis).isGreaterThan(1000 * ttlSeconds);
   }
 
   @ParameterizedTest
@@ -93,7 +132,10 @@ class LeaderDutiesTest {
     assertThat(duties.poll(view, true, 60_000 * MILLI)).isEmpty();
     assertThat(duties.poll(view, true, 60_200 * MILLI)).containsExactly(new TickRequest(0, 200));
     assertThat(duties.poll(view, true, 60_600 * MILLI)).isEmpty();
-    assertThat(duties.poll(view, true, 60_700 * MILLI)).containsExactly(new TickRequest(0, 500));
+    assertThat(duties.poll(view, true, 60_700 * MILLI)).containsExactly(new TickRequest(0, 700));
+    assertThat(duties.poll(view, true, 99_000 * MILLI))
+        .as("after the process was suspended")
+        .containsExactly(new TickRequest(0, 1200));
   }
 
   @Test
@@ -101,7 +143,7 @@ class LeaderDutiesTest {
     for (int id = 1; id <= 2500; id++) {
       log.apply(new LeaseGrantRequest(id, 1));
     }
-    log.apply(new TickRequest(0, 1500));
+    log.apply(new TickRequest(1000, 500));
     LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
     List<Integer> left = new ArrayList<>();
     for (int millis = 0; millis < 3; millis++) {

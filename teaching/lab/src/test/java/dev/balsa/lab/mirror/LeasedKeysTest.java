@@ -29,7 +29,7 @@ class LeasedKeysTest {
         put("b", 2),
         put("c", 1),
         put("c", 0));
-    assertThat(shownAfter(new TickRequest(0, 2000))).isEqualTo("{\"b\": 5, \"c\": 5}\n");
+    assertThat(shownAfter(new TickRequest(1500, 500))).isEqualTo("{\"b\": 5, \"c\": 5}\n");
     assertThat(shownAfter(new LeaseRevokeRequest(2))).isEqualTo("{\"c\": 5}\n");
   }
 

@@ -8,7 +8,6 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
-import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.responses.LeaseGrantResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -33,7 +32,6 @@ final class LeaseClients {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000_000_000;
   private static final long END_NANOS_MAX = 120 * SECOND;
-  private static final long SLACK_NANOS = TickRequest.ELAPSED_MILLIS_MAX * MILLI;
 
   private final World world;
   private final StoreCalls calls;
@@ -42,10 +40,6 @@ final class LeaseClients {
   /** For each lease, the true time at which its last grant or renewal was first applied. */
   private final Map<Long, Long> renewedNanos = new HashMap<>();
 
-  /** The amount by which log time could still advance safely after the last entry. */
-  private long slackNanos = SLACK_NANOS;
-
-  private long appliedNanos;
   private boolean stopped;
 
   LeaseClients(World world, StoreCalls calls, SeededRandom random) {
@@ -76,12 +70,12 @@ final class LeaseClients {
 
   /** Checks the result of one applied entry. */
   void applied(Request request, Response response, StoreView before, StoreView after) {
-    checkLogTime(after.logTimeMillis() - before.logTimeMillis());
     if (response instanceof LeaseGrantResponse grant) {
       renewedNanos.put(grant.id(), world.nowNanos());
     } else if (request instanceof LeaseRenewRequest renew) {
       renew.ids().forEach(id -> renewedNanos.put(id, world.nowNanos()));
     }
+    after.leases().all().forEach(lease -> checkRemainingTime(lease, after.logTimeMillis()));
     for (Lease lease : before.leases().all()) {
       if (after.leases().get(lease.id()) == null
           && !request.equals(new LeaseRevokeRequest(lease.id()))) {
@@ -90,17 +84,22 @@ final class LeaseClients {
     }
   }
 
-  /** Assumes a renewal before every entry, so it fails long before a lease expires early. */
-  private void checkLogTime(long stepMillis) {
-    long passedNanos = (world.nowNanos() - appliedNanos) * fastestRate() / SimClock.NOMINAL_RATE;
-    appliedNanos = world.nowNanos();
-    slackNanos = Math.min(SLACK_NANOS, slackNanos + passedNanos) - stepMillis * MILLI;
+  /** Fails as soon as log time charges a lease too much, long before it expires. */
+  private void checkRemainingTime(Lease lease, long logTimeMillis) {
+    long leftNanos = (lease.expiryMillis() - logTimeMillis) * MILLI;
+    long missingNanos = lease.ttlSeconds() * SECOND - livedNanos(lease) - leftNanos;
     // Allow for the rounding of clocks and ticks.
-    if (slackNanos < -MILLI) {
+    if (missingNanos > MILLI) {
       throw new InvariantViolation(
           "log time advances no faster than leases tolerate",
-          -slackNanos / MILLI + " ms over the limit");
+          missingNanos / MILLI + " ms over the limit for " + lease);
     }
+  }
+
+  /** Returns the time since the last renewal, by the fastest clock. */
+  private long livedNanos(Lease lease) {
+    long nanos = world.nowNanos() - Objects.requireNonNull(renewedNanos.get(lease.id()));
+    return nanos * fastestRate() / SimClock.NOMINAL_RATE;
   }
 
   private long fastestRate() {
@@ -109,13 +108,11 @@ final class LeaseClients {
 
   private void expired(Lease lease) {
     world.mark(SimMarks.KEY_LEASE_EXPIRED);
-    long rate = fastestRate();
-    long livedNanos = world.nowNanos() - Objects.requireNonNull(renewedNanos.get(lease.id()));
-    if (livedNanos * rate / SimClock.NOMINAL_RATE < lease.ttlSeconds() * SECOND) {
+    if (livedNanos(lease) < lease.ttlSeconds() * SECOND) {
       throw new InvariantViolation(
           "no lease expires early",
-          "%s expired %d ms after its renewal; the fastest clock rate was %d"
-              .formatted(lease, livedNanos / MILLI, rate));
+          "%s expired %d ms after its renewal, by the fastest clock"
+              .formatted(lease, livedNanos(lease) / MILLI));
     }
   }
 

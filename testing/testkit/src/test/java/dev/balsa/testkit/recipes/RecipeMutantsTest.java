@@ -150,8 +150,8 @@ class RecipeMutantsTest {
           new Bug(
               "time to live uses the leader's clock",
               "engine/kv/src/main/java/dev/balsa/kv/duties/Ticks",
-              "new TickRequest(seenMillis, elapsedMillis)",
-              "new TickRequest(Math.max(seenMillis, nowNanos / MILLI - elapsedMillis), elapsedMillis)",
+              "new TickRequest(fromMillis, clockMillis - fromMillis)",
+              "new TickRequest(Math.max(clockMillis, nowNanos / MILLI), 0)",
               "DataSeedsTest.timeToLive",
               "no entry expires early"),
           new Bug(
