@@ -26,11 +26,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Changes membership and leadership through the command line. */
 @SystemTest
+@Execution(ExecutionMode.CONCURRENT)
 class MemberCommandsTest {
   private static final int SIZE = 4;
 

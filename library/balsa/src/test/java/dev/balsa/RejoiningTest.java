@@ -27,11 +27,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Members that have lost their data rejoin on real files and sockets; see docs/server/repair.md.
  */
 @SystemTest
+@Execution(ExecutionMode.CONCURRENT)
 class RejoiningTest {
 
   @TempDir Path directory;

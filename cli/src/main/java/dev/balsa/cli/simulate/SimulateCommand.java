@@ -191,9 +191,13 @@ public final class SimulateCommand implements Callable<Integer> {
         fastest.report().clusterHours());
   }
 
+  long firstSeed() {
+    return from != null ? from : ThreadLocalRandom.current().nextLong(1L << 40);
+  }
+
   private int campaign() throws InterruptedException {
     int chosenThreads = threads != null ? threads : Runtime.getRuntime().availableProcessors();
-    long first = from != null ? from : ThreadLocalRandom.current().nextLong(1L << 40);
+    long first = firstSeed();
     Campaign campaign = new Campaign(new Simulation.Options(mode.seeds, first, chosenThreads));
     SimulateProgress progress =
         new SimulateProgress(

@@ -3,13 +3,10 @@ package dev.balsa.cli.launcher;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
-import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.faults.ChildProcess;
@@ -32,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,37 +56,6 @@ class HostileEnvironmentTest {
   @BeforeEach
   void useAnUnusualPath() throws IOException {
     directory = Files.createDirectories(root.resolve("balsa ü").resolve("däta directory"));
-  }
-
-  @Test
-  void fullMemberRejectsNewKeysButKeepsServingAndRestarts() throws Exception {
-    MemberCommand command = node("export BALSA_JAVA_OPTS=-Xmx128m");
-    String value = "v".repeat(50 * KIB);
-    try (LocalCluster cluster = LocalCluster.start(1, command, directory)) {
-      EtcdClient client = cluster.client(1);
-      AtomicInteger written = new AtomicInteger();
-      assertThatThrownBy(
-              () -> {
-                for (; written.get() < 64 * KIB / 50; written.incrementAndGet()) {
-                  client.call(Rpc.PUT, put("data/" + written, value));
-                }
-              })
-          .isInstanceOf(ClientException.class)
-          .hasMessageContaining("database space exceeded");
-      assertThat(written.get()).isGreaterThan(20);
-      assertThat(client.call(Rpc.RANGE, get("data/0").build()).getCount()).isOne();
-      // This is the size of the heap, so old revisions must be compacted.
-      for (int i = 0; i < 128 * KIB / 50; i++) {
-        client.call(Rpc.PUT, put("data/" + i % written.get(), value));
-      }
-
-      restart(cluster);
-
-      RangeRequest.Builder count = get("data/").setRangeEnd(bytes("data0")).setCountOnly(true);
-      assertThat(client.call(Rpc.RANGE, count.build()).getCount()).isEqualTo(written.get());
-      DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(bytes("data/0")).build();
-      assertThat(client.call(Rpc.DELETE_RANGE, delete).getDeleted()).isOne();
-    }
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Uses seeds 10 and 11 because their runs are short. */
 @SuppressWarnings("NullAway.Init")
@@ -39,15 +38,7 @@ class SimulateCommandTest {
 
   @Test
   void defaultFirstSeedIsRandom() {
-    assertThat(firstSeed()).isNotEqualTo(firstSeed());
-  }
-
-  /** Ignores whether the random seed passes, so that the test is deterministic. */
-  private static long firstSeed() {
-    return JsonMapper.shared()
-        .readTree(Run.of("simulate", "--seeds", "1", "--json").out())
-        .get("from")
-        .asLong();
+    assertThat(new SimulateCommand().firstSeed()).isNotEqualTo(new SimulateCommand().firstSeed());
   }
 
   @Test

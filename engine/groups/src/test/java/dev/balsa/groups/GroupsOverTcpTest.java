@@ -23,12 +23,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests many groups on three members, with real threads, files and sockets. */
 @SystemTest
+@Execution(ExecutionMode.CONCURRENT)
 class GroupsOverTcpTest {
   private static final int GROUPS = 30;
   private static final LogSettings LOG =
@@ -62,6 +66,10 @@ class GroupsOverTcpTest {
     for (long member : List.copyOf(sites.keySet())) {
       close(member);
     }
+  }
+
+  @AfterAll
+  static void awaitThreads() {
     Await.until("all threads have exited", () -> threads() == 0);
   }
 

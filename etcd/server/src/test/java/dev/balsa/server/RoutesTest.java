@@ -20,6 +20,7 @@ import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.transport.AdminJson;
 import dev.balsa.server.transport.GatewayPaths;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -163,6 +164,7 @@ class RoutesTest {
 
   /** The peer port has its own protocol, and a client certificate is its only credential. */
   @Test
+  @SystemTest
   void gatesEveryPeerRouteThroughoutLifecycle() throws IOException {
     try (PeerPort port = new PeerPort(directory)) {
       // The member runs, but its server, which handles most calls, has not started.
@@ -173,6 +175,11 @@ class RoutesTest {
       servers.add(server);
       assertThat(port.servedCalls("member")).hasSameSizeAs(port.calls().keySet());
       expectNothingElse(port);
+      for (Route route : routes) {
+        if (route.grpc() == null) {
+          assertThat(servesHttp(port, route.verb(), route.path())).as(route.path()).isFalse();
+        }
+      }
 
       server.stopServing();
       expectNothingElse(port);
@@ -187,12 +194,12 @@ class RoutesTest {
     assertThat(port.servedFrames("member")).containsExactly(FrameType.CALL);
     String grpcPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     assertThat(port.serves("member", grpcPreface.getBytes(US_ASCII))).isFalse();
-    for (Route route : routes) {
-      if (route.grpc() == null) {
-        byte[] request = RawHttp.request(route.verb(), route.path(), "{}").getBytes(US_ASCII);
-        assertThat(port.serves("member", request)).as(route.path()).isFalse();
-      }
-    }
+    assertThat(servesHttp(port, "GET", "/version")).isFalse();
+    assertThat(servesHttp(port, "POST", "/v3/kv/range")).isFalse();
+  }
+
+  private static boolean servesHttp(PeerPort port, String verb, String path) throws IOException {
+    return port.serves("member", RawHttp.request(verb, path, "{}").getBytes(US_ASCII));
   }
 
   @Test
