@@ -179,6 +179,11 @@ enum Flag {
       "0",
       "Maximum memory for all client connections, requests, responses and watchers; 0 for a "
           + "quarter of the heap."),
+  WORKER_THREADS(
+      TUNING,
+      "N",
+      "3",
+      "Threads for large requests and expensive reads, 2 to 64. One client may use all but one."),
   WRITE_WINDOW_BYTES(
       TUNING,
       "BYTES",

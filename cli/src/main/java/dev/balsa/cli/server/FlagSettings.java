@@ -201,7 +201,8 @@ final class FlagSettings {
             ? ServiceSettings.Events.ENABLED
             : ServiceSettings.Events.DISABLED,
         sessions(flags),
-        writeWindowBytes(flags));
+        writeWindowBytes(flags),
+        flags.integer(Flag.WORKER_THREADS, 2, 64));
   }
 
   private static long writeWindowBytes(Flags flags) {

@@ -10,6 +10,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.limits.FairQuota;
+import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.MemoryMonitor;
@@ -83,7 +84,11 @@ public final class ApiServer implements AutoCloseable {
             line -> LOG.log(Level.WARNING, "client port of member " + id + ": " + line));
     this.memory = new MemoryBudget(settings.memoryBytes(), clientLimits.tracker(), nanoClock);
     this.monitor = MemoryMonitor.start(memory);
-    this.workers = new WorkerPool("balsa-" + id + "-client-worker", WorkerPool.THREADS);
+    int threads = settings.services().workerThreads();
+    this.workers =
+        new WorkerPool(
+            "balsa-" + id + "-client-worker", threads, clientLimits.tracker(), nanoClock);
+    clientLimits.tracker().register(Limit.WORKER_THREADS, workers::running, threads);
     this.services = new EtcdServices(member, settings, workers, clientLimits, memory, certificates);
     this.bodies = bodies(settings);
     RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());

@@ -48,7 +48,12 @@ final class EtcdServices implements AutoCloseable {
       MemoryBudget memory,
       List<Certificates> certificates) {
     long id = member.identity().memberId();
-    encoders = new WorkerPool("balsa-" + id + "-client-encoder", WorkerPool.THREADS);
+    encoders =
+        new WorkerPool(
+            "balsa-" + id + "-client-encoder",
+            settings.services().workerThreads(),
+            clientLimits.tracker(),
+            System::nanoTime);
     methods = new MethodTable(workers, encoders);
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
     gate = new CallGate(member, settings.services().events());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.stepped.ProposalGate;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -29,7 +28,7 @@ class OutcomeTest {
   /** Larger than the bodies that are parsed on the event loop. */
   private static final int LONG = 70_000;
 
-  private static final int WORKERS = WorkerPool.THREADS - 1;
+  private static final int WORKERS = TestSettings.SERVER.services().workerThreads() - 1;
 
   private final ProposalGate gate = new ProposalGate();
   private final List<Thread> occupying = new ArrayList<>();

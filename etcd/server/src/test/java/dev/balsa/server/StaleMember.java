@@ -74,7 +74,7 @@ final class StaleMember implements AutoCloseable {
   final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
   final ServedMember served;
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
-  private final WorkerPool workers = new WorkerPool("stale-worker", WorkerPool.THREADS);
+  private final WorkerPool workers = new WorkerPool("stale-worker", 3, limits.tracker(), () -> 0);
   private final MemoryBudget memory =
       new MemoryBudget(SETTINGS.memoryBytes(), limits.tracker(), () -> 0);
   private final List<DirectCall> calls = new ArrayList<>();

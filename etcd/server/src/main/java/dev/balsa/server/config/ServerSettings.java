@@ -139,7 +139,8 @@ public record ServerSettings(
             Set.of(),
             ServiceSettings.Events.DISABLED,
             ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2)),
-            Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB)));
+            Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB),
+            3));
   }
 
   /** Returns a copy with the given memory budget. */

@@ -26,6 +26,8 @@ import java.util.Set;
  * @param writeWindowBytes the total size of the writes that this member has proposed but not yet
  *     applied, beyond which writes wait; 64 KiB to 1 GiB; the default is 1/256 of the heap, at most
  *     4 MiB. The server uses at most half of the node's queue
+ * @param workerThreads the number of threads for large requests and expensive reads, and also for
+ *     encoding large responses; 2 to 64; the default is 3
  */
 public record ServiceSettings(
     int learnersMax,
@@ -37,7 +39,8 @@ public record ServiceSettings(
     Set<String> hosts,
     Events events,
     SessionLimits sessions,
-    long writeWindowBytes) {
+    long writeWindowBytes,
+    int workerThreads) {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -58,6 +61,7 @@ public record ServiceSettings(
   public ServiceSettings {
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
     Check.range("writeWindowBytes", writeWindowBytes, 64 << 10, 1 << 30);
+    Check.range("workerThreads", workerThreads, 2, 64);
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
   }
@@ -78,7 +82,8 @@ public record ServiceSettings(
         newHosts,
         events,
         sessions,
-        writeWindowBytes);
+        writeWindowBytes,
+        workerThreads);
   }
 
   ServiceSettings with(Events newEvents) {
@@ -92,7 +97,8 @@ public record ServiceSettings(
         hosts,
         newEvents,
         sessions,
-        writeWindowBytes);
+        writeWindowBytes,
+        workerThreads);
   }
 
   /** Returns a copy with the given session limits. */
@@ -107,7 +113,8 @@ public record ServiceSettings(
         hosts,
         events,
         newLimits,
-        writeWindowBytes);
+        writeWindowBytes,
+        workerThreads);
   }
 
   /** Returns session limits with the given number of sessions and total size of their results. */

@@ -13,6 +13,9 @@ public enum Limit {
   /** The bytes and the estimated work of the writes that are proposed but not yet applied. */
   WRITE_WINDOW("--write-window-bytes"),
 
+  /** The threads for large requests and expensive reads. */
+  WORKER_THREADS("--worker-threads"),
+
   /** The threads that hash passwords. */
   PASSWORD_THREADS("--bcrypt-cost"),
 

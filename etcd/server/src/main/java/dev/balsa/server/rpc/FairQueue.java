@@ -8,7 +8,7 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders tasks so that clients, and the connections of each client, get equal shares of time. The
+ * Orders tasks so that clients, and the connections of each client, get fair shares of time. The
  * tasks of one connection run in order and one at a time. Not thread-safe.
  */
 final class FairQueue<T> {
@@ -18,9 +18,6 @@ final class FairQueue<T> {
    * therefore overtakes any number of connections that have run an expensive one, and real time
    * ensures that none of them starves.
    */
-
-  /** The maximum number of running tasks of one client. */
-  static final int RUNNING_PER_CLIENT = 2;
 
   private static class Flow {
     long dueNanos;
@@ -55,6 +52,11 @@ final class FairQueue<T> {
 
   private final Map<Object, Client> clients = new WeakHashMap<>();
   private final Set<Client> waiting = new LinkedHashSet<>();
+  private final int runningPerClientMax;
+
+  FairQueue(int runningPerClientMax) {
+    this.runningPerClientMax = runningPerClientMax;
+  }
 
   /**
    * Adds a task. The client and the connection are referenced weakly.
@@ -91,7 +93,7 @@ final class FairQueue<T> {
   @Nullable Entry start(long nowNanos) {
     Connection next = null;
     for (Client client : waiting) {
-      if (client.running < RUNNING_PER_CLIENT
+      if (client.running < runningPerClientMax
           && (next == null || client.dueNanos < next.client.dueNanos)) {
         Connection first = first(client);
         next = first == null ? next : first;

@@ -46,6 +46,10 @@ final class ResponseTransfer {
    * caller must drop its messages and create them again in {@code granted}, which must not block.
    */
   boolean reserve(long messageBytes, Runnable granted) {
+    if (memory.bytes() > 0) {
+      // The messages may have grown, but two calls that hold memory must not wait for each other.
+      return true;
+    }
     long bytes = Math.min(messageBytes + pieceBytes, call.memory().reservationBytesMax());
     boolean reserved = memory.resize(bytes, granted);
     if (!call.isOpen()) {

@@ -2,12 +2,15 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,18 +21,28 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerPool implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(WorkerPool.class);
 
-  /** A number of threads that one client cannot occupy. */
-  public static final int THREADS = FairQueue.RUNNING_PER_CLIENT + 1;
+  /** A task that waits this long is reported. */
+  private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Task(Exchange exchange, Runnable step) {}
+  private record Task(Exchange exchange, Runnable step, long queuedNanos) {}
 
   private final ThreadPoolExecutor executor;
-  private final long originNanos = System.nanoTime();
-  private final FairQueue<Task> queue = new FairQueue<>();
+  private final LimitTracker tracker;
+  private final LongSupplier nanoClock;
+  private final long originNanos;
+  private final FairQueue<Task> queue;
   private int running;
 
-  /** Creates a pool with the given thread name and number of threads. Idle threads exit. */
-  public WorkerPool(String name, int threads) {
+  /**
+   * Creates a pool whose idle threads exit.
+   *
+   * @param threads at least 2; one client may occupy all but one
+   */
+  public WorkerPool(String name, int threads, LimitTracker tracker, LongSupplier nanoClock) {
+    this.tracker = tracker;
+    this.nanoClock = nanoClock;
+    this.originNanos = nanoClock.getAsLong();
+    this.queue = new FairQueue<>(threads - 1);
     executor =
         new ThreadPoolExecutor(
             threads,
@@ -54,8 +67,9 @@ public final class WorkerPool implements AutoCloseable {
   /** Like {@link #run}, for a request that already detects a disconnect. */
   void add(Exchange exchange, Runnable step) {
     synchronized (this) {
+      Task task = new Task(exchange, step, nowNanos());
       FairQueue<Task>.Entry entry =
-          queue.add(exchange.client(), exchange.memory(), new Task(exchange, step), nowNanos());
+          queue.add(exchange.client(), exchange.memory(), task, task.queuedNanos);
       exchange.queued = () -> remove(entry);
       if (!exchange.isOpen()) {
         queue.remove(entry);
@@ -82,6 +96,12 @@ public final class WorkerPool implements AutoCloseable {
 
   private void execute(FairQueue<Task>.Entry entry) {
     try {
+      if (nowNanos() - entry.task.queuedNanos >= DELAY_NANOS) {
+        tracker.reached(
+            Limit.WORKER_THREADS,
+            entry.task.exchange.client().name(),
+            "delayed a large request or read by more than a second");
+      }
       entry.task.exchange.run(entry.task.step);
     } catch (Error failure) {
       LOG.log(Level.ERROR, "a worker task failed", failure);
@@ -107,8 +127,13 @@ public final class WorkerPool implements AutoCloseable {
     queue.end(entry, nowNanos());
   }
 
+  /** Returns the number of busy threads. */
+  public synchronized int running() {
+    return running;
+  }
+
   private long nowNanos() {
-    return System.nanoTime() - originNanos;
+    return nanoClock.getAsLong() - originNanos;
   }
 
   @Override

@@ -11,7 +11,7 @@ class FairQueueTest {
   /** The queue references its keys weakly. */
   private final List<Object> keys = new ArrayList<>();
 
-  private final FairQueue<String> queue = new FairQueue<>();
+  private final FairQueue<String> queue = new FairQueue<>(2);
   private long nowNanos;
 
   private FairQueue<String>.Entry add(String client, String connection, String task) {

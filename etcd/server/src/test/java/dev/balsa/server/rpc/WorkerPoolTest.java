@@ -6,6 +6,7 @@ import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Limit;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.testing.Await;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -13,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,10 @@ class WorkerPoolTest {
   private final ClientLimits clients = new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
   private final MemoryBudget budget = new MemoryBudget(64 << 20, clients.tracker(), () -> 0);
   private final Queue<Integer> errors = new ConcurrentLinkedQueue<>();
-  @AutoClose private final WorkerPool workers = new WorkerPool("test", WorkerPool.THREADS);
+  private final AtomicLong nanos = new AtomicLong();
+
+  @AutoClose
+  private final WorkerPool workers = new WorkerPool("test", 3, clients.tracker(), nanos::get);
 
   /** A request on a new connection. */
   private final class Request extends Exchange {
@@ -56,11 +61,14 @@ class WorkerPoolTest {
       }
       workers.run(new Request("other"), done::incrementAndGet);
       Await.until("the other client is served", () -> done.get() == 1);
+      assertThat(clients.tracker().count(Limit.WORKER_THREADS)).isZero();
+      nanos.addAndGet(1_000_000_000);
     } finally {
       go.release(tasks);
     }
     Await.until("all tasks have run", () -> done.get() == tasks + 1);
     assertThat(errors).isEmpty();
+    assertThat(clients.tracker().count(Limit.WORKER_THREADS)).isBetween(tasks - 2L, (long) tasks);
   }
 
   @Test
