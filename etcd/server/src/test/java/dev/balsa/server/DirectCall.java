@@ -14,6 +14,7 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.io.UncheckedIOException;
@@ -28,6 +29,7 @@ final class DirectCall extends Call {
   private final @Nullable String token;
   private final Queue<Message> unread = new ArrayDeque<>();
   private final List<String> responses = new CopyOnWriteArrayList<>();
+  private final ByteBuf pieces = Unpooled.buffer();
   private boolean readsRequest;
   private volatile @Nullable Outcome failure;
   private volatile boolean closed;
@@ -113,14 +115,14 @@ final class DirectCall extends Call {
   @Override
   protected void startPieces() {}
 
-  /** Records the messages of a piece, which must end with a whole one. */
   @Override
   protected Future<Void> sendPiece(ByteBuf piece) {
-    while (piece.isReadable()) {
-      int length = piece.skipBytes(1).readInt();
-      sendEncoded(ByteString.copyFrom(piece.readSlice(length).nioBuffer()));
-    }
+    pieces.writeBytes(piece);
     piece.release();
+    while (pieces.isReadable(5) && pieces.isReadable(5 + pieces.getInt(pieces.readerIndex() + 1))) {
+      int length = pieces.skipBytes(1).readInt();
+      sendEncoded(ByteString.copyFrom(pieces.readSlice(length).nioBuffer()));
+    }
     return executor().newSucceededFuture(null);
   }
 
