@@ -12,7 +12,6 @@ import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.config.WatchSettings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
@@ -169,13 +168,13 @@ final class FlagSettings {
   }
 
   /**
-   * Returns the watch settings. As in etcd, 0 selects the default interval and the minimum is 100
-   * ms.
+   * Returns the progress interval of watches. As in etcd, 0 selects the default and the minimum is
+   * 100 ms.
    */
-  private static WatchSettings watches(Flags flags) {
-    WatchSettings standard = ServerSettings.DEFAULT.services().watches();
+  private static long watchProgressMillis(Flags flags) {
+    long standard = ServerSettings.DEFAULT.services().watchProgressMillis();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
-    return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
+    return millis == 0 ? standard : Math.max(100, millis);
   }
 
   private static GrpcSettings grpc(Flags flags) {
@@ -194,7 +193,7 @@ final class FlagSettings {
         flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
         Set.copyOf(flags.list(Flag.CORS)),
         flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
-        watches(flags),
+        watchProgressMillis(flags),
         AuthFlags.settings(flags),
         Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
         flags.isOn(Flag.ENABLE_EVENTS)

@@ -1,9 +1,9 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
 import java.util.AbstractList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +67,21 @@ public final class History {
    * logarithmic time and copies nothing. To detect missing changes, check {@link #compactRevision}
    * first.
    */
-  public List<Change> from(long revision) {
+  public Suffix from(long revision) {
     return new Suffix(position(revision));
+  }
+
+  /** Returns the memory used by the changes through a revision, in bytes. */
+  public long sizeBytesThrough(long revision) {
+    long bytes = 0;
+    int end = position(revision + 1);
+    for (int i = 0; i < end / CHUNK; i++) {
+      bytes += full[i].sizeBytes();
+    }
+    for (int position = Math.max(start, end - end % CHUNK); position < end; position++) {
+      bytes += at(position).sizeBytes();
+    }
+    return bytes;
   }
 
   long hash() {
@@ -182,11 +195,24 @@ public final class History {
     return low;
   }
 
-  private final class Suffix extends AbstractList<Change> implements RandomAccess {
+  /** The changes from some revision on. */
+  public final class Suffix extends AbstractList<Change> implements RandomAccess {
     private final int first;
 
-    Suffix(int first) {
+    private Suffix(int first) {
       this.first = first;
+    }
+
+    /**
+     * Skips up to 1,024 changes that are known to be outside a range, in amortized constant time.
+     *
+     * @return the index of the next change that may be in the range, which may be {@code index}
+     */
+    public int skip(int index, KeyRange keys) {
+      int chunk = (first + index) / CHUNK;
+      return chunk < full.length && !full[chunk].mayContain(keys, (first + index) % CHUNK)
+          ? (chunk + 1) * CHUNK - first
+          : index;
     }
 
     @Override

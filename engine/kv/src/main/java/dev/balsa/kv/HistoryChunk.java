@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ final class HistoryChunk {
    * slot in the low bits. Built lazily by the first reader to keep writes cheap.
    */
   private volatile int @Nullable [] index;
+
+  /** The changes with the lowest and the highest key. Also built lazily. */
+  private volatile Change @Nullable [] bounds;
 
   private HistoryChunk(Change[] changes, int size, long sizeBytes, long hash) {
     this.changes = changes;
@@ -111,6 +115,31 @@ final class HistoryChunk {
       }
     }
     return null;
+  }
+
+  /** Returns false only if this full chunk has no change in the range at or after the slot. */
+  boolean mayContain(KeyRange keys, int fromSlot) {
+    if (keys.isSingleKey()) {
+      return first(keys.from(), keyHash(keys.from()), fromSlot) != null;
+    }
+    Change[] ends = bounds();
+    Bytes to = keys.to();
+    return ends[1].key().compareTo(keys.from()) >= 0
+        && (to == null || ends[0].key().compareTo(to) < 0);
+  }
+
+  private Change[] bounds() {
+    Change[] ends = bounds;
+    if (ends == null) {
+      ends = new Change[] {changes[size - 1], changes[size - 1]};
+      for (int slot = size - 2; slot >= 0 && changes[slot] != null; slot--) {
+        Bytes key = changes[slot].key();
+        ends[0] = key.compareTo(ends[0].key()) < 0 ? changes[slot] : ends[0];
+        ends[1] = key.compareTo(ends[1].key()) > 0 ? changes[slot] : ends[1];
+      }
+      bounds = ends;
+    }
+    return ends;
   }
 
   private int[] index() {

@@ -8,6 +8,7 @@ import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
+  private final List<BiConsumer<Request, Response>> resultListeners = new CopyOnWriteArrayList<>();
   private final ResponseWaiters waiters = new ResponseWaiters();
   private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
@@ -93,6 +96,9 @@ public final class Store implements StateMachine {
         response = waiters.deliver(command.waiterId(), large);
       }
       view = after;
+      for (BiConsumer<Request, Response> listener : resultListeners) {
+        listener.accept(command.request(), response);
+      }
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {
         malformed.initCause(
@@ -169,6 +175,19 @@ public final class Store implements StateMachine {
   /** Removes a listener. A call may still be in progress when this method returns. */
   public void removeListener(Consumer<StoreView> listener) {
     listeners.remove(listener);
+  }
+
+  /**
+   * Adds a listener that is called with each applied request and its response, like those of {@link
+   * #addListener}. It learns of a request even if the proposer has stopped waiting for it.
+   */
+  public void addResultListener(BiConsumer<Request, Response> listener) {
+    resultListeners.add(listener);
+  }
+
+  /** Removes a result listener. A call may still be in progress when this method returns. */
+  public void removeResultListener(BiConsumer<Request, Response> listener) {
+    resultListeners.remove(listener);
   }
 
   private void notifyListeners() {

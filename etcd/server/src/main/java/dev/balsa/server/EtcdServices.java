@@ -12,6 +12,7 @@ import dev.balsa.server.kv.SessionService;
 import dev.balsa.server.lease.LeaseService;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.lock.ElectionService;
+import dev.balsa.server.lock.LockContext;
 import dev.balsa.server.lock.LockService;
 import dev.balsa.server.maintenance.MaintenanceService;
 import dev.balsa.server.memory.MemoryBudget;
@@ -69,15 +70,17 @@ final class EtcdServices implements AutoCloseable {
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
     cluster.addTo(methods);
-    WatchService watches = new WatchService(member, store, settings);
+    WatchService watches = new WatchService(member, store, settings, clientLimits, memory);
     watches.addTo(methods);
     new AdminService(member, settings, cluster, watches).addTo(methods);
     metrics =
         new MetricsService(
             member, clientLimits, new EtcdMetrics(member, store, watches, calls), certificates);
     new LeaseService(member, store, reads).addTo(methods);
-    new LockService(store, watches, workers).addTo(methods);
-    new ElectionService(store, watches, workers).addTo(methods);
+    LockContext locks = new LockContext(member, store, watches, workers);
+    closers.add(locks::close);
+    new LockService(locks).addTo(methods);
+    new ElectionService(locks).addTo(methods);
     methods.intercept(new AuthGate(member, store, settings.services().auth(), workers));
     AuthService auth =
         new AuthService(id, store, reads, settings.services().auth(), clientLimits.tracker());

@@ -116,7 +116,7 @@ final class DirectCall extends Call {
   protected void startPieces() {}
 
   @Override
-  protected Future<Void> sendPiece(ByteBuf piece) {
+  public Future<Void> sendPiece(ByteBuf piece) {
     pieces.writeBytes(piece);
     piece.release();
     while (pieces.isReadable(5) && pieces.isReadable(5 + pieces.getInt(pieces.readerIndex() + 1))) {

@@ -5,7 +5,6 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.config.WatchSettings;
 import dev.balsa.testing.Await;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
@@ -43,7 +42,6 @@ public final class TestSettings {
 
   private static ServerSettings server() {
     ServerSettings base = ServerSettings.forHeap(HEAP_BYTES);
-    WatchSettings watches = base.services().watches();
     return new ServerSettings(
             1,
             base.memoryBytes(),
@@ -53,12 +51,6 @@ public final class TestSettings {
             base.rates(),
             new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0, HEAP_BYTES / 8192),
             base.services())
-        .with(ServiceSettings.Events.ENABLED)
-        .with(
-            new WatchSettings(
-                watches.progressIntervalMillis(),
-                watches.watcherBytesMax(),
-                watches.unsentBytesMax(),
-                LONG_MILLIS));
+        .with(ServiceSettings.Events.ENABLED);
   }
 }

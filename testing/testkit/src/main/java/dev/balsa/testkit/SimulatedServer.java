@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** The client port of one process of a simulated member. */
 final class SimulatedServer {
   private static final WatchLimits WATCH_LIMITS =
-      new WatchLimits(256 << 10, 1000, Long.MAX_VALUE, 2000);
+      WatchLimits.DEFAULT.withProgressIntervalMillis(2000);
 
   private final SimulatedMember member;
   private final EmbeddedMember balsa;

@@ -56,6 +56,15 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
     return to != null && from.compareTo(to) >= 0;
   }
 
+  /** Returns whether this range can contain only its start. */
+  public boolean isSingleKey() {
+    int length = from.length();
+    return to != null
+        && to.length() == length + 1
+        && to.sharedArray()[to.sharedOffset() + length] == 0
+        && from.equals(Bytes.wrap(to.sharedArray(), to.sharedOffset(), length));
+  }
+
   private static Bytes successor(Bytes key) {
     return Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1));
   }

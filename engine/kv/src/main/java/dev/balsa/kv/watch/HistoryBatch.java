@@ -1,49 +1,104 @@
 package dev.balsa.kv.watch;
 
 import dev.balsa.kv.Change;
-import dev.balsa.kv.StoreView;
+import dev.balsa.kv.History;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A size-limited batch of history that ends at a revision boundary.
+ * A size-limited batch of history: either whole revisions, or a part of one large revision.
  *
  * @param changes the matching changes, in order
  * @param lastRevision the last revision that was read
+ * @param offset the position of the first unread change in that revision, or 0 if none is left
  */
-record HistoryBatch(List<Change> changes, long lastRevision) {
-  /** Reads from revision {@code first} through {@code last}, or until a limit is reached. */
-  static HistoryBatch read(
-      StoreView view, long first, long last, Predicate<Change> wanted, WatchLimits limits) {
-    List<Change> changes = new ArrayList<>();
-    long lastRevision = last;
-    long revision = 0;
-    long bytes = 0;
-    int read = 0;
-    for (Change change : view.history().from(first)) {
-      if (change.revision() != revision) {
-        revision = change.revision();
-        if (revision > last
-            || bytes >= limits.batchBytesMax()
-            || read >= limits.batchChangesMax()) {
-          lastRevision = Math.min(last, revision - 1);
-          break;
-        }
-      }
-      read++;
-      if (wanted.test(change)) {
-        changes.add(change);
-        bytes += sizeBytes(change.before()) + sizeBytes(change.after());
-      }
+record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
+  /** The minimum size of a change, so that a size limit also limits their number. */
+  private static final int CHANGE_BYTES = 64;
+
+  /** The number of changes that are read between attempts to skip. */
+  private static final int SKIP_INTERVAL = 256;
+
+  /** The work of a skip, in changes read. */
+  private static final int SKIP_WORK = 8;
+
+  /** The changes that a reader wants. */
+  record Filter(KeyRange keys, boolean puts, boolean deletions) {
+    static final Filter ALL = new Filter(KeyRange.ALL, true, true);
+
+    boolean acceptsType(Change change) {
+      return change.after() == null ? deletions : puts;
     }
-    return new HistoryBatch(Collections.unmodifiableList(changes), lastRevision);
   }
 
-  private static long sizeBytes(@Nullable KeyValue pair) {
-    return pair == null ? 0 : pair.sizeBytes();
+  /** The changes from position {@code offset} of revision {@code first} through {@code last}. */
+  record Query(History history, Filter filter, long first, int offset, long last) {}
+
+  HistoryBatch {
+    changes = Collections.unmodifiableList(changes);
+  }
+
+  boolean isPartial() {
+    return offset > 0;
+  }
+
+  /** Reads until the end of the query, or until a limit is reached. */
+  static HistoryBatch read(Query query, WatchLimits limits) {
+    History.Suffix all = query.history.from(query.first);
+    Filter filter = query.filter;
+    List<Change> changes = new ArrayList<>();
+    long revision = query.first;
+    int ofEarlierRevisions = 0;
+    long bytes = 0;
+    int work = 0;
+    int index = query.offset;
+    int nextSkip = index;
+    while (index < all.size()) {
+      Change change = all.get(index);
+      if (change.revision() != revision) {
+        revision = change.revision();
+        ofEarlierRevisions = changes.size();
+        if (query.offset > 0) {
+          return new HistoryBatch(changes, query.first, 0);
+        }
+        if (revision > query.last
+            || bytes >= limits.batchBytesMax()
+            || work >= limits.batchChangesMax()) {
+          return new HistoryBatch(changes, Math.min(query.last, revision - 1), 0);
+        }
+      }
+      boolean wanted = filter.acceptsType(change) && filter.keys.contains(change.key());
+      long size = wanted ? sizeBytes(change) : 0;
+      if (work >= 2 * limits.batchChangesMax()
+          || (wanted && bytes > 0 && bytes + size > 2 * limits.batchBytesMax())) {
+        return revision == query.first
+            ? new HistoryBatch(changes, revision, index)
+            : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);
+      }
+      index++;
+      work++;
+      if (wanted) {
+        changes.add(change);
+        bytes += size;
+      } else if (index > nextSkip) {
+        int skipped = all.skip(index, filter.keys) - index;
+        index += skipped;
+        work += skipped > 0 ? SKIP_WORK : 0;
+        nextSkip = skipped > 0 ? index : index + SKIP_INTERVAL;
+      }
+    }
+    return new HistoryBatch(changes, query.offset > 0 ? query.first : query.last, 0);
+  }
+
+  static long sizeBytes(Change change) {
+    return CHANGE_BYTES + sizeBytes(change, change.before()) + sizeBytes(change, change.after());
+  }
+
+  private static long sizeBytes(Change change, @Nullable KeyValue pair) {
+    return (long) change.key().length() + (pair == null ? 0 : pair.valueLength());
   }
 }

@@ -2,7 +2,7 @@ package dev.balsa.kv.watch;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,25 +50,30 @@ final class IntervalTree<V> {
     root = without(root, range);
   }
 
-  void forEachContaining(Bytes key, Consumer<V> action) {
-    visit(root, key, action);
+  /** Tests the values of the ranges that contain a key, in order, and returns the first match. */
+  @Nullable V find(Bytes key, Predicate<V> matches) {
+    return find(root, key, matches);
+  }
+
+  @Nullable V any() {
+    return root == null ? null : root.value;
   }
 
   int height() {
     return heightOf(root);
   }
 
-  private void visit(@Nullable Node<V> node, Bytes key, Consumer<V> action) {
+  private @Nullable V find(@Nullable Node<V> node, Bytes key, Predicate<V> matches) {
     if (node == null || compareEnds(key, node.endMax) >= 0) {
-      return;
+      return null;
     }
-    visit(node.left, key, action);
-    if (node.range.from().compareTo(key) <= 0) {
-      if (compareEnds(key, node.range.to()) < 0) {
-        action.accept(node.value);
-      }
-      visit(node.right, key, action);
+    V found = find(node.left, key, matches);
+    if (found != null || node.range.from().compareTo(key) > 0) {
+      return found;
     }
+    return compareEnds(key, node.range.to()) < 0 && matches.test(node.value)
+        ? node.value
+        : find(node.right, key, matches);
   }
 
   private Node<V> with(@Nullable Node<V> node, Node<V> added) {

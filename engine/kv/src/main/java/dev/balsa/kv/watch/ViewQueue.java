@@ -34,6 +34,10 @@ public final class ViewQueue {
     return last == null;
   }
 
+  public synchronized boolean isEmpty() {
+    return views.isEmpty();
+  }
+
   /** Removes and returns all views, oldest first, to be passed to {@link WatchHub#advance}. */
   public synchronized List<StoreView> drain() {
     List<StoreView> drained = List.copyOf(views);

@@ -4,50 +4,48 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.KeyRange;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the synced watchers of a key: single keys in a hash map, ranges in an interval tree. */
+/**
+ * Finds the synced watchers of a key: single keys in a hash map, ranges in an interval tree. The
+ * watchers of one range share a lookup and its result.
+ */
 final class WatchIndex {
-  /** The watchers of one range, which share a lookup and its result. */
-  private static final class Group {
-    final Set<Watcher> watchers = new LinkedHashSet<>(2);
-  }
+  /** The work of sending a message, expressed as the bytes that could be sent instead. */
+  private static final int MESSAGE_BYTES = 4096;
 
-  private final Map<Bytes, Group> keys = new HashMap<>();
-  private final IntervalTree<Group> ranges = new IntervalTree<>();
+  private final SequencedMap<Bytes, WatcherList> keys = new LinkedHashMap<>();
+  private final IntervalTree<WatcherList> ranges = new IntervalTree<>();
   private int size;
 
   void add(Watcher watcher) {
     KeyRange range = watcher.request.keys();
-    Group group = groupOf(range);
+    WatcherList group = groupOf(range);
     if (group == null) {
-      group = new Group();
-      if (isOneKey(range)) {
+      group = new WatcherList();
+      if (range.isSingleKey()) {
         keys.put(range.from(), group);
       } else {
         ranges.add(range, group);
       }
     }
-    group.watchers.add(watcher);
+    group.add(watcher);
     size++;
   }
 
   void remove(Watcher watcher) {
     KeyRange range = watcher.request.keys();
-    Group group = Objects.requireNonNull(groupOf(range));
-    group.watchers.remove(watcher);
+    WatcherList group = Objects.requireNonNull(groupOf(range));
+    group.remove(watcher);
     size--;
-    if (group.watchers.isEmpty()) {
-      if (isOneKey(range)) {
+    if (group.size() == 0) {
+      if (range.isSingleKey()) {
         keys.remove(range.from());
       } else {
         ranges.remove(range);
@@ -59,35 +57,61 @@ final class WatchIndex {
     return size;
   }
 
+  /** Returns any watcher, or null if there is none. */
+  @Nullable Watcher any() {
+    WatcherList group = keys.isEmpty() ? ranges.any() : keys.firstEntry().getValue();
+    return group == null ? null : group.first();
+  }
+
+  /** Returns any watcher of the key, or null if there is none. */
+  @Nullable Watcher anyOf(Bytes key) {
+    WatcherList group = keys.isEmpty() ? null : keys.get(key);
+    group = group == null ? ranges.find(key, each -> true) : group;
+    return group == null ? null : group.first();
+  }
+
   /**
    * Calls the action once for each watcher whose keys changed, with those changes. The action may
    * add and remove watchers.
+   *
+   * @return false, without calling the action, if more than {@code bytesMax} would have to be sent
    */
-  void match(List<Change> changes, BiConsumer<Watcher, List<Change>> action) {
-    Map<Group, List<Change>> matches = new LinkedHashMap<>();
+  boolean match(List<Change> changes, long bytesMax, BiConsumer<Watcher, List<Change>> action) {
+    Matches matches = new Matches(bytesMax);
     for (Change change : changes) {
-      Consumer<Group> note =
-          group -> matches.computeIfAbsent(group, first -> new ArrayList<>()).add(change);
       Bytes key = change.key();
-      Group ofKey = keys.get(key);
-      if (ofKey != null) {
-        note.accept(ofKey);
+      WatcherList ofKey = keys.get(key);
+      if ((ofKey != null && !matches.add(ofKey, change))
+          || ranges.find(key, group -> !matches.add(group, change)) != null) {
+        return false;
       }
-      ranges.forEachContaining(key, note);
     }
-    matches.forEach((group, matched) -> {
+    matches.byGroup.forEach((group, matched) -> {
       List<Change> shared = List.copyOf(matched);
-      for (Watcher watcher : group.watchers.toArray(Watcher[]::new)) {
-        action.accept(watcher, shared);
-      }
+      group.copy().forEach(watcher -> action.accept(watcher, shared));
     });
+    return true;
   }
 
-  private @Nullable Group groupOf(KeyRange range) {
-    return isOneKey(range) ? keys.get(range.from()) : ranges.get(range);
+  private @Nullable WatcherList groupOf(KeyRange range) {
+    return range.isSingleKey() ? keys.get(range.from()) : ranges.get(range);
   }
 
-  static boolean isOneKey(KeyRange range) {
-    return range.equals(KeyRange.of(range.from(), Bytes.EMPTY));
+  private static final class Matches {
+    final Map<WatcherList, List<Change>> byGroup = new LinkedHashMap<>();
+    private long bytesLeft;
+
+    Matches(long bytesMax) {
+      bytesLeft = bytesMax;
+    }
+
+    /** Returns whether the matches are still within their limit. */
+    boolean add(WatcherList group, Change change) {
+      List<Change> matched = byGroup.computeIfAbsent(group, first -> new ArrayList<>());
+      long bytes = HistoryBatch.sizeBytes(change) + (matched.isEmpty() ? MESSAGE_BYTES : 0);
+      bytesLeft -= group.size() * bytes;
+      matched.add(change);
+      return bytesLeft >= 0;
+    }
   }
 }

@@ -1,47 +1,53 @@
 package dev.balsa.kv.watch;
 
+import dev.balsa.core.Check;
+
 /**
- * The limits of a {@link WatchHub}. A batch contains whole revisions, so its last revision may
- * exceed these limits.
+ * The limits of a {@link WatchHub}. A batch ends with the revision in which it reaches a limit. A
+ * revision that exceeds twice a limit is read in parts.
  *
- * @param batchBytesMax the total size of pairs at which a batch is complete; at least 1
- * @param batchChangesMax the number of changes read at which a batch is complete; at least 1
- * @param watcherBytesMax the maximum memory for all watchers, in bytes; see {@link
- *     WatchRequest#sizeBytes()}
+ * @param batchBytesMax the total size of changes at which a batch is complete; 1 to 2^30
+ * @param batchChangesMax the number of changes read at which a batch is complete; 1 to 2^20
  * @param progressIntervalMillis the idle time after which a watcher with {@link
  *     WatchRequest.Option#PROGRESS_NOTIFY} is notified; at least 1
+ * @param compactedMillis how long compacted changes are retained for lagging watchers; not negative
+ * @param compactedBytesMax the maximum size of the retained changes, besides those of the largest
+ *     compaction; not negative
  */
 public record WatchLimits(
-    long batchBytesMax, int batchChangesMax, long watcherBytesMax, long progressIntervalMillis) {
+    long batchBytesMax,
+    int batchChangesMax,
+    long progressIntervalMillis,
+    long compactedMillis,
+    long compactedBytesMax) {
   /**
-   * The default limits: batches of 256 KiB or 1,000 changes, 256 MiB for watchers, and etcd's
-   * 10-minute progress interval.
+   * The default limits: batches of 256 KiB or 1,000 changes, etcd's 10-minute progress interval,
+   * and compacted changes only until they have been dispatched.
    */
-  public static final WatchLimits DEFAULT = new WatchLimits(256 << 10, 1000, 256 << 20, 600_000);
+  public static final WatchLimits DEFAULT =
+      new WatchLimits(256 << 10, 1000, 600_000, 0, 64 << 20);
 
   /**
    * Validates the limits.
    *
-   * @throws IllegalArgumentException if a limit is less than 1
+   * @throws IllegalArgumentException if a limit is out of range
    */
   public WatchLimits {
-    requirePositive("batchBytesMax", batchBytesMax);
-    requirePositive("batchChangesMax", batchChangesMax);
-    requirePositive("watcherBytesMax", watcherBytesMax);
-    requirePositive("progressIntervalMillis", progressIntervalMillis);
-  }
-
-  public WatchLimits withWatcherBytesMax(long bytes) {
-    return new WatchLimits(batchBytesMax, batchChangesMax, bytes, progressIntervalMillis);
+    Check.range("batchBytesMax", batchBytesMax, 1, 1 << 30);
+    Check.range("batchChangesMax", batchChangesMax, 1, 1 << 20);
+    Check.range("progressIntervalMillis", progressIntervalMillis, 1, Long.MAX_VALUE);
+    Check.range("compactedMillis", compactedMillis, 0, Long.MAX_VALUE);
+    Check.range("compactedBytesMax", compactedBytesMax, 0, Long.MAX_VALUE);
   }
 
   public WatchLimits withProgressIntervalMillis(long millis) {
-    return new WatchLimits(batchBytesMax, batchChangesMax, watcherBytesMax, millis);
+    return new WatchLimits(
+        batchBytesMax, batchChangesMax, millis, compactedMillis, compactedBytesMax);
   }
 
-  private static void requirePositive(String name, long value) {
-    if (value < 1) {
-      throw new IllegalArgumentException(name + " must be at least 1, but is " + value);
-    }
+  /** Returns a copy that retains compacted changes for the given time, up to the given size. */
+  public WatchLimits withCompacted(long millis, long bytesMax) {
+    return new WatchLimits(
+        batchBytesMax, batchChangesMax, progressIntervalMillis, millis, bytesMax);
   }
 }

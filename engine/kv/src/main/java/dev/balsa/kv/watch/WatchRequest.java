@@ -27,7 +27,7 @@ public record WatchRequest(KeyRange keys, long startRevision, long watchId, Set<
     PREV_KV,
     /** Requests a {@link WatchResponse.Progress} after each interval without events. */
     PROGRESS_NOTIFY,
-    /** Allows the sink to split a large revision. The hub never splits one. */
+    /** Allows the sink to pass the parts of a large revision to its client. */
     FRAGMENT
   }
 
@@ -45,9 +45,12 @@ public record WatchRequest(KeyRange keys, long startRevision, long watchId, Set<
     return options.contains(option);
   }
 
-  /** Returns the bytes that the watcher counts toward {@link WatchLimits#watcherBytesMax()}. */
+  /**
+   * Returns the memory that the watcher uses, in bytes. The range counts twice, because the index
+   * may retain the equal range of an earlier watcher.
+   */
   public long sizeBytes() {
     Bytes to = keys.to();
-    return (long) OVERHEAD_BYTES + keys.from().length() + (to == null ? 0 : to.length());
+    return OVERHEAD_BYTES + 2L * (keys.from().length() + (to == null ? 0 : to.length()));
   }
 }

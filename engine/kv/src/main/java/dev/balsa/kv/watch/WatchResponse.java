@@ -33,13 +33,18 @@ public sealed interface WatchResponse {
   }
 
   /**
-   * The changes of one or more whole revisions.
+   * The changes of one or more whole revisions, or a part of one revision.
    *
-   * @param revision the revision up to which the watcher has now received all its changes
-   * @param changes one or more changes, in order; watchers of the same range share the list
+   * @param revision the revision up to which the watcher has received all its changes, once the
+   *     last part has been sent
+   * @param changes the changes, in order; empty only in a last part. Watchers of the same range
+   *     share the list
    * @param request the request that created the watcher
+   * @param partial whether the revision continues in the stream's next events, unless the watcher
+   *     ends first; see {@link WatchSink#acceptsParts}
    */
-  record Events(long watchId, long revision, List<Change> changes, WatchRequest request)
+  record Events(
+      long watchId, long revision, List<Change> changes, WatchRequest request, boolean partial)
       implements WatchResponse {
     /**
      * Returns etcd's {@code prev_kv} for one of the changes, or null if it was not requested, the

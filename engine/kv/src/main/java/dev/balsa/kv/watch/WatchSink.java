@@ -16,4 +16,21 @@ public interface WatchSink {
   default boolean isReady() {
     return true;
   }
+
+  /**
+   * Prepares to {@link #send} the given events, or declines them. A sink that declines must not be
+   * ready until it calls {@link WatchStream#onReady}; the same watcher's events are then read and
+   * offered again.
+   */
+  default boolean reserve(WatchResponse.Events events) {
+    return true;
+  }
+
+  /**
+   * Returns whether the sink accepts a large revision in {@linkplain WatchResponse.Events#partial
+   * parts}. Otherwise the stream collects them, which takes memory in proportion to the revision.
+   */
+  default boolean acceptsParts() {
+    return false;
+  }
 }

@@ -2,11 +2,14 @@ package dev.balsa.kv.watch;
 
 import static dev.balsa.kv.watch.WatchResponse.NO_WATCH_ID;
 
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import dev.balsa.kv.Change;
+import dev.balsa.kv.watch.WatchResponse.Events;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedSet;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,18 +19,32 @@ import org.jspecify.annotations.Nullable;
 public final class WatchStream {
   private final WatchHub hub;
   final WatchSink sink;
-  final Map<Long, Watcher> watchers = new LinkedHashMap<>();
-  final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
+  final Object client;
+  final long number;
+  final NavigableMap<Long, Watcher> watchers = new TreeMap<>();
+  final WatcherList unsynced = new WatcherList();
+  int aheadCount;
 
-  /** The minimum revision that satisfies the pending progress request. */
-  long progressRevision;
+  /** The watcher whose events must be sent next, because they were declined or are incomplete. */
+  private @Nullable Watcher current;
 
+  /** Non-null within a revision. Holds its parts so far if the sink does not accept parts. */
+  private @Nullable List<Change> parts;
+
+  private boolean progressRequested;
+
+  /** The minimum revision that satisfies a progress request. */
+  private long progressRevision;
+
+  private long sizeBytes;
   private long nextId;
   private boolean closed;
 
-  WatchStream(WatchHub hub, WatchSink sink) {
+  WatchStream(WatchHub hub, WatchSink sink, Object client, long number) {
     this.hub = hub;
     this.sink = sink;
+    this.client = client;
+    this.number = number;
   }
 
   /**
@@ -49,7 +66,11 @@ public final class WatchStream {
     }
     long id = request.watchId() == 0 ? freeId() : request.watchId();
     long first = request.startRevision() == 0 ? revision + 1 : request.startRevision();
-    hub.add(new Watcher(this, id, request, first));
+    Watcher watcher = new Watcher(this, id, request, hub.view().compactRevision());
+    watchers.put(id, watcher);
+    sizeBytes += request.sizeBytes();
+    progressRevision = revision;
+    hub.add(watcher, first);
     sink.send(new WatchResponse.Created(id, revision));
     return id;
   }
@@ -57,7 +78,7 @@ public final class WatchStream {
   /** Cancels a watcher and sends {@link WatchResponse.Canceled}. An unknown ID is ignored. */
   public void cancel(long watchId) {
     Watcher watcher = watchers.get(watchId);
-    if (watcher != null) {
+    if (watcher != null && !closed) {
       hub.remove(watcher);
       sink.send(new WatchResponse.Canceled(watchId, hub.view().revision()));
     }
@@ -71,7 +92,22 @@ public final class WatchStream {
    */
   public void requestProgress() {
     progressRevision = hub.view().revision();
-    hub.requestProgress(this);
+    progressRequested = !watchers.isEmpty();
+    hub.schedule(this);
+  }
+
+  /**
+   * Sends a revision again, before any other events. A sink may call this when it receives the last
+   * part of that revision, for example after measuring the parts.
+   */
+  public void resend(Events lastPart) {
+    current = Objects.requireNonNull(watchers.get(lastPart.watchId()));
+    hub.move(current, lastPart.revision());
+  }
+
+  /** Returns the total {@link WatchRequest#sizeBytes} of the watchers. */
+  public long sizeBytes() {
+    return sizeBytes;
   }
 
   /** Reports that the sink is ready again. */
@@ -81,9 +117,67 @@ public final class WatchStream {
 
   /** Cancels all watchers without sending a message. */
   public void close() {
-    closed = true;
-    List.copyOf(watchers.values()).forEach(hub::remove);
-    hub.forget(this);
+    if (!closed) {
+      closed = true;
+      hub.close(this);
+    }
+  }
+
+  boolean hasWork() {
+    return !closed && (unsynced.size() > 0 || progressRequested);
+  }
+
+  /** Returns whether any watcher may send a message now. */
+  boolean isIdle() {
+    return !closed && current == null && sink.isReady();
+  }
+
+  boolean isWithinRevision() {
+    return parts != null;
+  }
+
+  @Nullable Watcher nextUnsynced() {
+    return current != null ? current : unsynced.first();
+  }
+
+  boolean reserve(Watcher watcher, Events events) {
+    current = watcher;
+    // Reserving memory may close a connection, and with it this stream.
+    return sink.reserve(events) && !closed;
+  }
+
+  void send(Watcher watcher, Events events) {
+    List<Change> collected = parts == null && events.partial() ? new ArrayList<>() : parts;
+    parts = events.partial() ? collected : null;
+    current = events.partial() ? watcher : null;
+    if (collected == null || sink.acceptsParts()) {
+      sink.send(events);
+      return;
+    }
+    collected.addAll(events.changes());
+    if (!events.partial()) {
+      List<Change> whole = Collections.unmodifiableList(collected);
+      sink.send(new Events(watcher.id, events.revision(), whole, watcher.request, false));
+    }
+  }
+
+  void sendRequestedProgress(long dispatched) {
+    if (progressRequested && unsynced.size() == 0 && dispatched >= progressRevision && isIdle()) {
+      progressRequested = false;
+      // A client resumes from this revision, so it must not precede any start revision.
+      if (!watchers.isEmpty() && aheadCount == 0) {
+        sink.send(new WatchResponse.Progress(NO_WATCH_ID, dispatched));
+      }
+    }
+  }
+
+  void forget(Watcher watcher) {
+    watchers.remove(watcher.id);
+    sizeBytes -= watcher.request.sizeBytes();
+    if (current == watcher) {
+      current = null;
+      parts = null;
+    }
   }
 
   private @Nullable String rejection(WatchRequest request) {
@@ -96,12 +190,9 @@ public final class WatchStream {
     if (request.watchId() == NO_WATCH_ID) {
       return "balsa: watch ID -1 is reserved for the whole stream; choose another ID";
     }
-    if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
-      return "mvcc: duplicate watch ID provided on the WatchStream";
-    }
-    return hub.hasCapacityFor(request)
-        ? null
-        : "balsa: too many watchers; cancel some, or give the member a larger heap";
+    return request.watchId() != 0 && watchers.containsKey(request.watchId())
+        ? "mvcc: duplicate watch ID provided on the WatchStream"
+        : null;
   }
 
   private long freeId() {

@@ -3,6 +3,7 @@ package dev.balsa.kv.watch;
 import dev.balsa.kv.Change;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A cursor into the history. It holds no changes. */
 final class Watcher {
@@ -12,16 +13,21 @@ final class Watcher {
     SYNCED,
     /** The watcher is in its stream's queue and is catching up from the history. */
     UNSYNCED,
-    ENDED
+    /** The watcher is waiting for the hub to reach its next revision. */
+    AHEAD,
+    /** The watcher is new or has ended. */
+    DETACHED
   }
 
   final WatchStream stream;
   final long id;
   final WatchRequest request;
-  private final boolean wantsPuts;
-  private final boolean wantsDeletions;
+  final HistoryBatch.Filter filter;
 
-  State state = State.UNSYNCED;
+  /** The store's compaction revision when the watcher was created. */
+  final long compactRevision;
+
+  State state = State.DETACHED;
 
   /**
    * The first revision that may be sent. It is not updated while the watcher is synced, so changes
@@ -29,30 +35,33 @@ final class Watcher {
    */
   long next;
 
+  /** The number of changes of the next revision that have been read. */
+  int offset;
+
   long progressDueMillis;
 
-  Watcher(WatchStream stream, long id, WatchRequest request, long next) {
+  /** Its neighbors in a {@link WatcherList}. */
+  @Nullable Watcher before;
+
+  @Nullable Watcher after;
+
+  Watcher(WatchStream stream, long id, WatchRequest request, long compactRevision) {
     this.stream = stream;
     this.id = id;
     this.request = request;
-    this.next = next;
-    wantsPuts = !request.has(Option.NO_PUT);
-    wantsDeletions = !request.has(Option.NO_DELETE);
+    this.compactRevision = compactRevision;
+    filter =
+        new HistoryBatch.Filter(
+            request.keys(), !request.has(Option.NO_PUT), !request.has(Option.NO_DELETE));
   }
 
   /**
-   * Returns whether a change to one of the watched keys matches the start revision and the filters.
-   */
-  boolean matches(Change change) {
-    return change.revision() >= next && (change.after() == null ? wantsDeletions : wantsPuts);
-  }
-
-  /**
-   * Returns the matching changes. This is usually the same list, so a sink can encode it only once.
+   * Filters changes to the watched keys. The result is usually the same list, so a sink can encode
+   * it only once.
    */
   List<Change> select(List<Change> changes) {
-    return wantsPuts && wantsDeletions && changes.getFirst().revision() >= next
+    return filter.puts() && filter.deletions()
         ? changes
-        : changes.stream().filter(this::matches).toList();
+        : changes.stream().filter(filter::acceptsType).toList();
   }
 }

@@ -30,7 +30,7 @@ class IntervalTreeTest {
       }
       Bytes key = key(random.nextInt(70));
       Set<KeyRange> found = new HashSet<>();
-      tree.forEachContaining(key, found::add);
+      assertThat(tree.find(key, each -> !found.add(each))).isNull();
       assertThat(found)
           .isEqualTo(model.stream().filter(each -> each.contains(key)).collect(Collectors.toSet()));
     }

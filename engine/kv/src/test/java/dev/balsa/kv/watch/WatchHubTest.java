@@ -22,7 +22,7 @@ class WatchHubTest implements WatchSink {
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final KeyRange A = KeyRange.of(Bytes.utf8("a"), Bytes.EMPTY);
 
-  private final WatchedStore member = new WatchedStore();
+  private final WatchedStore member = new WatchedStore(WatchedStore.LIMITS);
   private final WatchStream stream = member.hub.open(this);
   private final List<String> transcript = new ArrayList<>();
   private boolean ready = true;
@@ -41,7 +41,7 @@ class WatchHubTest implements WatchSink {
     sent();
     putEach("c", "d", "e", "f");
     watch(ALL, 2);
-    assertThat(sent()).containsExactly("created 1 at 6", "1: b2 c3 d4", "1: e5", "1: f6");
+    assertThat(sent()).containsExactly("created 1 at 6", "1: b2 c3 d4", "1: e5 f6");
   }
 
   @Test
@@ -161,7 +161,7 @@ class WatchHubTest implements WatchSink {
     putEach("a", "a", "a");
     member.apply(new CompactionRequest(3));
     member.installSnapshot();
-    assertThat(sent()).containsExactly("1: a4", "compacted 0 below 3");
+    assertThat(sent()).containsExactly("compacted 0 below 3", "1: a4");
   }
 
   @Test
@@ -186,14 +186,11 @@ class WatchHubTest implements WatchSink {
   }
 
   @Test
-  void rejectsWatchersBeyondMemoryLimit() {
-    KeyRange large = new KeyRange(Bytes.wrap(new byte[60_000]), null);
-    watch(large, 0);
-    watch(large, 0);
-    assertThat(sent().getLast()).startsWith("balsa: too many watchers");
+  void streamCountsKeysAndRangeEnds() {
+    watch(new KeyRange(Bytes.wrap(new byte[60_000]), Bytes.utf8("z".repeat(40_000))), 0);
+    assertThat(stream.sizeBytes()).isBetween(200_000L, 201_000L);
     stream.cancel(0);
-    watch(large, 0);
-    assertThat(sent()).endsWith("created 1 at 1");
+    assertThat(stream.sizeBytes()).isZero();
   }
 
   @Test

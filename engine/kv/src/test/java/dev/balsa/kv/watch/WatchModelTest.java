@@ -3,6 +3,7 @@ package dev.balsa.kv.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
@@ -27,7 +28,7 @@ class WatchModelTest {
 
   @Test
   void everyMessageIsExactlyTheNextPartOfTheHistory() throws IOException {
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < 400; seed++) {
       try {
         new Run(seed).run();
       } catch (AssertionError | RuntimeException failure) {
@@ -37,14 +38,20 @@ class WatchModelTest {
   }
 
   private static final class Run {
-    final WatchedStore member = new WatchedStore();
+    final WatchedStore member;
     final List<Event> events = new ArrayList<>();
     final SortedSet<String> live = new TreeSet<>();
-    final List<Client> clients = List.of(new Client(), new Client(), new Client());
+    final List<Client> clients;
     final Random random;
 
     Run(int seed) {
       random = new Random(seed);
+      long batchBytes = 1 << random.nextInt(6, 13);
+      int batchChanges = random.nextInt(1, 4);
+      member =
+          new WatchedStore(
+              new WatchLimits(batchBytes, batchChanges, 1000, seed % 2 * 500, seed % 3 * 500));
+      clients = List.of(new Client(false), new Client(true), new Client(true));
     }
 
     void run() throws IOException {
@@ -57,6 +64,7 @@ class WatchModelTest {
         client.cursors.values().forEach(each -> assertThat(due(each, Long.MAX_VALUE)).isEmpty());
         client.stream.close();
       }
+      member.settle();
       assertThat(member.hub.watcherCount()).isZero();
       assertThat(member.hub.slowWatcherCount()).isZero();
       assertThat(member.hub.deadlineMillis()).isEqualTo(Long.MAX_VALUE);
@@ -117,7 +125,25 @@ class WatchModelTest {
     private final class Client implements WatchSink {
       final WatchStream stream = member.hub.open(this);
       final Map<Long, Cursor> cursors = new TreeMap<>();
+      final boolean takesParts;
+      final List<Event> parts = new ArrayList<>();
+      long partsId;
       int room;
+
+      Client(boolean takesParts) {
+        this.takesParts = takesParts;
+      }
+
+      @Override
+      public boolean acceptsParts() {
+        return takesParts;
+      }
+
+      @Override
+      public boolean reserve(WatchResponse.Events batch) {
+        room = room < 100 && random.nextInt(8) == 0 ? 0 : room;
+        return room > 0;
+      }
 
       void read(int messages) {
         room = messages;
@@ -147,12 +173,7 @@ class WatchModelTest {
         switch (response) {
           case WatchResponse.Events batch -> {
             assertThat(room--).isPositive();
-            expect(
-                batch.watchId(),
-                batch.revision(),
-                batch.changes().stream()
-                    .map(each -> new Event(each.revision(), each.key(), each.after() == null))
-                    .toList());
+            receive(batch);
             if (random.nextInt(10) == 0) {
               stream.cancel(random.nextInt(15));
               create();
@@ -160,6 +181,7 @@ class WatchModelTest {
           }
           case WatchResponse.Progress(long id, long revision) -> {
             assertThat(room--).isPositive();
+            assertThat(parts).isEmpty();
             for (long each : id < 0 ? List.copyOf(cursors.keySet()) : List.of(id)) {
               expect(each, revision, List.of());
             }
@@ -171,6 +193,26 @@ class WatchModelTest {
         }
       }
 
+      void receive(WatchResponse.Events batch) {
+        assertThat(parts.isEmpty() || partsId == batch.watchId()).isTrue();
+        assertThat(takesParts || !batch.partial()).isTrue();
+        boolean wasSplit = !parts.isEmpty();
+        partsId = batch.watchId();
+        for (Change each : batch.changes()) {
+          parts.add(new Event(each.revision(), each.key(), each.after() == null));
+        }
+        assertThat(parts).isNotEmpty();
+        if (!batch.partial()) {
+          List<Event> received = List.copyOf(parts);
+          parts.clear();
+          if (wasSplit && random.nextBoolean()) {
+            stream.resend(batch);
+          } else {
+            expect(batch.watchId(), batch.revision(), received);
+          }
+        }
+      }
+
       void expect(long id, long revision, List<Event> received) {
         Cursor cursor = take(id);
         assertThat(revision).isGreaterThanOrEqualTo(cursor.next - 1);
@@ -179,6 +221,9 @@ class WatchModelTest {
       }
 
       Cursor take(long id) {
+        if (id == partsId) {
+          parts.clear();
+        }
         return Objects.requireNonNull(cursors.remove(id), "a message after the last one");
       }
     }

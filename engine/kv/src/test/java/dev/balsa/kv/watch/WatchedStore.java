@@ -16,14 +16,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A store and a hub with a batch limit of three changes. */
+/** A store and its hub. */
 final class WatchedStore {
-  static final WatchLimits LIMITS = new WatchLimits(4096, 3, 100_000, 1000);
+  /** Batches of three changes. */
+  static final WatchLimits LIMITS = new WatchLimits(4096, 3, 1000, 0, 1 << 20);
 
   final Store store = new Store();
   final ViewQueue views = new ViewQueue();
-  final WatchHub hub = new WatchHub(store.view(), LIMITS);
+  final WatchHub hub;
   long nowMillis;
+
+  WatchedStore(WatchLimits limits) {
+    hub = new WatchHub(store.view(), limits);
+  }
 
   void apply(Request request) {
     Bytes command = Commands.encode(request, StoreLimits.DEFAULT);

@@ -29,8 +29,10 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.watch.WatchService;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The service {@code balsa.Admin}. A follower rejects membership changes and transfers as not done,
@@ -45,7 +47,7 @@ public final class AdminService {
   private final ServerSettings settings;
   private final ClusterService cluster;
   private final WatchService watches;
-  private final Semaphore eventStreams;
+  private final Map<EventExecutor, EventStreams> eventStreams = new ConcurrentHashMap<>();
 
   public AdminService(
       ServedMember member, ServerSettings settings, ClusterService cluster, WatchService watches) {
@@ -53,7 +55,6 @@ public final class AdminService {
     this.settings = settings;
     this.cluster = cluster;
     this.watches = watches;
-    this.eventStreams = new Semaphore(settings.connections().eventStreamsMax());
   }
 
   public void addTo(MethodTable methods) {
@@ -147,15 +148,10 @@ public final class AdminService {
       call.respond(
           ApiError.of(
               ApiError.PERMISSION_DENIED, "balsa: /events is available only to local clients"));
-    } else if (!eventStreams.tryAcquire()) {
-      int max = settings.connections().eventStreamsMax();
-      call.respond(
-          ApiError.of(
-              ApiError.RESOURCE_EXHAUSTED,
-              "balsa: /events is at its limit of " + max + " readers"));
     } else {
-      call.onEnd(eventStreams::release);
-      new EventStream(call, member, request).start();
+      eventStreams
+          .computeIfAbsent(call.executor(), loop -> new EventStreams(loop, member))
+          .add(call, request);
     }
   }
 

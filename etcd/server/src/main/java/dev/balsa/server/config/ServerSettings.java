@@ -1,6 +1,7 @@
 package dev.balsa.server.config;
 
 import dev.balsa.core.Check;
+import dev.balsa.kv.watch.WatchLimits;
 import java.util.Set;
 
 /**
@@ -134,7 +135,7 @@ public record ServerSettings(
             true,
             Set.of(),
             false,
-            WatchSettings.forHeap(heapBytes),
+            WatchLimits.DEFAULT.progressIntervalMillis(),
             AuthSettings.DEFAULT,
             Set.of(),
             ServiceSettings.Events.DISABLED,
@@ -157,7 +158,7 @@ public record ServerSettings(
 
   /** Returns a copy with the given authentication settings. */
   public ServerSettings with(AuthSettings newAuth) {
-    return with(services.with(services.watches(), newAuth, services.hosts()));
+    return with(services.with(services.watchProgressMillis(), newAuth, services.hosts()));
   }
 
   /** Returns a copy with the given rate limits. */
@@ -172,14 +173,14 @@ public record ServerSettings(
         threads, memoryBytes, requests, connections, timeouts, rates, newGrpc, services);
   }
 
-  /** Returns a copy with the given watch settings. */
-  public ServerSettings with(WatchSettings newWatches) {
-    return with(services.with(newWatches, services.auth(), services.hosts()));
+  /** Returns a copy with the given {@link ServiceSettings#watchProgressMillis}. */
+  public ServerSettings withWatchProgressMillis(long millis) {
+    return with(services.with(millis, services.auth(), services.hosts()));
   }
 
   /** Returns a copy with the given allowed host names. */
   public ServerSettings withHosts(Set<String> newHosts) {
-    return with(services.with(services.watches(), services.auth(), newHosts));
+    return with(services.with(services.watchProgressMillis(), services.auth(), newHosts));
   }
 
   /** Returns a copy with the given setting for {@code /events}. */

@@ -4,6 +4,7 @@ import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.node.sessions.SessionLimits;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The features that a server exposes to clients.
@@ -15,7 +16,8 @@ import java.util.Set;
  *     all; empty by default
  * @param latencyHistograms whether the metrics include a latency histogram for each method; the
  *     default is false
- * @param watches the memory limits and progress notifications of watches
+ * @param watchProgressMillis the time without events after which a watcher with {@code
+ *     progress_notify} is notified; 1 ms to one year; the default is 10 minutes
  * @param auth the client authentication settings
  * @param hosts the allowed host names in addition to {@code localhost} and IP addresses, or {@code
  *     *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
@@ -34,7 +36,7 @@ public record ServiceSettings(
     boolean gateway,
     Set<String> origins,
     boolean latencyHistograms,
-    WatchSettings watches,
+    long watchProgressMillis,
     AuthSettings auth,
     Set<String> hosts,
     Events events,
@@ -62,6 +64,7 @@ public record ServiceSettings(
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
     Check.range("writeWindowBytes", writeWindowBytes, 64 << 10, 1 << 30);
     Check.range("workerThreads", workerThreads, 2, 64);
+    Check.range("watchProgressMillis", watchProgressMillis, 1, TimeUnit.DAYS.toMillis(365));
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
   }
@@ -71,13 +74,13 @@ public record ServiceSettings(
     return origins.contains("*") || origins.contains(origin);
   }
 
-  ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
+  ServiceSettings with(long newProgressMillis, AuthSettings newAuth, Set<String> newHosts) {
     return new ServiceSettings(
         learnersMax,
         gateway,
         origins,
         latencyHistograms,
-        newWatches,
+        newProgressMillis,
         newAuth,
         newHosts,
         events,
@@ -92,7 +95,7 @@ public record ServiceSettings(
         gateway,
         origins,
         latencyHistograms,
-        watches,
+        watchProgressMillis,
         auth,
         hosts,
         newEvents,
@@ -108,7 +111,7 @@ public record ServiceSettings(
         gateway,
         origins,
         latencyHistograms,
-        watches,
+        watchProgressMillis,
         auth,
         hosts,
         events,

@@ -20,6 +20,7 @@ public final class EventCursor implements AutoCloseable {
   private final Runnable wake;
   private long next;
   private long dropped;
+  private boolean closed;
 
   /** The point at which this reader subscribed, or null once it has read all earlier lines. */
   private @Nullable CurrentState beginning;
@@ -91,17 +92,12 @@ public final class EventCursor implements AutoCloseable {
     return dropped;
   }
 
-  boolean withHeartbeats() {
-    return withHeartbeats;
-  }
-
-  void wake() {
-    wake.run();
-  }
-
   @Override
   public void close() {
-    hub.ended(this);
+    if (!closed) {
+      closed = true;
+      hub.unsubscribe(wake, withHeartbeats);
+    }
   }
 
   private String gap(long count) {

@@ -15,7 +15,8 @@ import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,11 @@ public final class EventHub implements NodeObserver {
   private final long member;
   private final EventJson json;
   private final @Nullable EventLine[] ring;
-  private final List<EventCursor> readers = new CopyOnWriteArrayList<>();
+
+  /** The number of readers for each wake-up action. Modified under the lock. */
+  private final Map<Runnable, Integer> readers = new ConcurrentHashMap<>();
+
+  private int heartbeatReaders;
   private final Heartbeats heartbeats = new Heartbeats();
   private final Heartbeats durableHeartbeats = new Heartbeats();
   private final LogTail log = new LogTail(ENTRIES_SHOWN_MAX);
@@ -95,16 +100,19 @@ public final class EventHub implements NodeObserver {
    * @param after the sequence number to start after, or 0 for all retained lines
    * @param withHeartbeats whether to include heartbeats, which are recorded only while a reader
    *     requests them
-   * @param wake called on one of the node's threads when lines may be available; must not block
+   * @param wake called on one of the node's threads when lines may be available; must not block.
+   *     Readers that share this action cost the node no more than one reader
    */
   public synchronized EventCursor read(long after, boolean withHeartbeats, Runnable wake) {
     EventCursor cursor = new EventCursor(this, after + 1, currentState(), withHeartbeats, wake);
-    readers.add(cursor);
+    readers.merge(wake, 1, Integer::sum);
+    heartbeatReaders += withHeartbeats ? 1 : 0;
     return cursor;
   }
 
-  void ended(EventCursor cursor) {
-    readers.remove(cursor);
+  synchronized void unsubscribe(Runnable wake, boolean withHeartbeats) {
+    readers.computeIfPresent(wake, (_, count) -> count == 1 ? null : count - 1);
+    heartbeatReaders -= withHeartbeats ? 1 : 0;
   }
 
   @Override
@@ -135,9 +143,7 @@ public final class EventHub implements NodeObserver {
       after = next;
     }
     if (after != before) {
-      for (EventCursor reader : readers) {
-        reader.wake();
-      }
+      readers.keySet().forEach(Runnable::run);
     }
   }
 
@@ -217,7 +223,7 @@ public final class EventHub implements NodeObserver {
   }
 
   private void add(Kind kind, boolean heartbeat, LongFunction<JsonWriter> what) {
-    if (heartbeat ? !heartbeatsWanted() : kind == Kind.COMMON && readers.isEmpty()) {
+    if (heartbeat ? heartbeatReaders == 0 : kind == Kind.COMMON && readers.isEmpty()) {
       return;
     }
     ring[(int) (next % ring.length)] = new EventLine(next, heartbeat, what.apply(next).end());
@@ -232,15 +238,6 @@ public final class EventHub implements NodeObserver {
         .number("node", member)
         .text("kind", kind)
         .text("text", EntryText.truncate(text, TEXT_LENGTH_MAX));
-  }
-
-  private boolean heartbeatsWanted() {
-    for (EventCursor reader : readers) {
-      if (reader.withHeartbeats()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**

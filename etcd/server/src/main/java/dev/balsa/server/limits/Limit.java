@@ -19,6 +19,9 @@ public enum Limit {
   /** The threads that hash passwords. */
   PASSWORD_THREADS("--bcrypt-cost"),
 
+  /** The size of a protobuf message, which must hold a whole revision of a watcher. */
+  WATCH_MESSAGE("the watch's fragment option"),
+
   /** A client's request rate. */
   REQUEST_RATE("--client-rate"),
 

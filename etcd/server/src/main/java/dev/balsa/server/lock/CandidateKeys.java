@@ -8,30 +8,24 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
-import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.rpc.WorkerPool;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one lock or election. Each consists of the name, a slash and a lease ID in hex. The
  * key with the lowest create revision holds the lock or the leadership.
  */
 final class CandidateKeys {
-  /** Searches of more keys than this run on the worker pool. */
-  private static final int INLINE_KEYS_MAX = 1024;
+  /** The result of a search, and the revision of its view. */
+  record Found(@Nullable KeyValue key, long revision) {}
 
   private final Bytes prefix;
   private final Bytes prefixEnd;
-  private final WorkerPool workers;
 
-  CandidateKeys(ByteString name, WorkerPool workers) {
+  CandidateKeys(ByteString name) {
     this.prefix = Protos.bytes(name.concat(ByteString.copyFromUtf8("/")));
     this.prefixEnd = KeyRange.prefixEnd(prefix);
-    this.workers = workers;
   }
 
   KeyRange range() {
@@ -44,22 +38,21 @@ final class CandidateKeys {
         Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
   }
 
-  /** Passes the oldest key, if any, to the callback. */
-  void first(Call call, StoreView view, Consumer<Optional<KeyValue>> then) {
-    search(call, view, SortOrder.ASCEND, 0, then);
+  long count(StoreView view) {
+    return view.count(prefix, prefixEnd);
   }
 
-  /** Passes the newest key that is older than the given one, if any, to the callback. */
-  void predecessor(Call call, StoreView view, KeyValue own, Consumer<Optional<KeyValue>> then) {
-    search(call, view, SortOrder.DESCEND, own.createRevision() - 1, then);
+  /** Finds the oldest key. */
+  Found first(StoreView view) {
+    return search(view, SortOrder.ASCEND, 0);
   }
 
-  private void search(
-      Call call,
-      StoreView view,
-      SortOrder order,
-      long createRevisionMax,
-      Consumer<Optional<KeyValue>> then) {
+  /** Finds the newest key that is older than the given one. */
+  Found predecessor(StoreView view, Candidate own) {
+    return search(view, SortOrder.DESCEND, own.createRevision() - 1);
+  }
+
+  private Found search(StoreView view, SortOrder order, long createRevisionMax) {
     RangeRequest request =
         new RangeRequest(
             prefix,
@@ -75,11 +68,7 @@ final class CandidateKeys {
             0,
             0,
             createRevisionMax);
-    Supplier<Optional<KeyValue>> search = () -> view.range(request).kvs().stream().findFirst();
-    if (view.count(prefix, prefixEnd) <= INLINE_KEYS_MAX) {
-      then.accept(search.get());
-    } else {
-      call.when(CompletableFuture.supplyAsync(search, work -> workers.run(call, work)), then);
-    }
+    List<KeyValue> found = view.range(request).kvs();
+    return new Found(found.isEmpty() ? null : found.getFirst(), view.revision());
   }
 }

@@ -22,8 +22,6 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.WorkerPool;
-import dev.balsa.server.watch.WatchService;
 import java.util.List;
 
 /** etcd's v3election service. Thread-safe. */
@@ -33,14 +31,12 @@ public final class ElectionService {
   private static final ApiError NO_LEADER_KEY =
       ApiError.of(ApiError.UNKNOWN, "\"leader\" field must be provided");
 
+  private final LockContext context;
   private final StoreAccess store;
-  private final WatchService watches;
-  private final WorkerPool workers;
 
-  public ElectionService(StoreAccess store, WatchService watches, WorkerPool workers) {
-    this.store = store;
-    this.watches = watches;
-    this.workers = workers;
+  public ElectionService(LockContext context) {
+    this.context = context;
+    this.store = context.store;
   }
 
   public void addTo(MethodTable methods) {
@@ -55,15 +51,14 @@ public final class ElectionService {
     ByteString name = request.getName();
     new Candidacy(
             call,
-            store,
-            watches,
-            new CandidateKeys(name, workers),
+            context,
+            new CandidateKeys(name),
             NOT_LEADER,
             (own, revision) -> elected(name, own, revision))
         .start(request.getLease(), Protos.bytes(request.getValue()));
   }
 
-  private CampaignResponse elected(ByteString name, KeyValue own, long revision) {
+  private CampaignResponse elected(ByteString name, Candidate own, long revision) {
     return CampaignResponse.newBuilder()
         .setHeader(store.header(revision))
         .setLeader(
@@ -105,23 +100,23 @@ public final class ElectionService {
   }
 
   private void leader(Call call, LeaderRequest request) {
-    CandidateKeys keys = new CandidateKeys(request.getName(), workers);
-    store.view(
+    CandidateKeys keys = new CandidateKeys(request.getName());
+    context.search(
         call,
         false,
-        view ->
-            keys.first(
-                call,
-                view,
-                first -> {
-                  KeyValue leader = first.orElseThrow(() -> new ApiException(NO_LEADER));
-                  call.respond(ObserveCall.message(store, leader, view.revision()));
-                }));
+        keys,
+        keys::first,
+        found -> {
+          KeyValue leader = found.key();
+          if (leader == null) {
+            throw new ApiException(NO_LEADER);
+          }
+          call.respond(ObserveCall.message(store, leader, found.revision()));
+        });
   }
 
   private void observe(Call call, LeaderRequest request) {
-    new ObserveCall(call, store, watches, new CandidateKeys(request.getName(), workers))
-        .read(false);
+    new ObserveCall(call, context, new CandidateKeys(request.getName())).read(false);
   }
 
   private void resign(Call call, ResignRequest request) {

@@ -6,29 +6,24 @@ import dev.balsa.etcd.lock.LockResponse;
 import dev.balsa.etcd.lock.UnlockRequest;
 import dev.balsa.etcd.lock.UnlockResponse;
 import dev.balsa.kv.requests.DeleteRangeRequest;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.rpc.WorkerPool;
-import dev.balsa.server.watch.WatchService;
 
 /** etcd's v3lock service. Thread-safe. */
 public final class LockService {
   private static final ApiError EXPIRED =
       ApiError.of(ApiError.UNKNOWN, "mutex: session is expired");
 
+  private final LockContext context;
   private final StoreAccess store;
-  private final WatchService watches;
-  private final WorkerPool workers;
 
-  public LockService(StoreAccess store, WatchService watches, WorkerPool workers) {
-    this.store = store;
-    this.watches = watches;
-    this.workers = workers;
+  public LockService(LockContext context) {
+    this.context = context;
+    this.store = context.store;
   }
 
   public void addTo(MethodTable methods) {
@@ -37,17 +32,11 @@ public final class LockService {
   }
 
   private void lock(Call call, LockRequest request) {
-    new Candidacy(
-            call,
-            store,
-            watches,
-            new CandidateKeys(request.getName(), workers),
-            EXPIRED,
-            this::locked)
+    new Candidacy(call, context, new CandidateKeys(request.getName()), EXPIRED, this::locked)
         .start(request.getLease(), Bytes.EMPTY);
   }
 
-  private LockResponse locked(KeyValue own, long revision) {
+  private LockResponse locked(Candidate own, long revision) {
     return LockResponse.newBuilder()
         .setHeader(store.header(revision))
         .setKey(Protos.bytes(own.key()))

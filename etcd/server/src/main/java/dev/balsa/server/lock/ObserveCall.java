@@ -6,7 +6,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.StoreAccess;
-import dev.balsa.server.watch.WatchService;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,30 +15,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObserveCall {
   private final Call call;
-  private final StoreAccess store;
+  private final LockContext context;
   private final CandidateKeys keys;
   private final CallWatch watch;
-  private @Nullable KeyValue leader;
 
-  ObserveCall(Call call, StoreAccess store, WatchService watches, CandidateKeys keys) {
+  /** The last announced leader, or null if it is gone. */
+  private @Nullable Candidate leader;
+
+  ObserveCall(Call call, LockContext context, CandidateKeys keys) {
     this.call = call;
-    this.store = store;
+    this.context = context;
     this.keys = keys;
-    watch = new CallWatch(call, watches, this::follow, () -> read(true));
+    watch = new CallWatch(call, context.watches, this::follow, () -> read(true));
   }
 
   void read(boolean serializable) {
-    store.view(
+    context.search(
         call,
         serializable,
-        view ->
-            keys.first(
-                call,
-                view,
-                first -> {
-                  announce(first.orElse(null), view.revision());
-                  watch.start(view.revision() + 1, keys.range());
-                }));
+        keys,
+        keys::first,
+        found -> {
+          if (watch.reserve(found.key())) {
+            announce(found.key(), found.revision());
+            watch.start(found.revision() + 1, keys.range());
+          }
+        });
   }
 
   /** Returns whether the leader is gone. */
@@ -49,12 +51,15 @@ final class ObserveCall {
     return leader == null;
   }
 
-  private void announce(@Nullable KeyValue next, long revision) {
-    if (next != null && !next.equals(leader)) {
-      store.checkAccess(call);
-      call.send(message(store, next, revision));
-    }
+  private void announce(@Nullable KeyValue pair, long revision) {
+    Candidate next = pair == null ? null : Candidate.of(pair);
+    boolean changed = !Objects.equals(next, leader);
     leader = next;
+    if (pair != null && changed) {
+      watch.retain(pair.key().length());
+      context.store.checkAccess(call);
+      call.send(message(context.store, pair, revision));
+    }
   }
 
   static LeaderResponse message(StoreAccess store, KeyValue leader, long revision) {

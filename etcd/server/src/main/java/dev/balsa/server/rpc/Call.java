@@ -149,7 +149,7 @@ public abstract class Call extends Exchange {
    *
    * @return a future that completes on the event loop once the socket has accepted the piece
    */
-  protected abstract Future<Void> sendPiece(ByteBuf piece);
+  public abstract Future<Void> sendPiece(ByteBuf piece);
 
   /**
    * Removes the timeout of a unary call, such as a lock call, that may wait indefinitely. Streams

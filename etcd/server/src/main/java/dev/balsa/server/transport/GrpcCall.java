@@ -271,7 +271,7 @@ final class GrpcCall extends Call {
   }
 
   @Override
-  protected Future<Void> sendPiece(ByteBuf piece) {
+  public Future<Void> sendPiece(ByteBuf piece) {
     sent(piece.readableBytes());
     return connection.frames.write(streamId, piece);
   }

@@ -145,7 +145,7 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  protected Future<Void> sendPiece(ByteBuf piece) {
+  public Future<Void> sendPiece(ByteBuf piece) {
     midMessage = piece.getByte(piece.writerIndex() - 1) != '\n';
     return exchange.sendChunk(Reply.JSON, headers, piece);
   }

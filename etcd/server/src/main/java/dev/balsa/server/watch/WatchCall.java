@@ -14,35 +14,35 @@ import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
+import dev.balsa.server.memory.Reservation;
+import dev.balsa.server.memory.Use;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.RequestListener;
 import dev.balsa.server.rpc.StoreAccess;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One {@code Watch} call. Translates between etcd's messages and a {@link WatchStream}. */
-final class WatchCall
-    implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink, SendBudget.Sender {
+final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink {
   private final Call call;
   private final WatchLoop loop;
   private final StoreAccess store;
-  private final long fragmentBytesMax;
+  private final LimitTracker limits;
   private final LongAdder sentEvents;
   private final WatchStream stream;
+  private final EventSender sender;
 
-  /**
-   * Partially sent events, and the response to at most one request. The Go client discards received
-   * fragments if another message arrives between them.
-   */
-  private final Deque<WatchResponse> unsent = new ArrayDeque<>(2);
+  /** The memory of the watchers, including one that is being created. */
+  private final Reservation state;
 
-  /** The index of the first change in the next fragment. */
-  private int nextChange;
+  /** The rest of a request, which waits until the sender is idle. */
+  private @Nullable Runnable deferred;
 
   private String cancelReason = "";
 
@@ -52,53 +52,85 @@ final class WatchCall
    */
   private Caller reader = Caller.ANONYMOUS;
 
-  /** True while a request is being authorized. Later requests must not overtake it. */
-  private boolean authorizing;
+  /** True until a request has been served. Later requests must not overtake it. */
+  private boolean serving;
+
+  private long creatingBytes;
 
   WatchCall(
-      Call call, WatchLoop loop, StoreAccess store, long fragmentBytesMax, LongAdder sentEvents) {
+      Call call, WatchLoop loop, StoreAccess store, LimitTracker limits, LongAdder sentEvents) {
     this.call = call;
     this.loop = loop;
     this.store = store;
-    this.fragmentBytesMax = Math.min(fragmentBytesMax, loop.budget.messageBytesMax());
+    this.limits = limits;
     this.sentEvents = sentEvents;
     stream = loop.open(call, this);
-    call.onEnd(() -> loop.budget.release(this));
+    sender = new EventSender(call, loop.encoder(call), this::resume);
+    state = call.memory().newReservation(Use.STATE);
+    call.onEnd(state::release);
     call.onReady(this::resume);
   }
 
   @Override
   public void onRequest(dev.balsa.etcd.rpc.WatchRequest request) {
-    loop.refresh();
+    serving = true;
+    long canceledId = request.getCancelRequest().getWatchId();
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(translate(request.getCreateRequest()));
-      case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
-      case PROGRESS_REQUEST -> stream.requestProgress();
-      case REQUESTUNION_NOT_SET -> {}
+      case CANCEL_REQUEST -> complete(() -> stream.cancel(canceledId));
+      case PROGRESS_REQUEST -> complete(stream::requestProgress);
+      case REQUESTUNION_NOT_SET -> serving = false;
     }
-    if (authorizing || !unsent.isEmpty()) {
+    if (serving) {
       call.pauseRequests();
     }
   }
 
   private void create(WatchRequest request) {
-    authorizing = true;
+    if (!state.tryResize(stream.sizeBytes() + request.sizeBytes())) {
+      complete(() -> reject(WatchService.NO_MEMORY));
+      return;
+    }
+    creatingBytes = request.sizeBytes();
     store.access(
         call,
         call.caller(),
         mayRead(request),
         access -> {
-          authorizing = false;
-          loop.refresh();
           KvError rejection = access.rejection(mayRead(request));
           if (rejection == null) {
             reader = access.admitted();
-            stream.create(request);
+            complete(() -> stream.create(request));
           } else {
-            send(new WatchResponse.Rejected(access.view().revision(), reason(rejection)));
+            complete(() -> reject(reason(rejection)));
           }
-          resumeRequests();
         });
+  }
+
+  private void reject(String reason) {
+    send(new WatchResponse.Rejected(store.header().getRevision(), reason));
+  }
+
+  /** Runs the last step of a request, as soon as its response would not interrupt a revision. */
+  private void complete(Runnable step) {
+    if (!sender.isIdle()) {
+      deferred = step;
+      return;
+    }
+    deferred = null;
+    loop.refresh();
+    step.run();
+    creatingBytes = 0;
+    shrinkState();
+    serving = false;
+    call.resumeRequests();
+  }
+
+  private void shrinkState() {
+    long bytes = stream.sizeBytes() + creatingBytes;
+    if (bytes < state.bytes()) {
+      state.forceResize(bytes);
+    }
   }
 
   private static Consumer<Access> mayRead(WatchRequest request) {
@@ -114,12 +146,6 @@ final class WatchCall
           default -> "InvalidArgument";
         };
     return "rpc error: code = " + code + " desc = " + rejection.text();
-  }
-
-  private void resumeRequests() {
-    if (!authorizing && unsent.isEmpty()) {
-      call.resumeRequests();
-    }
   }
 
   private static WatchRequest translate(WatchCreateRequest create) {
@@ -146,81 +172,73 @@ final class WatchCall
 
   @Override
   public boolean isReady() {
-    return unsent.isEmpty() && hasCapacity();
+    return sender.isReady() && (deferred == null || !sender.isIdle());
   }
 
-  private boolean hasCapacity() {
-    return call.isReady() && loop.budget.admits(this);
+  @Override
+  public boolean acceptsParts() {
+    return true;
+  }
+
+  @Override
+  public boolean reserve(WatchResponse.Events events) {
+    return sender.reserve(events);
   }
 
   @Override
   public void send(WatchResponse response) {
-    unsent.add(response);
     // A failure must affect only this call. If it reached the hub, other watchers would lose
     // events.
-    call.run(this::flush);
+    call.run(() -> {
+      switch (response) {
+        case WatchResponse.Events events -> sendEvents(events);
+        case WatchResponse.Canceled _, WatchResponse.Compacted _ -> sendLast(response);
+        default -> call.send(withoutEvents(response));
+      }
+      if (deferred != null && sender.isIdle()) {
+        call.executor().execute(() -> call.run(this::resume));
+      }
+    });
   }
 
-  @Override
-  public void resume() {
-    if (call.isReady()) {
-      loop.budget.release(this);
+  private void resume() {
+    if (deferred != null) {
+      complete(deferred);
     }
-    call.run(this::flush);
-    if (unsent.isEmpty()) {
-      stream.onReady();
-      resumeRequests();
-    }
+    stream.onReady();
     loop.wake();
   }
 
-  @Override
-  public void abort() {
-    call.abort();
-  }
-
-  private void flush() {
-    while (!unsent.isEmpty()) {
-      if (!(unsent.element() instanceof WatchResponse.Events events)) {
-        call.send(withoutEvents(unsent.remove()));
-      } else if (hasCapacity()) {
-        sendChunk(events);
-      } else {
-        return;
+  private void sendEvents(WatchResponse.Events events) {
+    KvError rejection =
+        sender.isAtStart() ? store.access(reader).rejection(mayRead(events.request())) : null;
+    if (rejection != null) {
+      cancel(events, reason(rejection));
+      return;
+    }
+    sentEvents.add(sender.mustMeasure(events) ? 0 : events.changes().size());
+    switch (sender.send(events)) {
+      case NOTHING -> {}
+      case RESEND -> stream.resend(events);
+      case TOO_LARGE -> {
+        String reason = "the events of revision " + events.revision() + " exceed 2 GiB";
+        limits.reached(
+            Limit.WATCH_MESSAGE, call.client().name(), "canceled a watcher because " + reason);
+        cancel(events, "balsa: " + reason + "; set fragment on the watch");
       }
     }
   }
 
-  private void sendChunk(WatchResponse.Events events) {
-    KvError rejection =
-        nextChange > 0 ? null : store.access(reader).rejection(mayRead(events.request()));
-    if (rejection != null) {
-      unsent.remove();
-      cancelReason = reason(rejection);
-      stream.cancel(events.watchId());
-      return;
-    }
-    boolean fragments = events.request().has(Option.FRAGMENT);
-    long bytesMax = fragments ? fragmentBytesMax : loop.budget.messageBytesMax();
-    if (!fragments && !loop.encoder.fit(events, bytesMax)) {
-      unsent.remove();
-      cancelReason =
-          "balsa: the events of revision %d exceed %d bytes; set fragment on the watch"
-              .formatted(events.changes().getLast().revision(), bytesMax);
-      stream.cancel(events.watchId());
-      return;
-    }
-    EventEncoder.Chunk chunk = loop.encoder.encode(events, nextChange, bytesMax, store);
-    sentEvents.add(chunk.end() - nextChange);
-    nextChange = chunk.end();
-    if (nextChange == events.changes().size()) {
-      nextChange = 0;
-      unsent.remove();
-    }
-    call.sendEncoded(EventEncoder.withWatchId(chunk, events.watchId()));
-    if (call.isOpen() && !call.isReady()) {
-      loop.budget.charge(
-          this, (long) Call.UNSENT_BYTES_MAX + chunk.bytes().size(), loop.nowMillis());
+  private void cancel(WatchResponse.Events events, String reason) {
+    cancelReason = reason;
+    stream.cancel(events.watchId());
+  }
+
+  private void sendLast(WatchResponse response) {
+    shrinkState();
+    if (sender.end(response.watchId())) {
+      call.send(withoutEvents(response));
+      stream.onReady();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.server.watch;
 
+import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.watch.ViewQueue;
@@ -14,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,31 +26,40 @@ public final class WatchLoop {
   /** The hub's gauges after its latest step. */
   record Counts(int streams, int watchers, int slowWatchers) {}
 
-  final EventEncoder encoder = new EventEncoder();
-  final SendBudget budget;
+  /** The time after which a step lets the event loop serve its sockets. */
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   volatile Counts counts = new Counts(0, 0, 0);
 
   private final EventExecutor executor;
   private final Store store;
   private final WatchHub hub;
+  private final CompactedMemory compacted;
   private final Runnable onClose;
+  private final EventEncoder protobuf;
+  private final EventEncoder json;
   private final ViewQueue views = new ViewQueue();
   private final Consumer<StoreView> listener = this::published;
   private final AtomicBoolean woken = new AtomicBoolean();
   private final long startNanos = System.nanoTime();
   private @Nullable Future<?> timer;
   private long timerMillis = Long.MAX_VALUE;
+  private long chargedBytes;
+  private volatile boolean reclaimed;
 
   WatchLoop(
       EventExecutor executor,
       Store store,
       WatchLimits limits,
-      SendBudget budget,
+      CompactedMemory compacted,
+      LongFunction<ResponseHeader> headers,
       Runnable onClose) {
     this.executor = executor;
     this.store = store;
-    this.budget = budget;
+    this.compacted = compacted;
     this.onClose = onClose;
+    protobuf = new EventEncoder(false, headers);
+    json = new EventEncoder(true, headers);
     hub = new WatchHub(store.view(), limits);
   }
 
@@ -57,7 +68,7 @@ public final class WatchLoop {
     if (hub.streamCount() == 0) {
       store.addListener(listener);
     }
-    WatchStream stream = hub.open(sink);
+    WatchStream stream = hub.open(sink, call.client().name());
     call.cancelOnDisconnect();
     call.onEnd(() -> close(stream));
     return stream;
@@ -72,7 +83,11 @@ public final class WatchLoop {
     wake();
   }
 
-  long nowMillis() {
+  EventEncoder encoder(Call call) {
+    return call.isJson() ? json : protobuf;
+  }
+
+  private long nowMillis() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
   }
 
@@ -103,20 +118,51 @@ public final class WatchLoop {
   }
 
   private void step() {
-    woken.set(false);
+    if (hub.streamCount() == 0) {
+      return;
+    }
     advance();
-    budget.step(nowMillis());
-    hub.turn();
+    long stepStartNanos = System.nanoTime();
+    do {
+      hub.turn();
+    } while (hub.hasWork() && System.nanoTime() - stepStartNanos < STEP_NANOS);
+    protobuf.clear();
+    json.clear();
+    chargeCompacted();
     counts = new Counts(hub.streamCount(), hub.watcherCount(), hub.slowWatcherCount());
-    if (hub.hasWork() && !woken.getAndSet(true)) {
+    // Cleared last, so that wake-ups during a step cannot keep the loop from its sockets.
+    woken.set(false);
+    if ((hub.hasWork() || !views.isEmpty() || reclaimed) && !woken.getAndSet(true)) {
       // Unlike a plain task, a scheduled one lets the event loop serve its sockets first.
       executor.schedule(this::step, 0, TimeUnit.MILLISECONDS);
     }
-    long deadline = Math.min(hub.deadlineMillis(), budget.deadlineMillis());
-    if (deadline < timerMillis) {
+    long deadline = hub.deadlineMillis();
+    if (deadline < timerMillis && hub.streamCount() > 0) {
       clearTimer();
       timerMillis = deadline;
       timer = executor.schedule(this::onTimer, deadline - nowMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Called on any thread when the budget has reclaimed the compacted changes. */
+  void dropCompacted() {
+    reclaimed = true;
+    wake();
+  }
+
+  private void chargeCompacted() {
+    if (reclaimed) {
+      reclaimed = false;
+      chargedBytes = -1;
+      hub.dropCompacted();
+    }
+    long bytes = hub.streamCount() == 0 ? 0 : hub.compactedBytes();
+    if (bytes != chargedBytes) {
+      chargedBytes = compacted.update(this, bytes) ? bytes : -1;
+      if (chargedBytes < 0) {
+        hub.dropCompacted();
+        chargedBytes = compacted.update(this, hub.compactedBytes()) ? hub.compactedBytes() : -1;
+      }
     }
   }
 
@@ -138,6 +184,7 @@ public final class WatchLoop {
     if (hub.streamCount() == 0) {
       store.removeListener(listener);
       clearTimer();
+      chargeCompacted();
       onClose.run();
     } else {
       wake();

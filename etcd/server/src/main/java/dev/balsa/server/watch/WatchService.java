@@ -3,7 +3,10 @@ package dev.balsa.server.watch;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.kv.watch.WatchLimits;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.WatchSettings;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
@@ -16,27 +19,42 @@ import java.util.function.ToLongFunction;
 
 /** etcd's Watch service. Each event loop serves its own streams. Thread-safe. */
 public final class WatchService {
+  /** The reason for rejecting a watcher, or a call that needs one. */
+  public static final String NO_MEMORY =
+      "balsa: too many watchers; cancel some, or raise " + Limit.MEMORY.flag();
+
+  /** How long lagging watchers may still read the changes that a compaction has discarded. */
+  private static final long COMPACTED_MILLIS = 10_000;
+
   private final ServedMember member;
   private final StoreAccess store;
-  private final WatchSettings settings;
-  private final int threads;
+  private final LimitTracker tracker;
+  private final CompactedMemory compacted;
+  private final WatchLimits limits;
   private final Map<EventExecutor, WatchLoop> loops = new ConcurrentHashMap<>();
   private final LongAdder sentEvents = new LongAdder();
 
-  public WatchService(ServedMember member, StoreAccess store, ServerSettings settings) {
+  public WatchService(
+      ServedMember member,
+      StoreAccess store,
+      ServerSettings settings,
+      ClientLimits clientLimits,
+      MemoryBudget memory) {
     this.member = member;
     this.store = store;
-    this.settings = settings.services().watches();
-    this.threads = settings.threads();
+    this.tracker = clientLimits.tracker();
+    this.compacted = new CompactedMemory(memory, clientLimits.exempt());
+    this.limits =
+        WatchLimits.DEFAULT
+            .withProgressIntervalMillis(settings.services().watchProgressMillis())
+            .withCompacted(COMPACTED_MILLIS, settings.memoryBytes() / 4);
   }
 
   public void addTo(MethodTable methods) {
     methods.addBidirectional(
         "Watch/Watch",
         WatchRequest.getDefaultInstance(),
-        call ->
-            new WatchCall(
-                call, loopOf(call), store, member.limits().commandBytesMax(), sentEvents));
+        call -> new WatchCall(call, loopOf(call), store, tracker, sentEvents));
   }
 
   /**
@@ -69,12 +87,8 @@ public final class WatchService {
   }
 
   private WatchLoop newLoop(EventExecutor executor) {
-    WatchLimits limits =
-        WatchLimits.DEFAULT
-            .withProgressIntervalMillis(settings.progressIntervalMillis())
-            .withWatcherBytesMax(settings.watcherBytesMax() / threads);
-    SendBudget budget = new SendBudget(settings.unsentBytesMax() / threads, settings.stallMillis());
-    return new WatchLoop(executor, member.store(), limits, budget, () -> loops.remove(executor));
+    return new WatchLoop(
+        executor, member.store(), limits, compacted, store::header, () -> loops.remove(executor));
   }
 
   private long sum(ToLongFunction<WatchLoop.Counts> gauge) {

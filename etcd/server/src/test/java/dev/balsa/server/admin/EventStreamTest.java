@@ -11,6 +11,8 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -104,20 +106,18 @@ class EventStreamTest {
   }
 
   @Test
-  void limitsReadersAndReleasesSlotOnClose() {
-    ServerSettings one = TestServer.connections(100, 100, 1);
-    try (TestServer served = new TestServer(one)) {
-      try (Lines lines = new Lines(served, "/events")) {
-        assertThat(lines).isNotNull();
-        RawHttp.Reply rejected = served.get("/events");
-        assertThat(rejected.status()).isEqualTo(429);
-        assertThat(rejected.body()).contains("/events is at its limit of 1 readers");
+  void servesMoreReadersThanFitInOneStep() {
+    List<Lines> readers = new ArrayList<>();
+    try (TestServer served = new TestServer()) {
+      for (int i = 0; i < 40; i++) {
+        readers.add(new Lines(served, "/events"));
       }
-      served.awaitConnections(0);
-      try (Lines lines = new Lines(served, "/events")) {
-        TestServer.lead(served.events, 1);
+      TestServer.lead(served.events, 1);
+      for (Lines lines : readers) {
         assertThat(lines.next().get("term").asLong()).isEqualTo(1);
       }
+    } finally {
+      readers.forEach(Lines::close);
     }
   }
 

@@ -19,7 +19,7 @@ import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
-import dev.balsa.server.config.WatchSettings;
+import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,9 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchServiceTest {
   private static final String MEGABYTE = "x".repeat(1_000_000);
 
-  /** Each event loop has 8 MiB for unsent events, so a message may have 4 MiB. */
-  private static final WatchSettings SETTINGS =
-      new WatchSettings(50, 1 << 20, (8L << 20) * TestSettings.SERVER.threads(), 200);
+  /** A client may use 4 MiB for watchers, and one reservation may have 6 MiB. */
+  private static final int MEMORY_BYTES = 16 << 20;
 
   private static RunningMember member;
 
@@ -46,7 +45,10 @@ class WatchServiceTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    member = new RunningMember(directory, TestSettings.SERVER.with(SETTINGS));
+    member =
+        new RunningMember(
+            directory,
+            TestSettings.SERVER.withMemoryBytes(MEMORY_BYTES).withWatchProgressMillis(50));
   }
 
   @AfterEach
@@ -129,12 +131,52 @@ class WatchServiceTest {
   }
 
   @Test
-  void cancelsUnfragmentedWatcherOnOversizedRevision() {
-    long revision = deleteMegabytes("whole/", 5);
-    var some = prefix("whole/").setStartRevision(revision).setPrevKv(true);
-    assertThat(next(client.watch(some)).getCancelReason()).endsWith("set fragment on the watch");
-    assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount())
-        .isEqualTo(3);
+  void sendsRevisionLargerThanMemoryBudgetAsOneMessage() throws Exception {
+    long revision = deleteMegabytes("whole/", 20);
+    long next = client.put("whole/next", "", 0);
+    var create = prefix("whole/").setStartRevision(revision).setPrevKv(true).setWatchId(4);
+    var stream = client.watch(create);
+    WatchResponse whole = next(stream);
+    assertThat(whole.getFragment()).isFalse();
+    assertThat(whole.getEventsList())
+        .hasSize(20)
+        .allMatch(event -> event.getPrevKv().getValue().size() == MEGABYTE.length());
+    WatchResponse after = next(stream);
+    assertThat(after.getEvents(0).getKv().getModRevision()).isEqualTo(next);
+
+    Iterator<String> lines =
+        client.json("/v3/watch", "{'create_request':" + JsonParts.print(create) + "}").iterator();
+    assertThat(lines.next()).contains("'created':true");
+    for (WatchResponse expected : List.of(whole, after)) {
+      String line = "{'result':" + JsonParts.print(expected).replace('"', '\'') + "}";
+      assertThat(lines.next().equals(line)).as("the line equals the gRPC message").isTrue();
+    }
+  }
+
+  @Test
+  void rejectsWatchersBeyondClientShareUntilOneIsCanceled() {
+    var large = prefix("k".repeat(300_000));
+    var stream = client.watch(large);
+    WatchRequest create = WatchRequest.newBuilder().setCreateRequest(large).build();
+    WatchResponse response;
+    int created = 0;
+    do {
+      stream.send(create);
+      response = next(stream);
+    } while (!response.getCanceled() && ++created < 20);
+    assertThat(response.getCancelReason()).startsWith("balsa: too many watchers");
+    assertThat(created).isBetween(1, 3);
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      assertThat(next(other.watch(prefix("other").setProgressNotify(true))).getCanceled())
+          .isFalse();
+    }
+    stream.send(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+            .build());
+    assertThat(next(stream).getCanceled()).isTrue();
+    stream.send(create);
+    assertThat(next(stream).getCanceled()).isFalse();
   }
 
   @Test
@@ -152,14 +194,16 @@ class WatchServiceTest {
   }
 
   @Test
-  void disconnectsClientWhoseUnreadStreamsExhaustBudget() {
+  void unreadStreamsLoseTheirConnectionButOthersKeepTheirs() {
     var idle = client.watch(prefix("idle/"));
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 30; i++) {
       client.watch(prefix("stalled/"));
     }
-    try (EtcdCalls writer = new EtcdCalls(member.address())) {
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      var healthy = other.watch(prefix("stalled/"));
       for (int i = 0; i < 20; i++) {
-        writer.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
+        long revision = other.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
+        assertThat(next(healthy).getHeader().getRevision()).isEqualTo(revision);
       }
     }
     assertThatThrownBy(() -> next(idle)).cause().hasMessageStartingWith("UNAVAILABLE");
@@ -170,8 +214,11 @@ class WatchServiceTest {
     Iterator<String> lines =
         client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
     assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
-    client.put("json", "v", 0);
-    assertThat(lines.next()).contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='");
+    var grpc = client.watch(prefix("json").setWatchId(5));
+    client.put("json", "v", client.grant(0, 600).getID());
+    assertThat(lines.next())
+        .contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='")
+        .isEqualTo("{'result':" + JsonParts.print(next(grpc)).replace('"', '\'') + "}");
   }
 
   @Test

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * and its streams.
  */
 public final class KeyWatches {
-  /** Unlimited, because only the embedding application creates these watchers. */
-  private static final WatchLimits LIMITS = WatchLimits.DEFAULT.withWatcherBytesMax(Long.MAX_VALUE);
-
   private final Store store;
   private final Map<WatchStream, Runnable> closeActions = new LinkedHashMap<>();
   private @Nullable WatchHub hub;
@@ -51,7 +48,7 @@ public final class KeyWatches {
   public synchronized WatchHub hub() {
     if (hub == null) {
       store.addListener(this::advance);
-      hub = new WatchHub(store.view(), LIMITS);
+      hub = new WatchHub(store.view(), WatchLimits.DEFAULT);
     }
     return hub;
   }

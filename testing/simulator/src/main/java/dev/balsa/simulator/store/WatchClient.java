@@ -112,7 +112,8 @@ final class WatchClient implements WatchSink {
     WatchHub hub =
         new WatchHub(
             view,
-            new WatchLimits(random.logUniform(1, 65_536), random.between(1, 20), 1 << 20, 2_000));
+            new WatchLimits(
+                random.logUniform(1, 65_536), random.between(1, 20), 2_000, 0, 1 << 20));
     connection = new Connection(process, views, views::add, hub, hub.open(this));
     process.store().addListener(connection.listener);
     connection.stream.create(WatchRequest.of(keys, next, Option.PREV_KV, Option.PROGRESS_NOTIFY));
@@ -163,8 +164,9 @@ final class WatchClient implements WatchSink {
     }
     got.sort(Comparator.comparingLong(Event::revision).thenComparing(Event::key));
     List<Event> right = expected.events(keys, next, last);
+    // A compacted change keeps its previous pair only if the hub read it from a retained history.
     right.replaceAll(event ->
-        event.revision() > compactRevision
+        event.revision() > compactRevision || got.contains(event)
             ? event
             : new Event(event.revision(), event.key(), null, event.after()));
     require(

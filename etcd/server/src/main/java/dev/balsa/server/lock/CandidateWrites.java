@@ -1,0 +1,200 @@
+package dev.balsa.server.lock;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.requests.Compare;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TxnResponse;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the writes of candidates, and deletes the keys of calls that end without the lock.
+ * Thread-safe.
+ *
+ * <p>If a write has an unknown outcome, the state does not reveal whether the key came from that
+ * write or from a retry that now holds the lock. Each write therefore carries a tag, as conditions
+ * that always hold, by which this member recognizes it if it is ever applied (decision 0072).
+ */
+final class CandidateWrites implements AutoCloseable {
+  private static final int DELETIONS_IN_FLIGHT_MAX = 64;
+  private static final int RETRY_MILLIS = 200;
+
+  /** The write of one call. */
+  static final class Write {
+    private final long number;
+    private @Nullable Candidate applied;
+
+    private Write(long number) {
+      this.number = number;
+    }
+  }
+
+  private final Store store;
+  private final Function<Request, CompletableFuture<Response>> propose;
+  private final BiConsumer<Request, Response> listener = this::applied;
+
+  /** Negative, like the numbers of the writes, so that it differs from every version. */
+  private volatile long instance;
+
+  // Guarded by this.
+  private final Map<Long, Write> open = new HashMap<>();
+
+  /** The versions to delete. There is at most one for each key in the store. */
+  private final Map<Bytes, Candidate> withdrawn = new HashMap<>();
+
+  private final SequencedSet<Bytes> queued = new LinkedHashSet<>();
+  private long lastNumber;
+  private long appliedIndex;
+  private int inFlight;
+  private boolean closed;
+
+  CandidateWrites(Store store, Function<Request, CompletableFuture<Response>> propose) {
+    this.store = store;
+    this.propose = propose;
+  }
+
+  /** Registers a write, which must be passed to {@link #end}. */
+  synchronized Write begin() {
+    if (instance == 0) {
+      instance = new SecureRandom().nextLong() | Long.MIN_VALUE;
+      store.addResultListener(listener);
+    }
+    Write write = new Write(--lastNumber);
+    open.put(write.number, write);
+    return write;
+  }
+
+  /** Returns the request that performs a write. */
+  TxnRequest request(Write write, Bytes key, Bytes value, long lease) {
+    return new TxnRequest(
+        List.of(tag(key, instance), tag(key, write.number)),
+        List.of(new PutRequest(key, value, lease, false, false, false)),
+        List.of());
+  }
+
+  private static Compare tag(Bytes key, long number) {
+    return Compare.of(key, Compare.Target.VERSION, Compare.Relation.GREATER, number);
+  }
+
+  /** Returns the key as written by a write whose response has arrived. */
+  synchronized Candidate written(Write write) {
+    return Objects.requireNonNull(write.applied);
+  }
+
+  /** Forgets a write whose key must remain or is already gone. */
+  synchronized void keep(Write write) {
+    open.remove(write.number);
+  }
+
+  /**
+   * Deletes the key of a write, now or when the write is applied, unless {@link #keep} was called
+   * or another call with the same lease may hold the lock. That is a later call that rewrote the
+   * key or, if this call never had to wait, an earlier one.
+   */
+  synchronized void end(Write write, boolean waited) {
+    if (open.remove(write.number) != null && write.applied != null) {
+      withdraw(write.applied, waited);
+    }
+  }
+
+  synchronized int pendingDeletions() {
+    return withdrawn.size();
+  }
+
+  /** Called on the applier thread. */
+  private void applied(Request request, Response response) {
+    if (request instanceof TxnRequest txn
+        && txn.compare().size() == 2
+        && txn.compare().getFirst().number() == instance
+        && response instanceof TxnResponse) {
+      KeyValue pair = store.view().get(txn.compare().getFirst().key());
+      if (pair != null) {
+        applied(txn.compare().getLast().number(), Candidate.of(pair), store.appliedIndex());
+      }
+    }
+  }
+
+  private synchronized void applied(long number, Candidate own, long index) {
+    // After a restore, the store may apply a write again, whose call may since have won.
+    if (index > appliedIndex) {
+      appliedIndex = index;
+      Write write = open.get(number);
+      if (write == null) {
+        withdraw(own, false);
+      } else {
+        write.applied = own;
+      }
+    }
+  }
+
+  private void withdraw(Candidate own, boolean waited) {
+    Candidate earlier = withdrawn.get(own.key());
+    boolean rewroteWithdrawn =
+        earlier != null
+            && earlier.createRevision() == own.createRevision()
+            && earlier.version() == own.version() - 1;
+    boolean isOutdated = earlier != null && earlier.modRevision() > own.modRevision();
+    if ((waited || own.version() == 1 || rewroteWithdrawn) && !isOutdated) {
+      withdrawn.put(own.key(), own);
+      queued.add(own.key());
+      proposeQueued();
+    }
+  }
+
+  /** Proposes on another thread, because the caller may be the applier. */
+  private void proposeQueued() {
+    while (!closed && inFlight < DELETIONS_IN_FLIGHT_MAX && !queued.isEmpty()) {
+      Candidate own = withdrawn.get(queued.removeFirst());
+      if (own != null) {
+        inFlight++;
+        delete(own, 0);
+      }
+    }
+  }
+
+  private void delete(Candidate own, int delayMillis) {
+    Request deletion =
+        new TxnRequest(
+            List.of(Compare.unchanged(own.key(), own.modRevision())),
+            List.of(DeleteRangeRequest.of(own.key())),
+            List.of());
+    Executor later = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
+    var _ =
+        CompletableFuture.completedFuture(deletion)
+            .thenComposeAsync(propose, later)
+            .whenComplete((_, failure) -> deleted(own, failure == null));
+  }
+
+  private synchronized void deleted(Candidate own, boolean hasResponse) {
+    if (hasResponse || closed) {
+      inFlight--;
+      withdrawn.remove(own.key(), own);
+      proposeQueued();
+    } else {
+      delete(own, RETRY_MILLIS);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    store.removeResultListener(listener);
+  }
+}
