@@ -245,6 +245,12 @@ enum Flag {
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
       TUNING, "BYTES", "1572864", "Maximum size of a write; must be the same on each member."),
+  MAX_CONNECTIONS(
+      TUNING,
+      "N",
+      "0",
+      "Maximum number of client connections; 0 for as many as the open file limit and the "
+          + "memory budget allow."),
   MAX_CONCURRENT_STREAMS(
       TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
   GRPC_KEEPALIVE_MIN_TIME(

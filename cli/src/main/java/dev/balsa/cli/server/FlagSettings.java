@@ -144,6 +144,7 @@ final class FlagSettings {
   static ServerSettings server(Flags flags) {
     return ServerSettings.DEFAULT
         .withMemoryBytes(memoryBytes(flags))
+        .withConnectionsMax(flags.integer(Flag.MAX_CONNECTIONS, 0, 1_000_000))
         .with(rates(flags))
         .withCapacityFor(requestBytes(flags), requestMillis(flags))
         .with(services(flags))
@@ -183,8 +184,7 @@ final class FlagSettings {
             Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),
         flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
         flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
-        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
-        GrpcSettings.DEFAULT.callsMax());
+        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis());
   }
 
   private static ServiceSettings services(Flags flags) {

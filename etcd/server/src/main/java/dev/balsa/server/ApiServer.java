@@ -9,7 +9,6 @@ import dev.balsa.net.tls.Certificates;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
-import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.memory.MemoryBudget;
@@ -52,6 +51,9 @@ public final class ApiServer implements AutoCloseable {
   /** The maximum number of connections to each metrics port. */
   public static final int METRICS_CONNECTIONS_MAX = 64;
 
+  /** A member warns if its file descriptors allow fewer connections than this. */
+  private static final int CONNECTIONS_EXPECTED = 4096;
+
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
   private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
 
@@ -67,8 +69,6 @@ public final class ApiServer implements AutoCloseable {
   private final EtcdServices services;
   private final JsonLimits json;
   private final Router router;
-
-  private final FairQuota bodies;
   private final GrpcServer grpc;
   private volatile boolean requiresCertificates;
 
@@ -90,15 +90,11 @@ public final class ApiServer implements AutoCloseable {
             "balsa-" + id + "-client-worker", threads, clientLimits.tracker(), nanoClock);
     clientLimits.tracker().register(Limit.WORKER_THREADS, workers::running, threads);
     this.services = new EtcdServices(member, settings, workers, clientLimits, memory, certificates);
-    this.bodies = bodies(settings);
-    RequestFields fields = RequestFields.within(settings.requests().bodiesBytesMax());
-    this.json =
-        new JsonLimits(
-            new ProtoJson(settings.requests().jsonDepthMax()), fields, bodies, clientLimits);
+    RequestFields fields = RequestFields.within(settings.memoryBytes());
+    this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);
     this.router = router(Router.Scope.ALL);
-    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits, memory, bodies);
-    this.port =
-        new HttpPort(settings.threads(), "balsa-" + id + "-client", connections(id, settings));
+    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits);
+    this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
   }
 
   /**
@@ -146,7 +142,7 @@ public final class ApiServer implements AutoCloseable {
     return port.listen(
         address,
         new HttpPipeline(
-            settings, port.connections(), paths, clientLimits, hosts, loaded, memory, bodies, rpc));
+            settings, port.connections(), paths, clientLimits, hosts, loaded, memory, rpc));
   }
 
   private static boolean requiresCertificate(Security security) {
@@ -167,23 +163,30 @@ public final class ApiServer implements AutoCloseable {
     return router.routes();
   }
 
-  private static FairQuota bodies(ServerSettings settings) {
-    return new FairQuota(settings.requests().bodiesBytesMax(), settings.requests().bodyBytesMax());
-  }
-
-  private static Connections connections(long id, ServerSettings settings) {
-    int connectionsMax =
-        OpenFiles.atMost(
-            settings.connections().connectionsMax(), OpenFiles.free(), OpenFiles.CLIENTS_DIVISOR);
-    if (connectionsMax < settings.connections().connectionsMax()) {
+  private Connections connections() {
+    int wanted = settings.connections().connectionsMax();
+    long byMemory = HttpPort.connectionsMax(settings.memoryBytes());
+    long byFiles = OpenFiles.forClients(OpenFiles.free());
+    int max = (int) Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, Math.min(byMemory, byFiles));
+    if (max < wanted || (wanted == 0 && byFiles < Math.min(byMemory, CONNECTIONS_EXPECTED))) {
       LOG.log(
           Level.WARNING,
-          ("client port of member %s: limited to %s connections instead of %s by the "
-                  + "open file limit; see ulimit -n")
-              .formatted(id, connectionsMax, settings.connections().connectionsMax()));
+          "client port of member %d: limited to %d connections by %s"
+              .formatted(
+                  member.identity().memberId(),
+                  max,
+                  byFiles < byMemory
+                      ? "the open file limit; see ulimit -n"
+                      : "the memory budget; see --memory-budget-bytes"));
     }
-    return new Connections(
-        connectionsMax, settings.connections().connectionsPerAddressMax(), System::nanoTime);
+    Connections connections =
+        new Connections(
+            max,
+            HttpPort.connectionBytesMax(settings.memoryBytes()),
+            clientLimits.tracker(),
+            System::nanoTime);
+    clientLimits.tracker().register(Limit.CONNECTIONS, connections::count, max);
+    return connections;
   }
 
   private @Nullable Certificates certificates(Security security) {
@@ -234,12 +237,12 @@ public final class ApiServer implements AutoCloseable {
     security.check(address, "health checks");
     int limit =
         OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
-    Connections connections = new Connections(limit, limit, System::nanoTime);
+    Connections connections =
+        new Connections(limit, Long.MAX_VALUE, clientLimits.tracker(), System::nanoTime);
     ServerSettings small =
         settings.with(
             new ServerSettings.RequestLimits(
                 METRICS_BODY_BYTES_MAX,
-                METRICS_CONNECTIONS_MAX * METRICS_BODY_BYTES_MAX,
                 settings.requests().headerBytesMax(),
                 settings.requests().jsonDepthMax()));
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
@@ -257,7 +260,6 @@ public final class ApiServer implements AutoCloseable {
             hosts,
             certificates(security),
             memory,
-            bodies(small),
             null));
   }
 

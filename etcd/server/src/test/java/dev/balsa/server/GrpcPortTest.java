@@ -16,7 +16,6 @@ import dev.balsa.etcd.health.HealthCheckResponse;
 import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.net.Security;
-import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
@@ -26,6 +25,8 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
@@ -146,31 +147,24 @@ class GrpcPortTest {
   }
 
   @Test
-  void clientIsLimitedToHalfOfAllCalls() throws Exception {
-    try (GrpcTestServer port =
-        new GrpcTestServer(
-            TestSettings.SERVER.with(new GrpcSettings(Integer.MAX_VALUE, 5000, 0, 0, 400)))) {
-      BlockingStream<Message, HealthCheckResponse> first = health(port);
-      for (int i = 1; i < 200; i++) {
-        health(port);
-      }
-      assertThat(failure(() -> port.put("a", 1)))
+  void openCallsAreLimitedByMemory() throws Exception {
+    try (GrpcTestServer port = new GrpcTestServer(TestSettings.SERVER.withMemoryBytes(2 << 20))) {
+      List<BlockingStream<Message, HealthCheckResponse>> open = new ArrayList<>();
+      assertThat(
+              failure(() -> {
+                while (open.size() < 1000) {
+                  open.add(health(port));
+                }
+              }))
           .startsWith("not-done RESOURCE_EXHAUSTED")
-          .contains("open calls");
-      first.close();
-      assertThat(port.put("a", 1).getHeader().getRevision()).isEqualTo(2);
-    }
-  }
-
-  @Test
-  void requestsCountAgainstBodyQuota() throws Exception {
-    try (GrpcTestServer port = new GrpcTestServer(TestServer.bodies(100_000, 100_000))) {
-      for (int i = 0; i < 5; i++) {
-        port.put("a", 60_000);
+          .contains("open calls", "--memory-budget-bytes");
+      assertThat(open).as("a quarter of the budget").hasSizeBetween(90, 128);
+      try (EtcdClient other = new EtcdClient(port.served.address(), TestSettings.CLIENT)) {
+        other.call(Rpc.PUT, GrpcTestServer.putRequest("a", 1), WAIT);
       }
-      pendingPut(port, 60_000);
-      assertThat(failure(() -> port.put("b", 60_000)))
-          .isEqualTo("not-done RESOURCE_EXHAUSTED: etcdserver: too many requests");
+      open.getFirst().close();
+      open.getLast().close();
+      assertThat(port.put("a", 1).getHeader().getRevision()).isEqualTo(3);
     }
   }
 
@@ -184,16 +178,6 @@ class GrpcPortTest {
       assertThat(failure(() -> port.put("a", 1)))
           .startsWith("not-done RESOURCE_EXHAUSTED")
           .contains("--client-bytes");
-    }
-  }
-
-  @Test
-  void connectionWithOpenCallIsNotEvicted() throws Exception {
-    try (GrpcTestServer port = new GrpcTestServer(TestServer.connections(1, 1, 1))) {
-      health(port);
-      try (RawHttp other = port.served.connect()) {
-        assertThat(other.isClosed()).isTrue();
-      }
     }
   }
 

@@ -9,7 +9,6 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.server.rpc.ServedMember;
-import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -140,7 +139,7 @@ class HttpTest {
 
   @Test
   void rejectsOversizedBodyImmediatelyAndKeepsConnection() {
-    try (TestServer served = new TestServer(TestServer.bodies(1024, 1 << 20));
+    try (TestServer served = new TestServer(TestServer.bodies(1024));
         RawHttp http = served.connect()) {
       http.send("POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n");
       RawHttp.Reply reply = http.receive();
@@ -158,7 +157,7 @@ class HttpTest {
 
   @Test
   void honorsConnectionCloseAfterRejectedBody() {
-    try (TestServer served = new TestServer(TestServer.bodies(1024, 1 << 20));
+    try (TestServer served = new TestServer(TestServer.bodies(1024));
         RawHttp http = served.connect()) {
       http.send(
           "POST /v3/kv/range HTTP/1.1\r\nHost: h\r\nConnection: close\r\n"
@@ -166,30 +165,6 @@ class HttpTest {
               + "x".repeat(2000));
       assertThat(http.receive().status()).isEqualTo(413);
       assertThat(http.isClosed()).isTrue();
-    }
-  }
-
-  @Test
-  void limitsTotalSizeOfBodies() throws InterruptedException {
-    try (TestServer served = new TestServer(TestServer.bodies(1024, 1024));
-        RawHttp first = served.connect();
-        RawHttp second = served.connect()) {
-      String body = KEY + " ".repeat(700 - KEY.length());
-      served.local.inject(Fault.PAUSED);
-      first.send(RawHttp.request("POST", RANGE, body));
-      served.local.awaitRequests(1);
-      RawHttp.Reply rejected = second.post(RANGE, body);
-      assertThat(rejected.status()).isEqualTo(429);
-      assertThat(rejected.body()).contains("too many requests");
-      served.local.reset(Fault.ISOLATED);
-      served.cluster.expireRequests();
-      assertThat(first.receive().status()).isEqualTo(503);
-
-      first.send(RawHttp.request("GET", "/version", ""));
-      assertThat(first.receive().status()).as("the previous response has been sent").isEqualTo(200);
-      served.local.heal();
-      served.cluster.elect(1);
-      assertThat(second.post(RANGE, body).status()).isEqualTo(200);
     }
   }
 
@@ -236,6 +211,10 @@ class HttpTest {
       }
       try (RawHttp http = served.connect()) {
         http.send("GET /version HTTP/1.1\r\nX: " + "x".repeat(20_000) + "\r\n\r\n");
+        assertThat(http.receive().status()).isEqualTo(431);
+      }
+      try (RawHttp http = served.connect()) {
+        http.send("GET /version HTTP/1.1\r\n" + "a:b\r\n".repeat(101) + "\r\n");
         assertThat(http.receive().status()).isEqualTo(431);
       }
     }
@@ -293,27 +272,12 @@ class HttpTest {
     }
   }
 
-  @Test
-  void busyConnectionIsNotEvicted() throws InterruptedException {
-    try (TestServer served = new TestServer(TestServer.connections(10, 1, 1));
-        RawHttp busy = served.connect()) {
-      served.local.inject(Fault.PAUSED);
-      busy.send(RawHttp.request("POST", RANGE, KEY));
-      served.local.awaitRequests(1);
-      try (RawHttp one = served.connect()) {
-        assertThat(one.isClosed()).isTrue();
-      }
-      served.local.heal();
-      assertThat(busy.receive().status()).isEqualTo(200);
-    }
-  }
-
   /** Some of the idle connections have sent a partial request. */
   @Test
   void idleConnectionsDoNotBlockHealthChecks() {
     List<RawHttp> idle = new ArrayList<>();
-    try (TestServer served = new TestServer()) {
-      for (int i = 0; i < TestSettings.SERVER.connections().connectionsPerAddressMax(); i++) {
+    try (TestServer served = new TestServer(TestServer.connections(30, 1))) {
+      for (int i = 0; i < 30; i++) {
         RawHttp http = served.connect();
         idle.add(http);
         if (i % 3 == 1) {
@@ -390,10 +354,10 @@ class HttpTest {
   @Test
   void reportsSettingOutOfRange() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TestServer.bodies(1, 1 << 20))
+        .isThrownBy(() -> TestServer.bodies(1))
         .withMessage("bodyBytesMax is 1; it must be from 1024 to 134217728");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TestServer.connections(5, 6, 1))
-        .withMessageContaining("connectionsPerAddressMax is 6");
+        .isThrownBy(() -> TestServer.connections(-1, 1))
+        .withMessageContaining("connectionsMax is -1");
   }
 }

@@ -178,16 +178,15 @@ public final class TestServer implements AutoCloseable {
     local.inject(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
   }
 
-  /** Returns test settings with the given request body limits. */
-  public static ServerSettings bodies(int bodyBytesMax, long bodiesBytesMax) {
-    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
+  /** Returns test settings with the given request body limit. */
+  public static ServerSettings bodies(int bodyBytesMax) {
+    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, 16 << 10, 100));
   }
 
   /** Returns test settings with the given connection limits. */
-  public static ServerSettings connections(
-      int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
+  public static ServerSettings connections(int connectionsMax, int eventStreamsMax) {
     return settings(
-        new ConnectionLimits(connectionsMax, connectionsPerAddressMax, eventStreamsMax),
+        new ConnectionLimits(connectionsMax, eventStreamsMax),
         TestSettings.SERVER.timeouts());
   }
 

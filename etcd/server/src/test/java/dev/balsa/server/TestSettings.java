@@ -49,7 +49,7 @@ public final class TestSettings {
             base.connections(),
             new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
             base.rates(),
-            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0, HEAP_BYTES / 8192),
+            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0),
             base.services())
         .with(ServiceSettings.Events.ENABLED);
   }

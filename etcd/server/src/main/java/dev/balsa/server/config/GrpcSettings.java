@@ -13,24 +13,19 @@ import dev.balsa.core.Check;
  *     10 seconds, or 0 to disable pings; the default is 2 hours
  * @param keepAliveTimeoutMillis how long to wait for the response to a ping, or 0 to disable pings;
  *     the default is 20,000
- * @param callsMax the maximum number of concurrent calls on all connections, of which one client
- *     may use half; at least 1; the default is one per 8 KiB of heap
  */
 public record GrpcSettings(
     int concurrentStreamsMax,
     long keepAliveMinMillis,
     long keepAliveIntervalMillis,
-    long keepAliveTimeoutMillis,
-    long callsMax) {
+    long keepAliveTimeoutMillis) {
   public static final GrpcSettings DEFAULT =
-      new GrpcSettings(
-          Integer.MAX_VALUE, 5_000, 7_200_000, 20_000, Runtime.getRuntime().maxMemory() / 8192);
+      new GrpcSettings(Integer.MAX_VALUE, 5_000, 7_200_000, 20_000);
 
   public GrpcSettings {
     Check.range("concurrentStreamsMax", concurrentStreamsMax, 1, Integer.MAX_VALUE);
     Check.range("keepAliveMinMillis", keepAliveMinMillis, 0, Long.MAX_VALUE);
     Check.range("keepAliveIntervalMillis", keepAliveIntervalMillis, 0, Long.MAX_VALUE);
     Check.range("keepAliveTimeoutMillis", keepAliveTimeoutMillis, 0, Long.MAX_VALUE);
-    Check.range("callsMax", callsMax, 1, Long.MAX_VALUE);
   }
 }

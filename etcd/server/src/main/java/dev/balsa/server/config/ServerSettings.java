@@ -37,11 +37,6 @@ public record ServerSettings(
   private static final int BODY_BYTES_DEFAULT = 2 * MIB + 512 * KIB;
 
   /**
-   * Request bodies may use the heap size divided by this. They are copied up to three times.
-   */
-  private static final int HEAP_DIVISOR = 16;
-
-  /**
    * The defaults, which suit one member on a small machine and are scaled to this JVM's maximum
    * heap.
    */
@@ -57,17 +52,13 @@ public record ServerSettings(
    *
    * @param bodyBytesMax the maximum size of a request body; a command is one third larger as JSON;
    *     1 KiB to 128 MiB; the default is 2.5 MiB
-   * @param bodiesBytesMax the maximum total size of the bodies of all requests in progress; {@code
-   *     bodyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 128 MiB
    * @param headerBytesMax the maximum size of the request line, and of all headers combined; 256 to
    *     1 MiB; the default is 16 KiB
    * @param jsonDepthMax the maximum JSON nesting depth; 1 to 1,000; the default is 100
    */
-  public record RequestLimits(
-      int bodyBytesMax, long bodiesBytesMax, int headerBytesMax, int jsonDepthMax) {
+  public record RequestLimits(int bodyBytesMax, int headerBytesMax, int jsonDepthMax) {
     public RequestLimits {
       Check.range("bodyBytesMax", bodyBytesMax, KIB, 128 * MIB);
-      Check.range("bodiesBytesMax", bodiesBytesMax, bodyBytesMax, 64 * GIB);
       Check.range("headerBytesMax", headerBytesMax, 256, MIB);
       Check.range("jsonDepthMax", jsonDepthMax, 1, 1000);
     }
@@ -76,16 +67,13 @@ public record ServerSettings(
   /**
    * Limits on connections.
    *
-   * @param connectionsMax the maximum number of connections; 1 to 1,000,000; the default is 4,096
-   * @param connectionsPerAddressMax the maximum number of connections from one address; 1 to {@code
-   *     connectionsMax}; the default is 1,024
+   * @param connectionsMax the maximum number of connections; 0 to 1,000,000; the default is 0,
+   *     which allows as many as the file descriptors and the memory budget do
    * @param eventStreamsMax the maximum number of event streams; 0 to 1,000; the default is 16
    */
-  public record ConnectionLimits(
-      int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
+  public record ConnectionLimits(int connectionsMax, int eventStreamsMax) {
     public ConnectionLimits {
-      Check.range("connectionsMax", connectionsMax, 1, 1_000_000);
-      Check.range("connectionsPerAddressMax", connectionsPerAddressMax, 1, connectionsMax);
+      Check.range("connectionsMax", connectionsMax, 0, 1_000_000);
       Check.range("eventStreamsMax", eventStreamsMax, 0, 1000);
     }
   }
@@ -97,8 +85,8 @@ public record ServerSettings(
    *     60,000
    * @param requestTimeoutMillis how long a request may take to arrive after its first byte; 10 to
    *     3,600,000; the default is 20,000
-   * @param writeTimeoutMillis how long a client may go without reading any of its response; 10 to
-   *     3,600,000; the default is 10,000
+   * @param writeTimeoutMillis how long an HTTP/1.1 client may go without reading any of its
+   *     response; 10 to 3,600,000; the default is 10,000
    * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
    *     shorter, so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
    * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
@@ -121,12 +109,12 @@ public record ServerSettings(
 
   /** Returns the default settings for the given heap size. */
   public static ServerSettings forHeap(long heapBytes) {
-    long share = Math.max(heapBytes / HEAP_DIVISOR, BODY_BYTES_DEFAULT);
+    long sessionBytes = Math.clamp(heapBytes / 32, BODY_BYTES_DEFAULT / 2, 256 * MIB);
     return new ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
         heapBytes / 4,
-        new RequestLimits(BODY_BYTES_DEFAULT, Math.min(128 * MIB, share), 16 * KIB, 100),
-        new ConnectionLimits(4096, 1024, 16),
+        new RequestLimits(BODY_BYTES_DEFAULT, 16 * KIB, 100),
+        new ConnectionLimits(0, 16),
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.DEFAULT,
         GrpcSettings.DEFAULT,
@@ -139,7 +127,7 @@ public record ServerSettings(
             AuthSettings.DEFAULT,
             Set.of(),
             ServiceSettings.Events.DISABLED,
-            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2)),
+            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, sessionBytes),
             Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB),
             3));
   }
@@ -159,6 +147,13 @@ public record ServerSettings(
   /** Returns a copy with the given authentication settings. */
   public ServerSettings with(AuthSettings newAuth) {
     return with(services.with(services.watchProgressMillis(), newAuth, services.hosts()));
+  }
+
+  /** Returns a copy with the given maximum number of connections. */
+  public ServerSettings withConnectionsMax(int max) {
+    ConnectionLimits limits = new ConnectionLimits(max, connections.eventStreamsMax());
+    return new ServerSettings(
+        threads, memoryBytes, requests, limits, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given rate limits. */
@@ -203,11 +198,7 @@ public record ServerSettings(
   public ServerSettings withCapacityFor(int commandBytes, int requestMillis) {
     int bodyBytes = Math.max(requests.bodyBytesMax(), commandBytes / 3 * 4 + 512 * KIB);
     RequestLimits larger =
-        new RequestLimits(
-            bodyBytes,
-            Math.max(requests.bodiesBytesMax(), bodyBytes),
-            requests.headerBytesMax(),
-            requests.jsonDepthMax());
+        new RequestLimits(bodyBytes, requests.headerBytesMax(), requests.jsonDepthMax());
     Timeouts longer =
         new Timeouts(
             timeouts.idleTimeoutMillis(),

@@ -2,7 +2,7 @@ package dev.balsa.server.limits;
 
 import org.jspecify.annotations.Nullable;
 
-/** One client's rate limits and its shares of the quotas. Thread-safe. */
+/** One client's rate limits. Thread-safe. */
 public final class ClientAccount {
   /**
    * The delay imposed on a rate-limited client.
@@ -15,12 +15,6 @@ public final class ClientAccount {
   private final String name;
   private final TokenBucket requests;
   private final TokenBucket bytes;
-
-  /** The bytes of request bodies in progress. */
-  public final FairQuota.Share bodies = new FairQuota.Share();
-
-  /** The open gRPC calls. */
-  public final FairQuota.Share calls = new FairQuota.Share();
 
   ClientAccount(String name, TokenBucket requests, TokenBucket bytes) {
     this.name = name;
@@ -56,9 +50,6 @@ public final class ClientAccount {
 
   /** Returns whether the account is idle, so that it can be evicted without losing state. */
   synchronized boolean isIdle(long nowNanos) {
-    return bodies.held() == 0
-        && calls.held() == 0
-        && requests.isFull(nowNanos)
-        && bytes.isFull(nowNanos);
+    return requests.isFull(nowNanos) && bytes.isFull(nowNanos);
   }
 }

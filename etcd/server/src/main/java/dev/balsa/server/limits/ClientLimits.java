@@ -119,24 +119,6 @@ public final class ClientLimits {
     return (int) Math.min(86_400, Math.ceilDiv(nanos, TimeUnit.SECONDS.toNanos(1)));
   }
 
-  /** Returns the error for a quota result, or null if the quota was granted. */
-  public @Nullable ApiError rejection(ClientAccount client, FairQuota.Result result, String what) {
-    return switch (result) {
-      case ACQUIRED -> null;
-      case FULL -> ApiError.busy();
-      case OVER_SHARE -> {
-        String over = "client " + client.name() + " holds more than its fair share of " + what;
-        tracker.reached(Limit.MEMORY, client.name(), "rejected a request");
-        yield ApiError.of(
-                ApiError.RESOURCE_EXHAUSTED,
-                "balsa: this member is busy, and "
-                    + over
-                    + "; retry in 1 s with fewer concurrent requests")
-            .retryAfter(1);
-      }
-    };
-  }
-
   /** Returns the number of individually tracked clients. */
   public int count() {
     synchronized (accounts) {

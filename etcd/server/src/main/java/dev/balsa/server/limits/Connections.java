@@ -5,31 +5,38 @@ import io.netty.channel.ChannelHandlerContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections of a port, in total and per address. At the limit, the connection that has
- * been idle longest is closed, so that idle connections cannot lock out clients. Thread-safe.
+ * Limits the number and the memory of a port's connections. A new connection is always admitted. At
+ * the limit, it replaces a connection of the address that has the most: the one that has been idle
+ * longest, or else the one that has been busy longest. Thread-safe.
  */
 public final class Connections {
+  /** How long a connection counts as busy after it was opened or used, so that it can be served. */
+  static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /** An open connection that has been admitted. */
   public static final class Admitted {
     private final Channel channel;
     private final InetAddress address;
+    private final int bytes;
     private final LongSupplier nanoClock;
     private volatile long sinceNanos;
     private volatile boolean busy;
 
-    private Admitted(Channel channel, InetAddress address, LongSupplier nanoClock) {
+    private Admitted(Channel channel, int bytes, LongSupplier nanoClock) {
       this.channel = channel;
-      this.address = address;
+      this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+      this.bytes = bytes;
       this.nanoClock = nanoClock;
       this.sinceNanos = nanoClock.getAsLong();
     }
@@ -40,68 +47,73 @@ public final class Connections {
       busy = false;
     }
 
-    /** Marks the connection as busy with a request, which protects it from eviction. */
+    /** Marks the connection as busy with a request, so that idle connections are closed first. */
     public void markBusy() {
       busy = true;
     }
   }
 
   private final int connectionsMax;
-  private final int connectionsPerAddressMax;
+  private final long bytesMax;
+  private final LimitTracker tracker;
   private final LongSupplier nanoClock;
   private final Map<InetAddress, Set<Admitted>> byAddress = new HashMap<>();
   private int count;
+  private long bytes;
 
   /** Creates a tracker with the given limits. */
-  public Connections(int connectionsMax, int connectionsPerAddressMax, LongSupplier nanoClock) {
+  public Connections(
+      int connectionsMax, long bytesMax, LimitTracker tracker, LongSupplier nanoClock) {
     this.connectionsMax = connectionsMax;
-    this.connectionsPerAddressMax = connectionsPerAddressMax;
+    this.bytesMax = bytesMax;
+    this.tracker = tracker;
     this.nanoClock = nanoClock;
   }
 
-  /**
-   * Admits a connection, or returns null if a limit is reached and no connection can be evicted.
-   */
-  public @Nullable Admitted admit(Channel channel) {
-    InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-    Admitted admitted = new Admitted(channel, address, nanoClock);
-    Admitted evicted = null;
+  /** Admits a connection that takes the given memory, and closes others to make room for it. */
+  public Admitted admit(Channel channel, int connectionBytes) {
+    Admitted admitted = new Admitted(channel, connectionBytes, nanoClock);
+    List<Admitted> evicted = new ArrayList<>();
     synchronized (this) {
-      Set<Admitted> same = byAddress.getOrDefault(address, Set.of());
-      if (same.size() >= connectionsPerAddressMax || count >= connectionsMax) {
-        evicted = longestIdle(same.size() >= connectionsPerAddressMax ? same : largest());
-        if (evicted == null) {
-          return null;
-        }
-        remove(evicted);
+      while (count > 0 && (count >= connectionsMax || bytes + connectionBytes > bytesMax)) {
+        evicted.add(leastUseful(largest(admitted.address)));
+        remove(evicted.getLast());
       }
-      byAddress.computeIfAbsent(address, first -> new HashSet<>()).add(admitted);
+      byAddress.computeIfAbsent(admitted.address, first -> new HashSet<>()).add(admitted);
       count++;
+      bytes += connectionBytes;
     }
-    if (evicted != null) {
-      abort(evicted.channel);
+    for (Admitted each : evicted) {
+      tracker.reached(
+          Limit.CONNECTIONS,
+          each.address.getHostAddress(),
+          "closed one of its connections to admit a new one");
+      abort(each.channel);
     }
     channel.closeFuture().addListener(closed -> remove(admitted));
     return admitted;
   }
 
-  /** Returns the connections of the address that has the most. */
-  private Set<Admitted> largest() {
-    return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElseGet(Set::of);
+  /** Returns the connections of the address that has the most. The new address loses a tie. */
+  private Set<Admitted> largest(InetAddress arriving) {
+    Set<Admitted> most = Collections.max(byAddress.values(), Comparator.comparingInt(Set::size));
+    Set<Admitted> own = byAddress.getOrDefault(arriving, Set.of());
+    return own.size() == most.size() ? own : most;
   }
 
-  private @Nullable Admitted longestIdle(Set<Admitted> some) {
+  private Admitted leastUseful(Set<Admitted> some) {
     long now = nanoClock.getAsLong();
-    return some.stream()
-        .filter(each -> !each.busy)
-        .max(Comparator.comparingLong(each -> now - each.sinceNanos))
-        .orElse(null);
+    return Collections.max(
+        some,
+        Comparator.comparing((Admitted each) -> !each.busy && now - each.sinceNanos >= GRACE_NANOS)
+            .thenComparingLong(each -> now - each.sinceNanos));
   }
 
   private synchronized void remove(Admitted admitted) {
     Set<Admitted> same = byAddress.get(admitted.address);
     if (same != null && same.remove(admitted)) {
       count--;
+      bytes -= admitted.bytes;
       if (same.isEmpty()) {
         byAddress.remove(admitted.address);
       }
@@ -110,6 +122,11 @@ public final class Connections {
 
   public synchronized int count() {
     return count;
+  }
+
+  /** Returns the maximum number of connections. */
+  public int max() {
+    return connectionsMax;
   }
 
   /** Closes all connections. */

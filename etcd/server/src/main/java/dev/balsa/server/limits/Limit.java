@@ -22,6 +22,9 @@ public enum Limit {
   /** The size of a protobuf message, which must hold a whole revision of a watcher. */
   WATCH_MESSAGE("the watch's fragment option"),
 
+  /** The connections of the client ports, or of a metrics port. */
+  CONNECTIONS("--max-connections"),
+
   /** A client's request rate. */
   REQUEST_RATE("--client-rate"),
 

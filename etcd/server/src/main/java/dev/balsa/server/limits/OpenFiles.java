@@ -9,8 +9,8 @@ import java.lang.management.ManagementFactory;
  * descriptors for the log, snapshots and peers.
  */
 public final class OpenFiles {
-  /** Client connections may use the free file descriptors divided by this. */
-  public static final int CLIENTS_DIVISOR = 2;
+  /** The most file descriptors that client connections leave for other uses. */
+  private static final int RESERVED = 1024;
 
   /**
    * Each metrics port, and pending peer handshakes, may use the free file descriptors divided by
@@ -26,6 +26,11 @@ public final class OpenFiles {
             && unix.getMaxFileDescriptorCount() > 0
         ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
         : Long.MAX_VALUE;
+  }
+
+  /** Returns how many of the free file descriptors client connections may use; at least 1. */
+  public static long forClients(long free) {
+    return Math.max(1, Math.max(free / 2, free - RESERVED));
   }
 
   /** Returns {@code free / part}, clamped between 1 and {@code wanted}. */

@@ -140,7 +140,7 @@ public abstract class Call extends Exchange {
   /** Completes a unary call with a small response. Called from any thread. */
   protected abstract void respondWhole(Message response);
 
-  /** Prepares the call for {@link #sendPiece}, which a later task of the event loop may use. */
+  /** Removes the timeout and prepares for {@link #sendPiece}, which a later task may then use. */
   protected abstract void startPieces();
 
   /**

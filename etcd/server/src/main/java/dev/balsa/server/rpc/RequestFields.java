@@ -31,12 +31,9 @@ public record RequestFields(long fieldsMax) {
   /** The recursion limit of protobuf's parser. */
   private static final int DEPTH_MAX = 100;
 
-  /**
-   * Returns the limit at which parsing one request takes about as much memory as the quota for all
-   * bodies.
-   */
-  public static RequestFields within(long bodiesBytesMax) {
-    return new RequestFields(Math.max(4096, bodiesBytesMax / PARSING_BYTES));
+  /** Returns the limit at which parsing one request takes a quarter of the memory budget. */
+  public static RequestFields within(long memoryBytes) {
+    return new RequestFields(Math.max(4096, memoryBytes / 4 / PARSING_BYTES));
   }
 
   /**

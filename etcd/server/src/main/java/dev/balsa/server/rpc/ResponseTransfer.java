@@ -99,7 +99,6 @@ final class ResponseTransfer {
     charge(messageBytes);
     call.onLoop(() ->
         call.run(() -> {
-          call.clearTimeout();
           call.startPieces();
           call.method().encoders.add(call, this::encode);
         }));

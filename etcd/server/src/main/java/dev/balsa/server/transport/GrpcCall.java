@@ -3,14 +3,13 @@ package dev.balsa.server.transport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
-import dev.balsa.server.limits.Connections;
-import dev.balsa.server.limits.Reservation;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
 import io.grpc.Metadata;
@@ -24,13 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A call over gRPC. */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
+  private static final Metadata.Key<String> ACCEPT_ENCODING = key("grpc-accept-encoding");
   private static final List<String> KEPT_NAMES =
       List.of("token", "authorization", "hasleader", EXTENSIONS);
   private static final List<Metadata.Key<String>> KEPT_KEYS =
@@ -47,12 +46,6 @@ final class GrpcCall extends Call {
           "balsa: the write was applied, but this member has no memory for the "
               + "response; do not retry");
 
-  /** Messages up to this size are not charged, because the call limit covers them. */
-  private static final int SMALL_BYTES = 2048;
-
-  /** The write timeout is extended by one millisecond for this many response bytes. */
-  private static final int BYTES_PER_MILLI = 256;
-
   private final GrpcServer server;
   private final GrpcConnection connection;
   private final ServerCall<ByteString, ByteString> call;
@@ -63,13 +56,11 @@ final class GrpcCall extends Call {
    */
   private final List<@Nullable String> metadata = new ArrayList<>(KEPT_KEYS.size());
 
-  private final Reservation callSlots;
-  private final Reservation bodyReservation;
+  private final GrpcStream stream;
   private final long term;
-  private final int streamId;
+  private final int headerBytes;
   private @Nullable ScheduledFuture<?> timeout;
   private volatile Map<String, String> responseMetadata = Map.of();
-  private long arrivedBytes;
   private boolean started;
   private boolean headersSent;
   private boolean released;
@@ -86,16 +77,15 @@ final class GrpcCall extends Call {
         method,
         method.isAdmin()
             ? server.clientLimits.exempt()
-            : server.clientLimits.of(connection.clientName),
-        connection.memory,
-        connection.channel.eventLoop());
+            : server.clientLimits.of(connection.client.clientName()),
+        connection.client.memory(),
+        connection.client.channel.eventLoop());
     this.server = server;
     this.connection = connection;
     this.call = call;
-    this.streamId = connection.frames.newestStream();
     KEPT_KEYS.forEach(key -> this.metadata.add(metadata.get(key)));
-    this.callSlots = new Reservation(server.calls, client().calls);
-    this.bodyReservation = new Reservation(server.bodies, client().bodies);
+    this.stream = connection.startingStream();
+    this.headerBytes = length(call.getAuthority()) + length(metadata.get(ACCEPT_ENCODING));
     this.term = server.node.coreStatus().term();
   }
 
@@ -104,68 +94,96 @@ final class GrpcCall extends Call {
   }
 
   ServerCall.Listener<ByteString> start() {
-    connection.callStarted();
-    ArrivalTracer.CURRENT.get().reportTo(this::arrived);
+    stream.deliverTo(this);
     if (method().type() != RpcMethod.Type.UNARY) {
       call.setOnReadyThreshold(UNSENT_BYTES_MAX);
     }
     ApiError rejected = server.clientLimits.checkRate(client());
-    rejected =
-        rejected == null
-            ? server.clientLimits.rejection(client(), callSlots.resize(slotCount()), "open calls")
-            : rejected;
+    if (!stream.charge(retainedBytes()) && rejected == null) {
+      rejected = RequestMemory.EXHAUSTED;
+    }
     if (rejected != null) {
       respond(rejected);
     } else if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       started = true;
       server.methods.start(this, method().prototype());
     } else {
-      setTimeout(server.timeouts.responseTimeoutMillis(), this::expire);
-      call.request(1);
+      int millis = server.timeouts.responseTimeoutMillis();
+      timeout = executor().schedule(this::expire, millis, TimeUnit.MILLISECONDS);
+      stream.request();
     }
     return new Events();
   }
 
-  /** Returns the number of call slots to charge. A call with large headers counts as several. */
-  private int slotCount() {
-    int bytes = Objects.requireNonNullElse(call.getAuthority(), "").length();
+  /** Returns the size of the headers that this call and grpc-java retain. */
+  private int retainedBytes() {
+    int bytes = headerBytes;
     for (String value : metadata) {
-      bytes += value == null ? 0 : value.length();
+      bytes += length(value);
     }
-    return 1 + bytes / SMALL_BYTES;
+    return bytes;
   }
 
-  private void arrived(long bytes) {
-    if (bytes > 0) {
-      arrivedBytes += bytes;
-      client().spend(bytes);
-      server.methods.receivedBytes().add(bytes);
-      charge(arrivedBytes);
-    }
+  private static int length(@Nullable String value) {
+    return value == null ? 0 : value.length();
   }
 
-  /** Charges bytes to the request body quota, and fails the call if it is exhausted. */
-  private void charge(long bytes) {
-    if (bytes > SMALL_BYTES && isOpen()) {
-      ApiError rejected =
-          server.clientLimits.rejection(client(), bodyReservation.resize(bytes), "request memory");
-      if (rejected != null) {
-        respond(rejected);
+  int messageBytesMax() {
+    return server.messageBytesMax;
+  }
+
+  void arrived(int bytes) {
+    client().spend(bytes);
+  }
+
+  /** Returns the memory that parsing adds to a message. Fails the call if it cannot be parsed. */
+  long overheadBytes(ByteString message) {
+    try {
+      return server.fields.overheadBytes(message, method().prototype().getDescriptorForType());
+    } catch (KvException tooLarge) {
+      fail(tooLarge);
+    } catch (IOException e) {
+      malformed(e);
+    }
+    return 0;
+  }
+
+  void onMessage(ByteString message) {
+    server.methods.receivedBytes().add(message.size());
+    Parser<? extends Message> parser = method().prototype().getParserForType();
+    try {
+      if (isOpen()) {
+        take(DiscardUnknownFieldsParser.wrap(parser).parseFrom(message));
       }
+    } catch (IOException e) {
+      malformed(e);
     }
+  }
+
+  private void malformed(IOException e) {
+    respond(
+        ApiError.of(
+            ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
   }
 
   private void take(Message request) {
     if (started) {
-      arrivedBytes = 0;
-      bodyReservation.release();
       received(request);
     } else {
       started = true;
+      stream.discardRequests();
       if (method().type() == RpcMethod.Type.SERVER_STREAM) {
         clearTimeout();
       }
       server.methods.start(this, request);
+    }
+  }
+
+  void requestsEnded() {
+    if (started) {
+      halfClosed();
+    } else {
+      respond(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the call has no request"));
     }
   }
 
@@ -186,7 +204,7 @@ final class GrpcCall extends Call {
 
   @Override
   public boolean isLocal() {
-    return ClientName.isLocal(connection.channel);
+    return ClientName.isLocal(connection.client.channel);
   }
 
   @Override
@@ -204,26 +222,22 @@ final class GrpcCall extends Call {
   protected void respondWhole(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
-      charge(encoded.size());
       if (lifecycle.answer()) {
         write(encoded);
         close(Status.OK, trailers(responseMetadata));
-        if (encoded.size() > SMALL_BYTES) {
-          // A closed call cannot be canceled, so only closing the connection frees the bytes.
-          setTimeout(
-              server.timeouts.writeTimeoutMillis() + encoded.size() / BYTES_PER_MILLI, this::abort);
-        }
       }
     });
   }
 
-  private void setTimeout(int millis, Runnable expired) {
-    clearTimeout();
-    timeout = executor().schedule(expired, millis, TimeUnit.MILLISECONDS);
-  }
-
   @Override
   public void clearTimeout() {
+    cancelTimeout();
+    if (!stream.keepRequest()) {
+      respond(RequestMemory.EXHAUSTED);
+    }
+  }
+
+  private void cancelTimeout() {
     if (timeout != null) {
       timeout.cancel(false);
       timeout = null;
@@ -267,13 +281,15 @@ final class GrpcCall extends Call {
   /** grpc-java writes the headers in the next task of the event loop. */
   @Override
   protected void startPieces() {
+    cancelTimeout();
+    stream.responding();
     sendHeaders();
   }
 
   @Override
   public Future<Void> sendPiece(ByteBuf piece) {
     sent(piece.readableBytes());
-    return connection.frames.write(streamId, piece);
+    return stream.write(piece);
   }
 
   @Override
@@ -285,7 +301,7 @@ final class GrpcCall extends Call {
 
   @Override
   public void abort() {
-    Connections.abort(connection.channel);
+    connection.client.abort();
   }
 
   @Override
@@ -295,7 +311,7 @@ final class GrpcCall extends Call {
 
   @Override
   protected void requestNext() {
-    call.request(1);
+    stream.request();
   }
 
   /**
@@ -330,51 +346,19 @@ final class GrpcCall extends Call {
   private void close(Status status, Metadata trailers) {
     if (!released) {
       code = status.getCode().value();
-      if (method().type() == RpcMethod.Type.SERVER_STREAM) {
-        // The status is queued behind the unread messages, and the call holds its quotas until it
-        // is sent.
-        setTimeout(server.timeouts.idleTimeoutMillis(), this::abort);
-      }
+      stream.finish();
       call.close(status, trailers);
     }
   }
 
   private void release(int lastCode) {
     released = true;
-    clearTimeout();
-    bodyReservation.release();
-    callSlots.release();
-    connection.callEnded();
+    cancelTimeout();
+    stream.finish();
     ended(lastCode);
   }
 
   private final class Events extends ServerCall.Listener<ByteString> {
-    @Override
-    public void onMessage(ByteString bytes) {
-      Message prototype = method().prototype();
-      try {
-        charge(bytes.size() + server.fields.overheadBytes(bytes, prototype.getDescriptorForType()));
-        if (isOpen()) {
-          take(DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes));
-        }
-      } catch (KvException tooLarge) {
-        fail(tooLarge);
-      } catch (IOException e) {
-        respond(
-            ApiError.of(
-                ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
-      }
-    }
-
-    @Override
-    public void onHalfClose() {
-      if (started) {
-        halfClosed();
-      } else {
-        respond(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the call has no request"));
-      }
-    }
-
     @Override
     public void onReady() {
       becameReady();

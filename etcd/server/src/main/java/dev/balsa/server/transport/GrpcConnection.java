@@ -1,39 +1,288 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.server.limits.ClientName;
-import dev.balsa.server.limits.Connections;
-import dev.balsa.server.memory.MemoryAccount;
-import io.netty.channel.Channel;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufHolder;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListener;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The state shared by the calls of one connection. Confined to the connection's event loop. */
+/**
+ * Surrounds grpc-java's handler for one connection. It charges every stream and every unsent frame
+ * to the memory budget, and diverts request data to {@link GrpcStream} (decision 0070). Confined to
+ * the connection's event loop.
+ */
 final class GrpcConnection {
-  final Channel channel;
-  final DataFrames frames;
-  final MemoryAccount memory;
-  final String clientName;
-  final @Nullable String commonName;
-  private final Connections.Admitted admitted;
-  private int calls;
+  /** The number of bytes that a client may send on a stream before memory is reserved for them. */
+  static final int STREAM_WINDOW_BYTES = 16 << 10;
 
-  GrpcConnection(Channel channel, Connections.Admitted admitted, MemoryAccount memory) {
-    this.memory = memory;
-    this.channel = channel;
-    this.frames = new DataFrames(channel);
-    this.admitted = admitted;
-    this.clientName = ClientName.of(channel);
-    this.commonName = ClientName.commonName(channel);
+  /** This window is refilled as data arrives, so that one stream never blocks another. */
+  private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
+
+  /** The most that the decoder buffers for a partial frame and a partial header block. */
+  private static final int PARTIAL_FRAME_BYTES = 64 << 10;
+
+  /** The memory of an unsent frame, in addition to its content. */
+  private static final int FRAME_OVERHEAD_BYTES = 384;
+
+  /** Services reserve the memory of larger messages themselves. */
+  private static final int FRAME_BYTES_CHARGED_MAX = 64 << 10;
+
+  /** Each SETTINGS frame can take time proportional to the number of streams. */
+  private static final int SETTINGS_PER_READ_MAX = 16;
+
+  final ClientConnection client;
+  final @Nullable String commonName;
+  private final Http2ConnectionHandler http2;
+  private final ChannelHandlerContext context;
+  private final Http2Connection.PropertyKey key;
+  private final int headerBytesMax;
+  private final long waitingStreamsMax;
+  private final FrameBoundaries frames = new FrameBoundaries();
+  private @Nullable GrpcStream starting;
+
+  /** The number of streams that wait for memory. */
+  int waitingStreams;
+
+  /** The number of streams that have memory and wait for the rest of their message. */
+  int receivingStreams;
+
+  GrpcConnection(ClientConnection client, Http2ConnectionHandler http2, int headerBytesMax) {
+    this.client = client;
+    this.http2 = http2;
+    this.headerBytesMax = headerBytesMax;
+    this.commonName = ClientName.commonName(client.channel);
+    this.context = client.channel.pipeline().context(http2);
+    this.key = http2.connection().newKey();
+    this.waitingStreamsMax = client.memory().reservationBytesMax() / 8 / STREAM_WINDOW_BYTES;
   }
 
-  void callStarted() {
-    if (calls++ == 0) {
-      admitted.markBusy();
+  /** Adds the handlers. Must be called before the connection's first bytes are decoded. */
+  void install() {
+    ChannelPipeline pipeline = client.channel.pipeline();
+    pipeline.addBefore(context.name(), null, new Input());
+    pipeline.addAfter(context.name(), null, new Output());
+    http2.decoder().frameListener(new Frames(http2.decoder().frameListener()));
+    http2.connection().addListener(new Streams());
+    incrementWindow(http2.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
+  }
+
+  /** Returns the stream for which grpc-java is starting a call. */
+  GrpcStream startingStream() {
+    return Objects.requireNonNull(starting);
+  }
+
+  /** Lets the client send as many bytes as the stream has just processed. */
+  void consumed(Http2Stream stream, int bytes) {
+    try {
+      http2.decoder().flowController().consumeBytes(stream, bytes);
+    } catch (Http2Exception e) {
+      http2.onError(context, false, e);
     }
   }
 
-  void callEnded() {
-    if (--calls == 0) {
-      admitted.markIdle();
+  /** Lets the client send the given number of bytes once, without enlarging later windows. */
+  void allow(Http2Stream stream, int bytes) {
+    // Netty sends an update only if it at least doubles the window.
+    int increment = Math.max(bytes, STREAM_WINDOW_BYTES);
+    incrementWindow(stream, increment);
+    incrementWindow(stream, -increment);
+  }
+
+  private void incrementWindow(Http2Stream stream, int delta) {
+    try {
+      http2.decoder().flowController().incrementWindowSize(stream, delta);
+    } catch (Http2Exception e) {
+      http2.onError(context, false, e);
+    }
+  }
+
+  /**
+   * Writes and releases part of a message, because grpc-java accepts only whole ones (decision
+   * 0071). The stream's headers must have been written.
+   *
+   * @return a future that completes once the socket has accepted the data
+   */
+  ChannelFuture write(Http2Stream stream, ByteBuf data) {
+    ChannelPromise written = context.newPromise();
+    if (!stream.state().localSideOpen()) {
+      data.release();
+      return written.setFailure(new ClosedChannelException());
+    }
+    queue(FRAME_OVERHEAD_BYTES, written);
+    http2.encoder().writeData(context, stream.id(), data, 0, false, written);
+    client.channel.flush();
+    return written;
+  }
+
+  private void queue(int bytes, ChannelPromise written) {
+    client.queued(bytes);
+    written.addListener(done -> client.queued(-bytes));
+  }
+
+  /** Sends the window updates that were made outside of a read. */
+  void flush() {
+    client.execute(client.channel::flush);
+  }
+
+  /**
+   * Stops reading while too many streams wait for memory, unless the connection holds memory that
+   * only further input can free.
+   */
+  private void updateReading() {
+    boolean hold =
+        waitingStreams > waitingStreamsMax && receivingStreams == 0 && !client.hasQueuedOutput();
+    client.hold(hold);
+    client.unparsed(!hold && frames.isIncomplete() ? PARTIAL_FRAME_BYTES : 0);
+  }
+
+  private final class Input extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+      ByteBuf buffer = (ByteBuf) bytes;
+      if (frames.scan(buffer) > SETTINGS_PER_READ_MAX) {
+        buffer.release();
+        client.abort();
+      } else {
+        ctx.fireChannelRead(buffer);
+        updateReading();
+      }
+    }
+  }
+
+  /** Counts the messages that wait for the client's flow control window or for the socket. */
+  private final class Output extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext ctx, Object command, ChannelPromise promise) {
+      if (command instanceof ByteBufHolder frame) {
+        int contentBytes = Math.min(frame.content().capacity(), FRAME_BYTES_CHARGED_MAX);
+        queue(FRAME_OVERHEAD_BYTES + contentBytes, promise);
+      }
+      ctx.write(command, promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+      ctx.flush();
+      updateReading();
+    }
+  }
+
+  private final class Frames extends Http2FrameListenerDecorator {
+    Frames(Http2FrameListener grpc) {
+      super(grpc);
+    }
+
+    @Override
+    public void onHeadersRead(
+        ChannelHandlerContext ctx,
+        int id,
+        Http2Headers headers,
+        int dependency,
+        short weight,
+        boolean exclusive,
+        int padding,
+        boolean last)
+        throws Http2Exception {
+      Http2Stream stream = http2.connection().stream(id);
+      GrpcStream requests = stream.getProperty(key);
+      // grpc-java would start a second call for a client's trailers, and never end the first.
+      if (requests == null) {
+        requests = new GrpcStream(GrpcConnection.this, stream);
+        stream.setProperty(key, requests);
+        starting = requests;
+        super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
+        starting = null;
+        if (!requests.hasCall()) {
+          chargeRejected(stream, requests);
+        }
+      }
+      if (last) {
+        requests.onEnd();
+      }
+    }
+
+    /** Charges a stream that grpc-java has rejected. The body of its error can quote a header. */
+    private void chargeRejected(Http2Stream stream, GrpcStream requests) {
+      boolean hasBody = http2.encoder().flowController().hasFlowControlled(stream);
+      if (!requests.charge(hasBody ? 3 * headerBytesMax : 0)) {
+        client.abort();
+      }
+    }
+
+    @Override
+    public int onDataRead(
+        ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last) {
+      GrpcStream requests = http2.connection().stream(id).getProperty(key);
+      if (requests == null) {
+        return data.readableBytes() + padding;
+      }
+      requests.onData(data);
+      if (last) {
+        requests.onEnd();
+      }
+      return padding;
+    }
+
+    @Override
+    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+      super.onSettingsAckRead(ctx);
+      // The windows have just shrunk from HTTP/2's default, and Netty does not refill them.
+      http2
+          .connection()
+          .forEachActiveStream(stream -> {
+            incrementWindow(stream, 0);
+            return true;
+          });
+    }
+  }
+
+  private final class Streams extends Http2ConnectionAdapter {
+    @Override
+    public void onStreamActive(Http2Stream stream) {
+      if (http2.connection().numActiveStreams() == 1) {
+        client.admitted.markBusy();
+      }
+    }
+
+    /** Resets a finished stream that the client keeps open, as etcd does (RFC 9113, 8.1). */
+    @Override
+    public void onStreamHalfClosed(Http2Stream stream) {
+      if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+        client.execute(() -> {
+          if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+            http2.resetStream(
+                context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
+            context.flush();
+          }
+        });
+      }
+    }
+
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      GrpcStream requests = stream.getProperty(key);
+      if (requests != null) {
+        requests.onClosed();
+      }
+      if (http2.connection().numActiveStreams() == 0) {
+        client.admitted.markIdle();
+      }
     }
   }
 }

@@ -5,11 +5,6 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
-import dev.balsa.server.limits.ClientName;
-import dev.balsa.server.limits.Connections;
-import dev.balsa.server.limits.FairQuota;
-import dev.balsa.server.memory.MemoryAccount;
-import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
@@ -30,6 +25,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalServerChannel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,21 +59,15 @@ public final class GrpcServer implements AutoCloseable {
    */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
-  /** The HTTP/2 flow control window. */
-  private static final int WINDOW_BYTES = 1 << 20;
-
   private static final int DRAIN_MILLIS = 2000;
 
   final MethodTable methods;
   final RaftNode node;
   final ClientLimits clientLimits;
-  private final MemoryBudget budget;
-  final FairQuota bodies;
-  final FairQuota calls;
   final RequestFields fields;
   final ServerSettings.Timeouts timeouts;
+  final int messageBytesMax;
   private final ServerSettings settings;
-  private final int messageBytesMax;
   private final Map<List<SocketAddress>, GrpcConnection> connections = new ConcurrentHashMap<>();
   private final LocalServerChannel listener = new LocalServerChannel();
   private final AcceptLoop acceptLoop = new AcceptLoop();
@@ -91,16 +81,11 @@ public final class GrpcServer implements AutoCloseable {
       ServedMember member,
       ServerSettings settings,
       MethodTable methods,
-      ClientLimits clientLimits,
-      MemoryBudget budget,
-      FairQuota bodies) {
-    this.budget = budget;
+      ClientLimits clientLimits) {
     this.methods = methods;
     this.node = member.node();
     this.clientLimits = clientLimits;
-    this.bodies = bodies;
-    this.fields = RequestFields.within(settings.requests().bodiesBytesMax());
-    this.calls = new FairQuota(settings.grpc().callsMax(), 1);
+    this.fields = RequestFields.within(settings.memoryBytes());
     this.timeouts = settings.timeouts();
     this.settings = settings;
     this.messageBytesMax = member.limits().commandBytesMax() + OVERHEAD_BYTES;
@@ -111,14 +96,8 @@ public final class GrpcServer implements AutoCloseable {
    *
    * @param installed runs on the event loop once the gRPC handlers have been added to the pipeline
    */
-  public void serve(Channel channel, Connections.Admitted admitted, Runnable installed) {
-    List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
-    MemoryAccount memory =
-        budget.open(clientLimits.of(ClientName.of(channel)), reason -> Connections.abort(channel));
-    channel.closeFuture().addListener(closed -> memory.close());
-    GrpcConnection connection = new GrpcConnection(channel, admitted, memory);
-    connections.put(ends, connection);
-    channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
+  void serve(ClientConnection client, Runnable installed) {
+    Channel channel = client.channel;
     started()
         .whenCompleteAsync(
             (running, failure) -> {
@@ -127,10 +106,26 @@ public final class GrpcServer implements AutoCloseable {
                 channel.close();
               } else if (listener.isOpen() && channel.isActive()) {
                 listener.pipeline().fireChannelRead(channel);
-                channel.eventLoop().execute(installed);
+                client.execute(() -> install(client, installed));
               }
             },
             acceptLoop);
+  }
+
+  private void install(ClientConnection client, Runnable installed) {
+    Channel channel = client.channel;
+    Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+    if (http2 == null || !channel.isActive()) {
+      client.abort();
+      return;
+    }
+    List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
+    GrpcConnection connection =
+        new GrpcConnection(client, http2, settings.requests().headerBytesMax());
+    connections.put(ends, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
+    connection.install();
+    installed.run();
   }
 
   private synchronized CompletableFuture<Server> started() {
@@ -143,7 +138,6 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private Server start() {
-
     GrpcSettings grpc = settings.grpc();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(LocalAddress.ANY)
@@ -156,14 +150,12 @@ public final class GrpcServer implements AutoCloseable {
             // 1 MB on the event loop.
             .decompressorRegistry(
                 DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
-            .flowControlWindow(WINDOW_BYTES)
+            .flowControlWindow(GrpcConnection.STREAM_WINDOW_BYTES)
             .handshakeTimeout(timeouts.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
-            .maxInboundMessageSize(messageBytesMax)
             .maxInboundMetadataSize(settings.requests().headerBytesMax())
             .maxConcurrentCallsPerConnection(grpc.concurrentStreamsMax())
             .permitKeepAliveTime(grpc.keepAliveMinMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .addStreamTracerFactory(ArrivalTracer.FACTORY)
             .addTransportFilter(new ConnectionFilter());
     if (grpc.keepAliveIntervalMillis() > 0 && grpc.keepAliveTimeoutMillis() > 0) {
       builder
@@ -187,7 +179,7 @@ public final class GrpcServer implements AutoCloseable {
     BytesMarshaller bytes = new BytesMarshaller();
     for (RpcMethod method : ofService) {
       // For a unary method, grpc-java would hold back the headers, and would fail a call whose
-      // message it has not seen; see DataFrames.
+      // message it has not seen; see GrpcConnection.write.
       MethodDescriptor.MethodType type =
           method.type() == RpcMethod.Type.BIDI_STREAM
               ? MethodDescriptor.MethodType.BIDI_STREAMING

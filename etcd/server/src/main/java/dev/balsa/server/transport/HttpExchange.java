@@ -30,6 +30,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,8 @@ public final class HttpExchange extends Exchange {
   private final ChannelFutureListener onDisconnect = closed -> abandon();
   private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
   private @Nullable ScheduledFuture<?> timeout;
+  private @Nullable RequestMemory requestMemory;
+  private Executor turns;
   private IntConsumer endListener = code -> {};
   private volatile boolean chunked;
   private @Nullable String allowedOrigin;
@@ -75,7 +78,7 @@ public final class HttpExchange extends Exchange {
     super(client, memory, context.executor());
     this.context = context;
     this.request = request;
-
+    this.turns = context.executor();
     this.version = version;
     this.keepAlive = keepAlive;
     this.onSent = onSent;
@@ -106,9 +109,45 @@ public final class HttpExchange extends Exchange {
     endListener.accept(ApiError.CANCELLED);
   }
 
-  void dispatched(HttpHeaders newHeaders, @Nullable ScheduledFuture<?> newTimeout) {
+  void dispatched(
+      HttpHeaders newHeaders,
+      @Nullable ScheduledFuture<?> newTimeout,
+      ClientConnection connection,
+      RequestMemory memory) {
     headers = newHeaders;
     timeout = newTimeout;
+    turns = connection::later;
+    requestMemory = memory;
+  }
+
+  /** Runs a task in a later turn of the client. Must be called on the event loop. */
+  void later(Runnable task) {
+    turns.execute(task);
+  }
+
+  /** Runs a step once the request has the given memory. Must be called on the event loop. */
+  void reserve(long bytes, Runnable step) {
+    if (requestMemory == null || requestMemory.reserve(bytes, step)) {
+      step.run();
+    }
+  }
+
+  /** Removes the timeout, because the rest of the exchange depends on how fast the client reads. */
+  void responding() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+    if (requestMemory != null) {
+      requestMemory.awaitClient(true);
+    }
+    cancelOnDisconnect();
+  }
+
+  /** Charges the request as state, or else fails it. See {@link RequestMemory#keep}. */
+  void keepRequest() {
+    if (requestMemory != null && !requestMemory.keep()) {
+      respond(RequestMemory.EXHAUSTED);
+    }
   }
 
   /**
@@ -146,6 +185,7 @@ public final class HttpExchange extends Exchange {
     if (timeout != null) {
       timeout.cancel(false);
     }
+    keepRequest();
     cancelOnDisconnect();
   }
 

@@ -8,13 +8,16 @@ import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
-import dev.balsa.server.limits.FairQuota;
 import dev.balsa.server.memory.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.SocketAddress;
@@ -26,8 +29,13 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private static final System.Logger LOG = AsyncLogger.of(HttpPipeline.class);
   private static final int CHUNK_BYTES_MAX = 64 << 10;
 
+  /** A header takes 20 times its size in memory if it is short. */
+  private static final int HEADERS_MAX = 100;
+
   /** One read returns at most 64 KiB, and a request is at least 18 bytes. */
   private static final int REQUESTS_AHEAD_MAX = 4096;
+
+  private static final HttpHeadersFactory LIMITED_HEADERS = new LimitedHeaders();
 
   private final ServerSettings settings;
   private final Connections connections;
@@ -36,7 +44,6 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private final AllowedHosts hosts;
   private final @Nullable Certificates certificates;
   private final MemoryBudget budget;
-  private final FairQuota bodies;
   private final @Nullable GrpcServer grpc;
   private final LogRateLimiter rejections = new LogRateLimiter();
 
@@ -52,7 +59,6 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       AllowedHosts hosts,
       @Nullable Certificates certificates,
       MemoryBudget budget,
-      FairQuota bodies,
       @Nullable GrpcServer grpc) {
     this.settings = settings;
     this.connections = connections;
@@ -61,31 +67,39 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     this.hosts = hosts;
     this.certificates = certificates;
     this.budget = budget;
-    this.bodies = bodies;
     this.grpc = grpc;
   }
 
   @Override
   protected void initChannel(Channel channel) {
-    Connections.Admitted admitted = connections.admit(channel);
-    if (admitted == null) {
-      channel.close();
-    } else if (certificates == null) {
-      install(channel.pipeline(), admitted);
+    ClientConnection connection =
+        new ClientConnection(
+            channel,
+            certificates == null ? ClientConnection.PLAINTEXT_BYTES : ClientConnection.TLS_BYTES,
+            connections,
+            ReadScheduler.of(channel.eventLoop()),
+            budget,
+            clientLimits);
+    channel.pipeline().addLast(connection);
+    if (certificates == null) {
+      install(channel.pipeline(), connection);
     } else {
       // Auto-read is off, so no data arrives before the handlers are installed.
-      certificates.refresh(
-          current -> channel.eventLoop().execute(() -> secure(channel, admitted, current)));
+      certificates.refresh(current ->
+          connection.execute(() -> connection.later(() -> secure(connection, current))));
     }
   }
 
-  private void secure(Channel channel, Connections.Admitted admitted, CurrentCertificates current) {
+  private void secure(ClientConnection connection, CurrentCertificates current) {
+    Channel channel = connection.channel;
     if (channel.isActive()) {
       SslHandler tls = current.newServerHandler();
       SocketAddress remote = channel.remoteAddress();
       tls.handshakeFuture()
           .addListener(done -> {
-            if (!done.isSuccess()) {
+            if (done.isSuccess()) {
+              connection.identify();
+            } else {
               logRejection(remote, TlsFailure.text(done.cause(), current.own()));
             }
           });
@@ -93,7 +107,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
           .setHandshakeApplicationProtocolSelector(
               (engine, offered) -> ProtocolSwitch.applicationProtocol(offered));
       channel.pipeline().addLast(tls);
-      install(channel.pipeline(), admitted);
+      install(channel.pipeline(), connection);
       channel.pipeline().fireChannelActive();
     }
   }
@@ -114,30 +128,54 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     }
   }
 
-  private void install(ChannelPipeline pipeline, Connections.Admitted admitted) {
+  private void install(ChannelPipeline pipeline, ClientConnection connection) {
     if (grpc == null) {
-      installHttp(pipeline, admitted);
+      installHttp(pipeline, connection);
     } else {
       pipeline.addLast(
           new ProtocolSwitch(
               grpc,
-              admitted,
+              connection,
               settings.timeouts().idleTimeoutMillis(),
-              () -> installHttp(pipeline, admitted)));
+              () -> installHttp(pipeline, connection)));
     }
   }
 
-  private void installHttp(ChannelPipeline pipeline, Connections.Admitted admitted) {
+  private void installHttp(ChannelPipeline pipeline, ClientConnection connection) {
     HttpDecoderConfig http =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(settings.requests().headerBytesMax())
             .setMaxHeaderSize(settings.requests().headerBytesMax())
-            .setMaxChunkSize(CHUNK_BYTES_MAX);
+            .setMaxChunkSize(CHUNK_BYTES_MAX)
+            .setHeadersFactory(LIMITED_HEADERS)
+            .setTrailersFactory(LIMITED_HEADERS);
+    UnparsedInput unparsed = new UnparsedInput();
     pipeline
+        .addLast(unparsed)
         .addLast(new HttpServerCodec(http, REQUESTS_AHEAD_MAX))
         .addLast(
             new IdleStateHandler(
                 true, 0, settings.timeouts().writeTimeoutMillis(), 0, TimeUnit.MILLISECONDS))
-        .addLast(new RequestReader(settings, budget, bodies, routes, clientLimits, hosts, admitted));
+        .addLast(new RequestReader(settings, routes, clientLimits, hosts, connection, unparsed));
+  }
+
+  private static final class LimitedHeaders implements HttpHeadersFactory {
+    @Override
+    public HttpHeaders newHeaders() {
+      return new DefaultHttpHeaders() {
+        @Override
+        public HttpHeaders add(CharSequence name, Object value) {
+          if (size() == HEADERS_MAX) {
+            throw new TooLongHttpHeaderException("more than " + HEADERS_MAX + " headers");
+          }
+          return super.add(name, value);
+        }
+      };
+    }
+
+    @Override
+    public HttpHeaders newEmptyHeaders() {
+      return newHeaders();
+    }
   }
 }

@@ -5,8 +5,11 @@ import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -27,12 +30,16 @@ import java.util.concurrent.TimeUnit;
 public final class HttpPort implements AutoCloseable {
   private static final System.Logger LOG = AsyncLogger.of(HttpPort.class);
   private static final int CLOSE_TIMEOUT_MILLIS = 2000;
-  private static final int BACKLOG = 1024;
+  private static final int BACKLOG = 4096;
+
+  /** A connection gets one read of at most this size per turn, which bounds the turn's work. */
+  private static final int READ_BYTES_MAX = 32 << 10;
 
   private final String name;
   private final EventLoopGroup acceptors;
   private final EventLoopGroup loops;
   private final Connections connections;
+  private int openSockets;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
 
   /**
@@ -66,6 +73,10 @@ public final class HttpPort implements AutoCloseable {
               .childOption(ChannelOption.TCP_NODELAY, true)
               .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.AUTO_READ, false)
+              .childOption(
+                  ChannelOption.RECVBUF_ALLOCATOR,
+                  new AdaptiveRecvByteBufAllocator(64, 2048, READ_BYTES_MAX).maxMessagesPerRead(1))
+              .handler(new AcceptLimit())
               .childHandler(pipeline)
               .bind(address)
               .syncUninterruptibly()
@@ -90,6 +101,16 @@ public final class HttpPort implements AutoCloseable {
         EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
+  /** Returns the most connections that fit in a memory budget. */
+  public static long connectionsMax(long memoryBytes) {
+    return connectionBytesMax(memoryBytes) / ClientConnection.PLAINTEXT_BYTES;
+  }
+
+  /** Returns the part of a memory budget that connections may take, which leaves room for calls. */
+  public static long connectionBytesMax(long memoryBytes) {
+    return Math.max(memoryBytes / 3, 16L * ClientConnection.TLS_BYTES);
+  }
+
   public InetSocketAddress firstAddress() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }
@@ -102,6 +123,30 @@ public final class HttpPort implements AutoCloseable {
     listeners.stream()
         .filter(Channel::isOpen)
         .forEach(each -> each.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS));
+  }
+
+  /**
+   * Stops accepting while the event loops lag behind in closing connections, because the excess
+   * would take the file descriptors of the log and the peers.
+   */
+  private synchronized void countSockets(int delta) {
+    int max = connections.max() + Math.clamp(connections.max() / 8, 4, 128);
+    boolean accepted = openSockets < max;
+    openSockets += delta;
+    if (accepted != (openSockets < max)) {
+      listeners.stream()
+          .filter(Channel::isOpen)
+          .forEach(each -> each.config().setAutoRead(!accepted));
+    }
+  }
+
+  private final class AcceptLimit extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+      countSockets(1);
+      ((Channel) accepted).closeFuture().addListener(closed -> countSockets(-1));
+      ctx.fireChannelRead(accepted);
+    }
   }
 
   /** Stops listening and closes all connections. Blocks for at most a few seconds. */

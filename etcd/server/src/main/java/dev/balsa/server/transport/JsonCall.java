@@ -9,9 +9,7 @@ import dev.balsa.etcd.admin.EventsResponse;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.error.ApiException;
 import dev.balsa.server.error.Reply;
-import dev.balsa.server.limits.Reservation;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
@@ -35,7 +33,6 @@ public final class JsonCall extends Call {
   private final HttpExchange exchange;
   private final WorkerPool workers;
   private final JsonLimits limits;
-  private final Reservation reservation;
   private volatile Map<String, String> headers = Map.of();
   private int bodyOffset;
   private long unsentBytes;
@@ -46,13 +43,11 @@ public final class JsonCall extends Call {
     this.exchange = exchange;
     this.workers = workers;
     this.limits = limits;
-    this.reservation = new Reservation(limits.bodies(), client().bodies);
   }
 
   /** Parses the request and passes it to its service, or rejects an invalid body. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
-    onEnd(reservation::release);
     if (method().type() != RpcMethod.Type.UNARY) {
       clearTimeout();
     }
@@ -67,11 +62,14 @@ public final class JsonCall extends Call {
   }
 
   private void parse(Bytes json, Consumer<Message> then) {
-    long overheadBytes = limits.fields().overheadBytes(json);
-    ApiError rejected =
-        limits.clients().rejection(client(), reservation.resize(overheadBytes), "request memory");
-    if (rejected != null) {
-      throw new ApiException(rejected);
+    long bytes = RequestBody.memoryBytes(exchange.request().body().length());
+    exchange.reserve(
+        bytes + limits.fields().overheadBytes(json), () -> run(() -> parseReserved(json, then)));
+  }
+
+  private void parseReserved(Bytes json, Consumer<Message> then) {
+    if (method().type() != RpcMethod.Type.UNARY) {
+      exchange.keepRequest();
     }
     Runnable work =
         () -> {
@@ -92,7 +90,7 @@ public final class JsonCall extends Call {
 
   @Override
   protected void requestNext() {
-    executor().execute(() -> run(this::readNext));
+    exchange.later(() -> run(this::readNext));
   }
 
   private void readNext() {
@@ -141,7 +139,7 @@ public final class JsonCall extends Call {
 
   @Override
   protected void startPieces() {
-    cancelOnDisconnect();
+    exchange.responding();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.balsa.server.transport;
 
-import dev.balsa.server.limits.Connections;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the first bytes of a connection, installs the handlers for gRPC or HTTP/1.1, and passes the
  * bytes to them.
  */
-public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
+final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   /**
    * The start of the HTTP/2 connection preface. HTTP/1.1 reserves this method for it (RFC 9113,
    * 3.4).
@@ -27,7 +26,7 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   private static final String PREFACE = "PRI * ";
 
   private final GrpcServer grpc;
-  private final Connections.Admitted admitted;
+  private final ClientConnection connection;
   private final int idleTimeoutMillis;
   private final Runnable installHttp;
   private final ByteArrayOutputStream first = new ByteArrayOutputStream();
@@ -35,10 +34,10 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
   private boolean chosen;
 
   /** Creates a handler for a connection that has auto-read disabled. */
-  public ProtocolSwitch(
-      GrpcServer grpc, Connections.Admitted admitted, int idleTimeoutMillis, Runnable installHttp) {
+  ProtocolSwitch(
+      GrpcServer grpc, ClientConnection connection, int idleTimeoutMillis, Runnable installHttp) {
     this.grpc = grpc;
-    this.admitted = admitted;
+    this.connection = connection;
     this.idleTimeoutMillis = idleTimeoutMillis;
     this.installHttp = installHttp;
   }
@@ -47,7 +46,7 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
    * Selects the ALPN protocol. gRPC clients offer only h2; browsers and curl offer both, and need
    * HTTP/1.1.
    */
-  public static String applicationProtocol(List<String> offered) {
+  static String applicationProtocol(List<String> offered) {
     return Stream.of("http/1.1", "h2").filter(offered::contains).findFirst().orElse("");
   }
 
@@ -82,11 +81,10 @@ public final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
       ctx.read();
     } else if (text.startsWith(PREFACE)) {
       grpc.serve(
-          ctx.channel(),
-          admitted,
+          connection,
           () -> {
             leave(ctx);
-            ctx.channel().config().setAutoRead(true);
+            connection.readContinuously();
           });
     } else {
       installHttp.run();

@@ -5,11 +5,6 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientLimits;
-import dev.balsa.server.limits.ClientName;
-import dev.balsa.server.limits.Connections;
-import dev.balsa.server.limits.FairQuota;
-import dev.balsa.server.memory.MemoryAccount;
-import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.transport.HttpExchange.Request;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -30,16 +25,15 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reads complete HTTP requests from a connection, one at a time. */
-public final class RequestReader extends ChannelInboundHandlerAdapter {
+final class RequestReader extends ChannelInboundHandlerAdapter {
   /*
    * Auto-read is off, and the next request is read only after the last response was sent. So
    * pipelined requests wait in the client's socket buffer, responses keep their order, and a
@@ -55,52 +49,49 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     IDLE,
     /** Reading the request body. */
     BODY,
+    /** Waiting for memory for the request body. */
+    WAIT,
     /** Discarding the body of a rejected request. */
     DRAIN,
     /** Processing the request and sending the response. */
     RESPOND,
-    /** Pausing after a rate-limited request. */
+    /** Pausing after a rate-limited request, or until the connection's next turn. */
     PAUSE,
     /** The connection is dedicated to a stream, or is closing. */
     CLOSED
   }
 
   private final ServerSettings settings;
-  private final MemoryBudget budget;
-  private @Nullable MemoryAccount memory;
-  private final FairQuota bodies;
   private final Routes routes;
   private final ClientLimits clientLimits;
   private final AllowedHosts hosts;
-  private final Connections.Admitted connection;
+  private final ClientConnection connection;
+  private final UnparsedInput unparsed;
+  private final RequestBody body;
 
-  private final Queue<Object> waiting = new ArrayDeque<>();
+  private final Deque<Object> waiting = new ArrayDeque<>();
   private boolean taking;
   private State state = State.IDLE;
-  private @Nullable String name;
   private ClientAccount client;
   private boolean rateLimited;
   private @Nullable HttpRequest head;
-  private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
-  private long bodyTaken;
   private @Nullable ScheduledFuture<?> deadline;
 
-  public RequestReader(
+  RequestReader(
       ServerSettings settings,
-      MemoryBudget budget,
-      FairQuota bodies,
       Routes routes,
       ClientLimits clientLimits,
       AllowedHosts hosts,
-      Connections.Admitted connection) {
+      ClientConnection connection,
+      UnparsedInput unparsed) {
     this.settings = settings;
-    this.budget = budget;
-    this.bodies = bodies;
     this.routes = routes;
     this.clientLimits = clientLimits;
     this.client = clientLimits.exempt();
     this.hosts = hosts;
     this.connection = connection;
+    this.unparsed = unparsed;
+    this.body = new RequestBody(connection, settings.requests().bodyBytesMax());
   }
 
   @Override
@@ -111,7 +102,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     disarm();
-    releaseBody();
+    body.release();
     dropWaiting();
     state = State.CLOSED;
     ctx.fireChannelInactive();
@@ -125,12 +116,24 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       ctx.close();
       return;
     }
+    unparsed.parsed(object);
     waiting.add(object);
     takeWaiting(ctx);
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
+    readMore(ctx);
+  }
+
+  private void readMore(ChannelHandlerContext ctx) {
+    long inputBytes = unparsed.memoryBytes(waiting.size());
+    // Only the server delays a request that waits for memory, so it must not count as stalled.
+    connection.unparsed(state == State.WAIT ? 0 : inputBytes);
+    if (state == State.WAIT && !body.keepInput(inputBytes)) {
+      reject(ctx, RequestMemory.EXHAUSTED);
+      takeWaiting(ctx);
+    }
     if (isReading() && waiting.isEmpty()) {
       ctx.read();
     }
@@ -147,6 +150,12 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
     taking = true;
     while (isReading() && !waiting.isEmpty()) {
+      if (state == State.BODY
+          && waiting.peek() instanceof HttpContent next
+          && !body.reserve(head(), next, () -> resume(ctx, State.BODY))) {
+        state = State.WAIT;
+        break;
+      }
       Object object = waiting.remove();
       try {
         if (object instanceof HttpRequest request) {
@@ -160,6 +169,12 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       }
     }
     taking = false;
+  }
+
+  private void resume(ChannelHandlerContext ctx, State next) {
+    state = next;
+    takeWaiting(ctx);
+    readMore(ctx);
   }
 
   private void dropWaiting() {
@@ -182,9 +197,10 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
     head = request;
     state = State.BODY;
-    connection.markIdle();
+    connection.admitted.markIdle();
     arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
-    client = client(ctx, request);
+    boolean limited = routes.isLimited(new QueryStringDecoder(request.uri()).rawPath());
+    client = limited ? clientLimits.of(connection.clientName()) : clientLimits.exempt();
     ApiError rejected = clientLimits.checkRate(client);
     rateLimited = rejected != null;
     rejected = rejected == null ? hosts.rejection(request) : rejected;
@@ -204,18 +220,6 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private ClientAccount client(ChannelHandlerContext ctx, HttpRequest request) {
-    if (!routes.isLimited(new QueryStringDecoder(request.uri()).rawPath())) {
-      return clientLimits.exempt();
-    }
-    String known = name;
-    if (known == null) {
-      known = ClientName.of(ctx.channel());
-      name = known;
-    }
-    return clientLimits.of(known);
-  }
-
   private void onContent(ChannelHandlerContext ctx, HttpContent content) {
     if (!content.decoderResult().isSuccess()) {
       malformed(ctx, content.decoderResult());
@@ -228,20 +232,9 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       }
       return;
     }
-    int length = content.content().readableBytes();
-    ApiError rejected =
-        body.size() + length > settings.requests().bodyBytesMax()
-            ? BodyRules.tooLarge()
-            : clientLimits.rejection(
-                client, bodies.tryAcquire(client.bodies, length), "request memory");
-    if (rejected != null) {
-      reject(ctx, rejected);
-    } else {
-      bodyTaken += length;
-      client.spend(length);
-      byte[] bytes = new byte[length];
-      content.content().readBytes(bytes);
-      body.writeBytes(bytes);
+    client.spend(content.content().readableBytes());
+    if (!body.append(content)) {
+      reject(ctx, BodyRules.tooLarge());
     }
     if (last) {
       if (state == State.DRAIN) {
@@ -261,12 +254,11 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
       failAndClose(ctx, ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + e.getMessage()));
       return;
     }
-    body = new ByteArrayOutputStream(0);
     state = State.RESPOND;
-    connection.markBusy();
+    connection.admitted.markBusy();
     arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
     HttpHeaders headers = head().headers();
-    exchange.dispatched(headers, deadline);
+    exchange.dispatched(headers, deadline, connection, body.memory);
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
       exchange.respond(
@@ -281,8 +273,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   /** Responds with an error and discards the rest of the request. */
   private void reject(ChannelHandlerContext ctx, ApiError error) {
     state = State.DRAIN;
-    releaseBody();
-    body = new ByteArrayOutputStream(0);
+    body.release();
     blank(ctx, HttpUtil.isKeepAlive(head()), () -> {}).respond(error);
   }
 
@@ -311,7 +302,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     boolean responded = state == State.DRAIN;
     state = State.CLOSED;
     disarm();
-    releaseBody();
+    body.release();
     if (responded) {
       ctx.close();
     } else {
@@ -322,7 +313,7 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
   /** Returns an exchange for a response that does not depend on the request. */
   private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
     Request nothing = new Request("", "", Map.of(), Bytes.EMPTY);
-    return new HttpExchange(ctx, nothing, client, memory(ctx), HttpVersion.HTTP_1_1, keepAlive, onSent);
+    return new HttpExchange(ctx, nothing, client, connection.memory(), HttpVersion.HTTP_1_1, keepAlive, onSent);
   }
 
   private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
@@ -331,20 +322,8 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     Map<String, String> query = new LinkedHashMap<>();
     uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
     Request parsed =
-        new Request(request.method().name(), uri.rawPath(), query, Bytes.wrap(body.toByteArray()));
-    return new HttpExchange(ctx, parsed, client, memory(ctx), request.protocolVersion(), keepAlive, onSent);
-  }
-
-  private MemoryAccount memory(ChannelHandlerContext ctx) {
-    if (memory == null) {
-      MemoryAccount opened =
-          budget.open(
-              clientLimits.of(ClientName.of(ctx.channel())),
-              reason -> Connections.abort(ctx.channel()));
-      ctx.channel().closeFuture().addListener(closed -> opened.close());
-      memory = opened;
-    }
-    return memory;
+        new Request(request.method().name(), uri.rawPath(), query, body.take(request));
+    return new HttpExchange(ctx, parsed, client, connection.memory(), request.protocolVersion(), keepAlive, onSent);
   }
 
   private HttpRequest head() {
@@ -362,6 +341,10 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     } else if (rateLimited && settings.rates().rejectedPauseMillis() > 0) {
       state = State.PAUSE;
       arm(ctx, settings.rates().rejectedPauseMillis(), () -> idle(ctx));
+    } else if (taking || !waiting.isEmpty()) {
+      // One read can contain thousands of requests.
+      state = State.PAUSE;
+      connection.later(() -> idle(ctx));
     } else {
       idle(ctx);
     }
@@ -371,21 +354,11 @@ public final class RequestReader extends ChannelInboundHandlerAdapter {
     if (state == State.CLOSED) {
       return;
     }
-    state = State.IDLE;
-    connection.markIdle();
+    connection.admitted.markIdle();
     head = null;
-    body = new ByteArrayOutputStream(0);
-    releaseBody();
+    body.release();
     arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
-    takeWaiting(ctx);
-    if (isReading() && waiting.isEmpty()) {
-      ctx.read();
-    }
-  }
-
-  private void releaseBody() {
-    bodies.release(client.bodies, bodyTaken);
-    bodyTaken = 0;
+    resume(ctx, State.IDLE);
   }
 
   private void arm(ChannelHandlerContext ctx, int millis, Runnable expired) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.limits.FairQuota.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,20 +71,6 @@ class ClientLimitsTest {
     assertThat(clientLimits.of("c")).isNotSameAs(clientLimits.of("d"));
     assertThat(clientLimits.count()).isEqualTo(2);
     assertThat(clientLimits.of("a")).isNotSameAs(first);
-  }
-
-  @Test
-  void keepsAccountThatHoldsQuota() {
-    ClientLimits clientLimits = clients(ONE_EACH);
-    ClientAccount holder = clientLimits.of("a");
-    FairQuota quota = new FairQuota(10, 10);
-    assertThat(quota.tryAcquire(holder.bodies, 1)).isEqualTo(Result.ACQUIRED);
-    assertThat(clientLimits.of("b")).isNotSameAs(clientLimits.of("c"));
-    assertThat(clientLimits.of("a")).isSameAs(holder);
-    quota.release(holder.bodies, 1);
-    clientLimits.of("b");
-    clientLimits.of("d");
-    assertThat(clientLimits.of("a")).isNotSameAs(holder);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Objects;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests which connection is evicted, using a fake clock. */
@@ -26,60 +26,68 @@ class ConnectionsTest {
     }
   }
 
-  private Connections.Admitted admit(Connections connections, From channel) {
+  private final LimitTracker tracker = new LimitTracker(() -> 0, line -> {});
+  private Connections connections = new Connections(4, 100, tracker, () -> nowNanos);
+
+  private From open(String address, boolean busy) {
+    From channel = new From(address);
     nowNanos++;
-    return Objects.requireNonNull(connections.admit(channel));
+    Connections.Admitted admitted = connections.admit(channel, 10);
+    if (busy) {
+      admitted.markBusy();
+    }
+    return channel;
   }
 
   @Test
-  void evictsLongestIdleConnectionAtAddressLimit() {
-    Connections connections = new Connections(100, 3, () -> nowNanos);
-    From busy = new From("10.0.0.1");
-    From again = new From("10.0.0.1");
-    From idle = new From("10.0.0.1");
-    From other = new From("10.0.0.2");
-    admit(connections, other);
-    admit(connections, busy).markBusy();
-    Connections.Admitted asksAgain = admit(connections, again);
-    admit(connections, idle);
-    nowNanos++;
-    asksAgain.markBusy();
-    asksAgain.markIdle();
-    admit(connections, new From("10.0.0.1"));
-    assertThat(idle.isOpen()).isFalse();
+  void evictsLongestIdleConnectionOfLargestAddress() {
+    From lonely = open("10.0.0.2", false);
+    From busy = open("10.0.0.1", true);
+    From older = open("10.0.0.1", false);
+    From newer = open("10.0.0.1", false);
+    nowNanos += Connections.GRACE_NANOS;
+
+    open("10.0.0.3", false);
+
+    assertThat(older.isOpen()).isFalse();
+    assertThat(List.of(lonely, busy, newer)).allMatch(From::isOpen);
     assertThat(connections.count()).isEqualTo(4);
-    admit(connections, new From("10.0.0.1"));
-    assertThat(again.isOpen()).isFalse();
-    assertThat(busy.isOpen()).isTrue();
-    assertThat(other.isOpen()).isTrue();
-  }
-
-  @Test
-  void neverEvictsBusyConnection() {
-    Connections connections = new Connections(100, 1, () -> nowNanos);
-    From busy = new From("10.0.0.1");
-    admit(connections, busy).markBusy();
-    assertThat(connections.admit(new From("10.0.0.1"))).isNull();
-    busy.close();
-    assertThat(connections.count()).isZero();
-    admit(connections, new From("10.0.0.1"));
-  }
-
-  @Test
-  void evictsFromLargestAddressAtPortLimit() {
-    Connections connections = new Connections(4, 3, () -> nowNanos);
-    From lonely = new From("10.0.0.2");
-    From first = new From("10.0.0.1");
-    admit(connections, lonely);
-    admit(connections, first);
-    admit(connections, new From("10.0.0.1"));
-    admit(connections, new From("10.0.0.1"));
-    admit(connections, new From("10.0.0.3"));
-    assertThat(first.isOpen()).isFalse();
-    assertThat(lonely.isOpen()).isTrue();
-    assertThat(connections.count()).isEqualTo(4);
+    assertThat(tracker.count(Limit.CONNECTIONS)).isEqualTo(1);
     connections.closeAll();
     assertThat(lonely.isOpen()).isFalse();
     assertThat(connections.count()).isZero();
+  }
+
+  @Test
+  void evictsBusyConnectionBeforeOneThatHasJustArrived() {
+    From oldest = open("10.0.0.1", true);
+    open("10.0.0.1", true);
+    open("10.0.0.1", true);
+    nowNanos += Connections.GRACE_NANOS;
+    From probe = open("10.0.0.1", false);
+
+    open("10.0.0.1", false);
+
+    assertThat(oldest.isOpen()).isFalse();
+    assertThat(probe.isOpen()).isTrue();
+  }
+
+  @Test
+  void addressCannotEvictAnotherThatHasNoMoreConnections() {
+    List<From> all = List.of("1", "2", "3", "4").stream().map(n -> open("10.0.0." + n, true)).toList();
+    for (int i = 0; i < 4; i++) {
+      open("10.0.0.3", true);
+    }
+    assertThat(all).map(From::isOpen).containsExactly(true, true, false, true);
+  }
+
+  @Test
+  void evictsUntilTheMemorySuffices() {
+    connections = new Connections(100, 40, tracker, () -> nowNanos);
+    for (int i = 0; i < 4; i++) {
+      open("10.0.0.1", true);
+    }
+    connections.admit(new From("10.0.0.2"), 25);
+    assertThat(connections.count()).isEqualTo(2);
   }
 }

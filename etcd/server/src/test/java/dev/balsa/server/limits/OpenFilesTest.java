@@ -16,6 +16,13 @@ class OpenFilesTest {
   }
 
   @Test
+  void clientsLeaveHalfOfTheFilesButAtMost1024() {
+    assertThat(OpenFiles.forClients(1000)).isEqualTo(500);
+    assertThat(OpenFiles.forClients(8000)).isEqualTo(6976);
+    assertThat(OpenFiles.forClients(-5)).isEqualTo(1);
+  }
+
+  @Test
   void limitsPeerHandshakesWhenFilesAreScarce() {
     NetLimits standard = NetLimits.DEFAULT;
     assertThat(OpenFiles.fit(standard, 1_000)).isEqualTo(standard);

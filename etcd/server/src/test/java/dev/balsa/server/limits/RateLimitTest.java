@@ -7,8 +7,6 @@ import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
@@ -153,32 +151,6 @@ class RateLimitTest {
       assertThat(System.nanoTime() - beforeNanos)
           .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
       assertThat(get(http, "/livez").status()).as("reading resumes after the pause").isEqualTo(200);
-    }
-  }
-
-  @Test
-  void rejectsOnlyClientOverFairShare() throws InterruptedException {
-    ServerSettings small = TestServer.bodies(1024, 3 * 1024);
-    try (TestServer served = new TestServer(small, nanos::get);
-        RawHttp first = served.connect();
-        RawHttp second = served.connect();
-        RawHttp third = served.connect()) {
-      String body = KEY + " ".repeat(1000 - KEY.length());
-      served.local.inject(Fault.PAUSED);
-      first.send(RawHttp.request("POST", RANGE, body));
-      served.local.awaitRequests(1);
-      second.send(RawHttp.request("POST", RANGE, body));
-      served.local.awaitRequests(2);
-      RawHttp.Reply over = third.post(RANGE, body);
-      assertThat(over.status()).as("2000 are held and 1072 free").isEqualTo(429);
-      assertThat(over.headers()).containsEntry("retry-after", "1");
-      assertThat(over.body())
-          .contains("client 127.0.0.1 holds more than its fair share of request memory");
-      third.send(RawHttp.request("GET", "/balsa/status", "x".repeat(1000)));
-      assertThat(third.receive().status())
-          .as("a client that holds nothing is admitted")
-          .isEqualTo(200);
-      assertThat(get(third, "/metrics").body()).contains("balsa_limit_reached_total{limit=\"memory\"} 1\n");
     }
   }
 

@@ -1,0 +1,300 @@
+package dev.balsa.server.transport;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.server.error.ApiError;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http2.Http2Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the request messages of one HTTP/2 stream. Confined to the connection's event loop.
+ *
+ * <p>The stream's window is opened for a large message only once memory is reserved for all of it.
+ * A client therefore waits instead of being rejected, and a message that has memory can always be
+ * completed. Data is copied as it arrives, so that a small frame does not retain a large buffer.
+ */
+final class GrpcStream {
+  /** The memory of an open call, excluding its headers. */
+  static final int CALL_BYTES = 4 << 10;
+
+  /** A compression flag and a length precede each message. */
+  private static final int PREFIX_BYTES = 5;
+
+  /** The unread bytes that {@link #CALL_BYTES} includes. */
+  private static final int INCLUDED_BYTES = 512;
+
+  /** A request exists twice: first as bytes and as a message, then as a message and a command. */
+  private static final int COPIES = 2;
+
+  private enum Wait {
+    NOTHING,
+    MEMORY,
+    /** The rest of a message that has a reservation. */
+    CLIENT
+  }
+
+  private final GrpcConnection connection;
+  private final Http2Stream stream;
+  private final RequestMemory memory;
+
+  /** Null until the call starts, and once it needs no more requests. */
+  private @Nullable GrpcCall call;
+
+  /** The bytes that have arrived but are not wanted yet. The window limits them. */
+  private @Nullable ByteBuf unread;
+
+  private byte @Nullable [] message;
+  private int messageBytes;
+  private long callBytes;
+  private long unreadBytes;
+  private Wait wait = Wait.NOTHING;
+  private boolean wanted;
+  private boolean reading;
+  private boolean ended;
+
+  GrpcStream(GrpcConnection connection, Http2Stream stream) {
+    this.connection = connection;
+    this.stream = stream;
+    this.memory = new RequestMemory(connection.client);
+  }
+
+  /**
+   * Charges the stream until it closes, and returns whether the client's share allows it.
+   *
+   * @param headerBytes the memory that the call retains for its headers
+   */
+  boolean charge(int headerBytes) {
+    if (stream.state() == Http2Stream.State.CLOSED) {
+      return true;
+    }
+    callBytes = CALL_BYTES + (long) headerBytes;
+    boolean allowed = connection.client.state().tryAdd(callBytes);
+    if (!allowed) {
+      connection.client.state().add(callBytes);
+    }
+    return allowed;
+  }
+
+  boolean hasCall() {
+    return callBytes > 0;
+  }
+
+  void deliverTo(GrpcCall newCall) {
+    call = newCall;
+  }
+
+  /** Releases the memory of the previous message, and asks for one more. */
+  void request() {
+    memory.release();
+    wanted = true;
+    resume();
+  }
+
+  /** See {@link RequestMemory#keep}. */
+  boolean keepRequest() {
+    return memory.keep();
+  }
+
+  /** Records that the memory of the request is now held until the client reads the response. */
+  void responding() {
+    memory.awaitClient(true);
+  }
+
+  /** See {@link GrpcConnection#write}. */
+  ChannelFuture write(ByteBuf data) {
+    return connection.write(stream, data);
+  }
+
+  void onData(ByteBuf data) {
+    if (call != null) {
+      call.arrived(data.readableBytes());
+    }
+    if (unread == null) {
+      read(data);
+    }
+    if (call == null) {
+      connection.consumed(stream, data.readableBytes());
+    } else if (data.isReadable()) {
+      buffer(data);
+      readUnread();
+    }
+  }
+
+  void onEnd() {
+    ended = true;
+    readUnread();
+  }
+
+  void onClosed() {
+    finish();
+    connection.client.state().add(-callBytes);
+  }
+
+  /** Discards all further data, but keeps the memory of the last message. */
+  void discardRequests() {
+    call = null;
+    message = null;
+    waitFor(Wait.NOTHING);
+    dropUnread();
+  }
+
+  /** Discards all further data, and releases the memory of the last message. */
+  void finish() {
+    discardRequests();
+    memory.release();
+  }
+
+  private void buffer(ByteBuf data) {
+    ByteBuf buffer = unread == null ? Unpooled.buffer(data.readableBytes()) : unread;
+    unread = buffer.discardReadBytes().writeBytes(data);
+    long added = Math.max(0, buffer.capacity() - INCLUDED_BYTES) - unreadBytes;
+    if (connection.client.state().tryAdd(added)) {
+      unreadBytes += added;
+    } else {
+      fail(RequestMemory.EXHAUSTED);
+    }
+  }
+
+  private void dropUnread() {
+    if (unread != null) {
+      // The garbage collector frees the buffer, which the caller may still be reading.
+      unread = null;
+      connection.client.state().add(-unreadBytes);
+      unreadBytes = 0;
+    }
+  }
+
+  private void granted() {
+    waitFor(Wait.NOTHING);
+    readUnread();
+    connection.flush();
+  }
+
+  private void resume() {
+    if (!reading) {
+      boolean mayOpenWindow = unread != null;
+      readUnread();
+      if (mayOpenWindow) {
+        connection.flush();
+      }
+    }
+  }
+
+  private void readUnread() {
+    read(unread == null ? Unpooled.EMPTY_BUFFER : unread);
+    if (unread != null && !unread.isReadable()) {
+      dropUnread();
+    }
+    GrpcCall receiver = call;
+    if (receiver == null || !ended || wait == Wait.MEMORY) {
+      return;
+    }
+    if (unread == null && message == null) {
+      finish();
+      receiver.requestsEnded();
+    } else if (wanted) {
+      fail(ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: the stream ended within a message"));
+    }
+  }
+
+  private void read(ByteBuf in) {
+    int before = in.readableBytes();
+    reading = true;
+    try {
+      boolean delivered = true;
+      while (delivered && wanted && wait != Wait.MEMORY && call != null) {
+        delivered = readMessage(in, call);
+      }
+    } finally {
+      reading = false;
+    }
+    int bytes = before - in.readableBytes();
+    if (bytes > 0) {
+      connection.client.memory().transferred(bytes);
+      connection.consumed(stream, bytes);
+    }
+  }
+
+  /** Returns whether a message was completed and delivered. */
+  private boolean readMessage(ByteBuf in, GrpcCall receiver) {
+    byte[] bytes = message == null ? startMessage(in, receiver) : message;
+    if (bytes == null) {
+      return false;
+    }
+    int count = Math.min(in.readableBytes(), bytes.length - messageBytes);
+    if (count > 0) {
+      in.readBytes(bytes, messageBytes, count);
+      messageBytes += count;
+    }
+    if (messageBytes < bytes.length) {
+      if (wait == Wait.NOTHING && COPIES * (long) bytes.length > RequestMemory.SMALL_BYTES) {
+        waitFor(Wait.CLIENT);
+        connection.allow(stream, bytes.length);
+      }
+      return false;
+    }
+    waitFor(Wait.NOTHING);
+    ByteString complete = UnsafeByteOperations.unsafeWrap(bytes);
+    long overheadBytes = receiver.overheadBytes(complete);
+    if (call == null || !reserve(bytes.length + Math.max(bytes.length, overheadBytes))) {
+      return false;
+    }
+    message = null;
+    wanted = false;
+    receiver.onMessage(complete);
+    return true;
+  }
+
+  private byte @Nullable [] startMessage(ByteBuf in, GrpcCall receiver) {
+    if (in.readableBytes() < PREFIX_BYTES) {
+      return null;
+    }
+    long length = in.getUnsignedInt(in.readerIndex() + 1);
+    if (in.getByte(in.readerIndex()) != 0) {
+      fail(ApiError.of(ApiError.UNIMPLEMENTED, "balsa: compressed messages are not supported"));
+    } else if (length > receiver.messageBytesMax()) {
+      fail(
+          ApiError.of(
+              ApiError.RESOURCE_EXHAUSTED,
+              "grpc: received message larger than max (%d vs. %d)"
+                  .formatted(length, receiver.messageBytesMax())));
+    } else if (reserve(COPIES * length)) {
+      in.skipBytes(PREFIX_BYTES);
+      message = new byte[(int) length];
+      messageBytes = 0;
+    }
+    return message;
+  }
+
+  private boolean reserve(long bytes) {
+    boolean reserved = memory.reserve(bytes, this::granted);
+    if (!reserved) {
+      waitFor(Wait.MEMORY);
+    }
+    return reserved;
+  }
+
+  private void waitFor(Wait next) {
+    if (next != wait) {
+      connection.waitingStreams += change(Wait.MEMORY, next);
+      connection.receivingStreams += change(Wait.CLIENT, next);
+      wait = next;
+      memory.awaitClient(next == Wait.CLIENT);
+    }
+  }
+
+  private int change(Wait counted, Wait next) {
+    return (next == counted ? 1 : 0) - (wait == counted ? 1 : 0);
+  }
+
+  private void fail(ApiError error) {
+    GrpcCall receiver = call;
+    finish();
+    if (receiver != null) {
+      receiver.respond(error);
+    }
+  }
+}

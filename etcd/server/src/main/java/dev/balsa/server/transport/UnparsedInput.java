@@ -1,0 +1,60 @@
+package dev.balsa.server.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.Map;
+
+/**
+ * Estimates the input that the next handler, Netty's HTTP/1.1 decoder, is buffering, by subtracting
+ * what it has decoded from what it has received.
+ */
+final class UnparsedInput extends ChannelInboundHandlerAdapter {
+  /** The two spaces and the version of the request line, its line break, and the empty line. */
+  private static final int HEAD_SYNTAX_BYTES = 14;
+
+  /** The colon, the space and the line break of a header. */
+  private static final int HEADER_SYNTAX_BYTES = 4;
+
+  /** A partial head is in the input buffer, in the decoder's line buffer, and in strings. */
+  private static final int COPIES = 3;
+
+  private static final int DECODED_OBJECT_BYTES = 512;
+
+  private long bytes;
+  private int lastReadBytes;
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object input) {
+    lastReadBytes = ((ByteBuf) input).readableBytes();
+    bytes += lastReadBytes;
+    ctx.fireChannelRead(input);
+  }
+
+  /** Records an object that the decoder has produced. */
+  void parsed(Object object) {
+    long size =
+        (object instanceof HttpRequest head ? headBytes(head) : 0)
+            + (object instanceof HttpContent content ? content.content().readableBytes() : 0L);
+    // The object ended in the last read, which bounds the error of the estimate.
+    bytes = Math.clamp(bytes - size, 0, lastReadBytes);
+  }
+
+  /** Returns the memory of the buffered input and of the given number of unprocessed objects. */
+  long memoryBytes(int objects) {
+    return bytes == 0 && objects == 0
+        ? 0
+        : lastReadBytes + COPIES * bytes + (long) objects * DECODED_OBJECT_BYTES;
+  }
+
+  /** Returns the size of a request's head in its usual format. */
+  static int headBytes(HttpRequest head) {
+    int size = head.method().name().length() + head.uri().length() + HEAD_SYNTAX_BYTES;
+    for (Map.Entry<String, String> header : head.headers()) {
+      size += header.getKey().length() + header.getValue().length() + HEADER_SYNTAX_BYTES;
+    }
+    return size;
+  }
+}

@@ -1,0 +1,208 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.RawHttp2.DATA;
+import static dev.balsa.server.RawHttp2.END_HEADERS;
+import static dev.balsa.server.RawHttp2.END_STREAM;
+import static dev.balsa.server.RawHttp2.HEADERS;
+import static dev.balsa.server.RawHttp2.RST_STREAM;
+import static dev.balsa.server.RawHttp2.SETTINGS;
+import static dev.balsa.server.RawHttp2.WINDOW_UPDATE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.server.RawHttp2.Frame;
+import dev.balsa.testing.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what connections and requests hold of the memory budget. Time stands still. */
+class RequestMemoryTest {
+  private static final int BUDGET_BYTES = 4 << 20;
+  private static final int WINDOW_BYTES = 16 << 10;
+  private static final AtomicLong NANOS = new AtomicLong();
+  private static final TestServer SERVED =
+      new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), NANOS::get);
+
+  @AfterEach
+  void nothingIsLeft() {
+    Await.until("only the probe holds memory", () -> usedBytes() == 12 << 10);
+  }
+
+  @AfterAll
+  static void stop() {
+    SERVED.close();
+  }
+
+  private static long metric(String name) {
+    String prefix = name + "{limit=\"memory\"} ";
+    return Objects.requireNonNull(SERVED.get("/metrics"))
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .mapToLong(line -> Long.parseLong(line.substring(prefix.length())))
+        .sum();
+  }
+
+  private static long usedBytes() {
+    return metric("balsa_limit_usage");
+  }
+
+  private static boolean opensWindow(Frame frame) {
+    return frame.type() == WINDOW_UPDATE && frame.stream() != 0;
+  }
+
+  private static RawHttp2 connect() throws IOException {
+    RawHttp2 client = new RawHttp2(SERVED);
+    client.await(SETTINGS, 0);
+    client.send(SETTINGS, 1, 0, new byte[0]);
+    return client;
+  }
+
+  @Test
+  void largeMessagesWaitForMemoryWhileSmallOnesPass() throws IOException {
+    byte[] put = RawHttp2.prefixed(GrpcTestServer.putRequest("a", 400_000));
+    try (RawHttp2 client = connect()) {
+      for (int stream = 1; stream <= 11; stream += 2) {
+        client.open(stream, "KV/Put");
+        client.data(stream, put, 0, WINDOW_BYTES);
+      }
+      assertThat(client.sync().stream().filter(RequestMemoryTest::opensWindow))
+          .as("half of the budget holds two copies of two messages")
+          .hasSize(2);
+
+      client.open(13, "Lease/LeaseKeepAlive");
+      client.data(13, LeaseKeepAliveRequest.newBuilder().setID(1).build());
+      client.await(DATA, 13);
+
+      for (int i = 0; i < 6; i++) {
+        Frame update = client.await(frame -> opensWindow(frame) && frame.number() > WINDOW_BYTES);
+        assertThat(WINDOW_BYTES + update.number()).isBetween(put.length, put.length + 2 * WINDOW_BYTES);
+        client.data(update.stream(), put, WINDOW_BYTES, put.length);
+        client.await(DATA, update.stream());
+      }
+    }
+  }
+
+  @Test
+  void stalledMessageIsReclaimedForAWaitingOne() throws IOException {
+    byte[] put = RawHttp2.prefixed(GrpcTestServer.putRequest("a", 700_000));
+    try (RawHttp2 stalled = connect();
+        RawHttp2 waiting = connect()) {
+      for (RawHttp2 client : List.of(stalled, waiting)) {
+        client.open(1, "KV/Put");
+        client.data(1, put, 0, 100);
+        assertThat(client.sync().stream().anyMatch(RequestMemoryTest::opensWindow))
+            .isEqualTo(client.equals(stalled));
+      }
+      NANOS.addAndGet(1_000_000_000);
+      waiting.await(WINDOW_UPDATE, 1);
+      assertThatIOException().isThrownBy(() -> stalled.await(frame -> false));
+    }
+  }
+
+  @Test
+  void dataAfterTheOnlyRequestIsDiscarded() throws IOException {
+    try (RawHttp2 client = connect()) {
+      client.open(1, "Maintenance/Snapshot");
+      client.send(SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+      client.data(1, new byte[WINDOW_BYTES], 0, WINDOW_BYTES);
+      assertThat(client.await(WINDOW_UPDATE, 1).number()).isEqualTo(WINDOW_BYTES);
+    }
+  }
+
+  @Test
+  void callsWithUnreadResponsesAreCharged() throws IOException {
+    try (RawHttp2 client = connect()) {
+      client.send(SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+      long before = usedBytes();
+      for (int stream = 1; stream < 100; stream += 2) {
+        client.open(stream, "KV/Range");
+        client.data(stream, GrpcTestServer.ALL.toBuilder().setCountOnly(true).build());
+      }
+      Await.until("50 calls and responses are charged", () -> usedBytes() > before + 50 * 4400);
+    }
+  }
+
+  @Test
+  void waitingDataBeyondTheShareIsRejected() throws IOException {
+    byte[] put = RawHttp2.prefixed(GrpcTestServer.putRequest("a", 400_000));
+    try (RawHttp2 client = connect()) {
+      for (int stream = 1; stream < 200; stream += 2) {
+        client.open(stream, "KV/Put");
+        client.data(stream, put, 0, WINDOW_BYTES);
+      }
+      assertThat(client.await(Frame::isTrailers).payload()).contains("--memory-budget-bytes");
+      assertThat(usedBytes()).isLessThan(BUDGET_BYTES * 3L / 4);
+    }
+  }
+
+  @Test
+  void finishedStreamIsResetIfTheClientKeepsItOpen() throws IOException {
+    try (RawHttp2 client = connect()) {
+      client.open(1, "KV/Unknown");
+      assertThat(client.await(RST_STREAM, 1).number()).isZero();
+    }
+  }
+
+  @Test
+  void trailersDoNotStartASecondCall() throws IOException {
+    try (RawHttp2 client = connect()) {
+      client.open(1, "KV/Compact");
+      client.send(HEADERS, END_HEADERS | END_STREAM, 1, RawHttp2.headers("KV/Compact", "h"));
+      client.await(frame -> frame.isTrailers() || frame.type() == RST_STREAM);
+      assertThat(SERVED.server().methods())
+          .filteredOn(method -> method.name().equals("KV/Compact"))
+          .singleElement()
+          .satisfies(method -> assertThat(method.started()).isEqualTo(1));
+    }
+  }
+
+  @Test
+  void settingsFloodClosesTheConnection() throws IOException {
+    ByteArrayOutputStream flood = new ByteArrayOutputStream();
+    for (int i = 0; i < 200; i++) {
+      flood.writeBytes(RawHttp2.frame(SETTINGS, 0, 0, new byte[0]));
+    }
+    try (RawHttp2 client = connect()) {
+      client.socket.getOutputStream().write(flood.toByteArray());
+      assertThatIOException().isThrownBy(client::sync);
+    }
+  }
+
+  @Test
+  void jsonBodiesWaitForMemoryWhileProbesPass() {
+    String value = Base64.getEncoder().encodeToString(new byte[300_000]);
+    String put =
+        RawHttp.request("POST", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
+    List<RawHttp> clients = new ArrayList<>();
+    try {
+      long delays = metric("balsa_limit_reached_total");
+      for (int i = 0; i < 3; i++) {
+        RawHttp http = SERVED.connect();
+        clients.add(http);
+        http.send(put.substring(0, 4000));
+        int waiting = i;
+        Await.until(
+            "the first body has memory, and the others wait",
+            () ->
+                usedBytes() > 1_200_000 && metric("balsa_limit_reached_total") == delays + waiting);
+      }
+      assertThat(usedBytes()).isLessThan(1_500_000);
+      for (RawHttp http : clients) {
+        http.send(put.substring(4000));
+        assertThat(http.receive().status()).isEqualTo(200);
+      }
+    } finally {
+      clients.forEach(RawHttp::close);
+    }
+  }
+}

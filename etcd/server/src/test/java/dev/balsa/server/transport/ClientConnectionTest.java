@@ -1,0 +1,96 @@
+package dev.balsa.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.server.config.RateLimits;
+import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.limits.Connections;
+import dev.balsa.server.memory.MemoryBudget;
+import dev.balsa.server.memory.Use;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import org.junit.jupiter.api.Test;
+
+class ClientConnectionTest {
+  /** A channel whose client reads only when the test says so. */
+  private static final class Socket extends EmbeddedChannel {
+    boolean clientReads;
+
+    @Override
+    public SocketAddress remoteAddress() {
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer buffer) throws Exception {
+      if (clientReads) {
+        super.doWrite(buffer);
+      }
+    }
+  }
+
+  private final Socket socket = new Socket();
+  private final ClientLimits limits = new ClientLimits(RateLimits.DEFAULT, () -> 0, line -> {});
+  private final MemoryBudget budget = new MemoryBudget(4 << 20, limits.tracker(), () -> 0);
+  private final ClientConnection connection =
+      new ClientConnection(
+          socket,
+          ClientConnection.PLAINTEXT_BYTES,
+          new Connections(1, 1 << 20, limits.tracker(), () -> 0),
+          new ReadScheduler(socket.eventLoop(), () -> 0),
+          budget,
+          limits);
+
+  ClientConnectionTest() {
+    socket.pipeline().addLast(connection);
+    connection.readContinuously();
+  }
+
+  private static ByteBuf bytes(int count) {
+    return Unpooled.wrappedBuffer(new byte[count]);
+  }
+
+  @Test
+  void stopsReadingWhileResponsesAreUnread() {
+    socket.writeAndFlush(bytes(ClientConnection.BACKLOG_BYTES_MAX / 2));
+    assertThat(socket.config().isAutoRead()).isTrue();
+    socket.writeAndFlush(bytes(ClientConnection.BACKLOG_BYTES_MAX / 2));
+    assertThat(socket.config().isAutoRead()).isFalse();
+    assertThat(budget.usedBytes(Use.RESPONSE)).isGreaterThan(250_000);
+
+    socket.clientReads = true;
+    socket.flush();
+
+    assertThat(socket.config().isAutoRead()).isTrue();
+    assertThat(budget.usedBytes(Use.RESPONSE)).isZero();
+  }
+
+  @Test
+  void chargesAndLimitsInputThatWaitsForItsTurn() {
+    connection.later(() -> {});
+    socket.pipeline().fireChannelRead(bytes(30_000)).fireChannelRead(bytes(20_000));
+    assertThat(socket.inboundMessages()).isEmpty();
+    assertThat(socket.config().isAutoRead()).isFalse();
+    assertThat(budget.usedBytes(Use.REQUEST)).isGreaterThan(40_000);
+
+    socket.runPendingTasks();
+
+    assertThat(socket.inboundMessages()).containsExactly(bytes(30_000), bytes(20_000));
+    assertThat(socket.config().isAutoRead()).isTrue();
+    assertThat(budget.usedBytes(Use.REQUEST)).isZero();
+  }
+
+  @Test
+  void closesWhenHeldBackOutputExceedsTheBudget() {
+    connection.queued(5 << 20);
+    socket.flush();
+    socket.runPendingTasks();
+    assertThat(socket.isOpen()).isFalse();
+    assertThat(budget.usedBytes()).isZero();
+  }
+}
