@@ -35,7 +35,7 @@ public record AttackResult(
   public record Service(long served, List<String> errors, Duration worst) {}
 
   /** Returns whether the attack reached its goal or one of the member's limits. */
-  public boolean wasEffective() {
+  private boolean wasEffective() {
     return !limits.isEmpty() || counts.getOrDefault(attack.measure(), 0L) >= attack.goal();
   }
 
@@ -50,7 +50,7 @@ public record AttackResult(
                 .formatted(operation, failed, failed + service.served(), service.errors().getFirst()));
       }
     });
-    if (incidents.isEmpty() && !wasEffective()) {
+    if (all.isEmpty() && !wasEffective()) {
       all.add("the attack reached neither a limit nor " + attack.goal() + " " + attack.measure());
     }
     return all;

@@ -145,7 +145,7 @@ public final class HostileRun implements AutoCloseable {
         attack.start(attacker);
         Thread.sleep(round.time());
         while (since(start).compareTo(round.time().plus(round.extension())) < 0
-            && cluster.isAlive(leader.id())
+            && !second.hasFailed()
             && attacker.count(attack.measure()) < attack.goal()
             && limitsSince(before, operator).isEmpty()) {
           Thread.sleep(POLL_INTERVAL);

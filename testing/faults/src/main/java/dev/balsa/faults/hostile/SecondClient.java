@@ -52,6 +52,7 @@ final class SecondClient implements AutoCloseable {
 
   private final Map<Operation, Future<Service>> services = new EnumMap<>(Operation.class);
   private final CountDownLatch finishing = new CountDownLatch(1);
+  private volatile boolean hasFailed;
   private long lease;
   private @Nullable BlockingStream<WatchRequest, WatchResponse> olderWatcher;
 
@@ -85,6 +86,10 @@ final class SecondClient implements AutoCloseable {
     operations.forEach(each -> services.put(each, threads.submit(() -> repeat(each))));
   }
 
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
   /** Begins each operation once more, and waits until all have ended. */
   Map<Operation, Service> finish() throws InterruptedException {
     finishing.countDown();
@@ -113,6 +118,7 @@ final class SecondClient implements AutoCloseable {
         boolean isFull = reason.contains("database space exceeded") || reason.contains("NOSPACE");
         if (!(isFull && attack.has(Trait.FILLS_STORE))) {
           errors.add(reason);
+          hasFailed = true;
         }
       }
       worstNanos = Math.max(worstNanos, System.nanoTime() - start);
