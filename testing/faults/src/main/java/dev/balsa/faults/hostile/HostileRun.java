@@ -41,7 +41,7 @@ public final class HostileRun implements AutoCloseable {
   /** How much longer an attack may run to reach its goal. */
   private static final Duration EXTENSION = Duration.ofSeconds(20);
 
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final InetAddress SHARED_ADDRESS = InetAddress.ofLiteral("127.0.0.1");
   private static final InetAddress OWN_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
@@ -159,9 +159,16 @@ public final class HostileRun implements AutoCloseable {
       Map<String, Long> limits = limitsSince(before, operator);
       List<String> incidents = new ArrayList<>();
       try {
-        restartExited(cluster, memory, incidents);
-        recover(cluster, operator, attack, restarts);
-        incidents.addAll(lostWrites(cluster));
+        try {
+          incidents.addAll(recover(cluster, operator, attack, restarts));
+        } catch (IOException e) {
+          if (cluster.aliveIds().size() == size) {
+            throw e;
+          }
+          incidents.addAll(exits(cluster, memory));
+          cluster.startAll();
+          incidents.addAll(recover(cluster, operator, attack, false));
+        }
       } catch (IOException e) {
         incidents.add("the cluster did not recover: " + e.getMessage());
         close();
@@ -183,24 +190,29 @@ public final class HostileRun implements AutoCloseable {
     }
   }
 
-  private void restartExited(LocalCluster cluster, MemoryWatch memory, List<String> incidents)
-      throws IOException {
+  private List<String> exits(LocalCluster cluster, MemoryWatch memory) {
+    List<String> incidents = new ArrayList<>();
     for (long id : cluster.ids()) {
       ChildProcess process = cluster.lastProcess(id).orElseThrow();
-      if (!process.isAlive()) {
-        incidents.add(
-            memory.hasKilled(id)
-                ? "member %d was killed for using over %d MiB".formatted(id, residentBytesMax >> 20)
-                : "member %d exited with code %d; see %s"
-                    .formatted(id, process.exitCode(), cluster.member(id).errors()));
-        cluster.start(id);
+      if (memory.hasKilled(id)) {
+        incidents.add("member " + id + " was killed at " + (residentBytesMax >> 20) + " MiB");
+      } else if (!process.isAlive()) {
+        Path log = cluster.member(id).errors();
+        incidents.add("member " + id + " exited with code " + process.exitCode() + "; see " + log);
       }
     }
+    return incidents;
   }
 
-  private static void recover(
+  /**
+   * Cleans up, and describes the members that have lost writes.
+   *
+   * @throws IOException if a member has exited, or requests keep failing
+   */
+  private List<String> recover(
       LocalCluster cluster, Operator operator, Attack attack, boolean restarts)
       throws IOException, InterruptedException {
+    cluster.requireAlive();
     if (attack.has(Trait.AUTHENTICATION)) {
       retry(cluster, operator::disableAuthentication);
     }
@@ -210,9 +222,6 @@ public final class HostileRun implements AutoCloseable {
       cluster.awaitLeader();
     }
     retry(cluster, operator::cleanUp);
-  }
-
-  private List<String> lostWrites(LocalCluster cluster) throws IOException, InterruptedException {
     List<String> incidents = new ArrayList<>();
     for (LocalMember member : cluster.members()) {
       Set<String> lost = new HashSet<>(acknowledged);
