@@ -77,6 +77,21 @@ class OneWriteInFlightTest {
   }
 
   @Test
+  void batchThatNeverFitsReachesCoreBeforeItsClientTimesOut() {
+    Settings small = new Settings(400, 80, 4000, 1024, 4096, 4096, 4096, 10);
+    requests = Requests.table(settings.withConsensus(small), transport, toApplier);
+    lead(requests);
+    requests.writeInFlight(false);
+    events.clear();
+    requests.add(0, 2, new ForwardedProposal(1, commands("x".repeat(3000))), events);
+    requests.add(0, 3, new ForwardedProposal(1, commands("y".repeat(3000))), events);
+    dispatch(2499);
+    assertThat(events).hasSize(1);
+    dispatch(2500);
+    assertThat(events).hasSize(2);
+  }
+
+  @Test
   void limitsForwardedBytesWhileDiskHangs() {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 65536, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);

@@ -16,7 +16,6 @@ import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.session.ExecuteRequest;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
@@ -109,15 +108,8 @@ final class MethodRules {
       case LeaseTimeToLiveRequest ttl when ttl.getKeys() ->
           access.checkLease(Permission.Type.READ, ttl.getID());
       case LeaseTimeToLiveRequest _ -> access.checkLogin();
-      case LeaseLeasesRequest _ -> {
-        if (!access.user().has(AuthState.ROOT)) {
-          access
-              .view()
-              .leases()
-              .all()
-              .forEach(lease -> access.checkLease(Permission.Type.READ, lease.id()));
-        }
-      }
+      // The service checks every lease, which is too slow for the event loop.
+      case LeaseLeasesRequest _ -> access.checkLogin();
       case LockRequest lock -> checkWaiters(lock.getName(), access);
       case CampaignRequest campaign -> checkWaiters(campaign.getName(), access);
       case LeaderRequest leader -> checkWaiters(leader.getName(), access);

@@ -109,8 +109,7 @@ public final class SessionService {
     store.keepAlive(
         call,
         entries.keepAlive(id(call, request.getSession()), request.getAcknowledgedBelow()),
-        result ->
-            call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build()));
+        result -> respond(call, result));
   }
 
   private void execute(Call call, ExecuteRequest command) {

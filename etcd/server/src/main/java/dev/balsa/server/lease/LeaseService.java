@@ -11,8 +11,10 @@ import dev.balsa.etcd.rpc.LeaseRevokeResponse;
 import dev.balsa.etcd.rpc.LeaseStatus;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
+import dev.balsa.kv.Access;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.responses.RevisionResponse;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
@@ -69,7 +71,7 @@ public final class LeaseService {
     methods.add(
         "Lease/LeaseLeases",
         LeaseLeasesRequest.getDefaultInstance(),
-        (call, _) -> reads.respondFromWorker(call, false, (view, _) -> leases(view)));
+        (call, _) -> reads.respondFromWorker(call, false, (view, _) -> leases(call, view)));
   }
 
   private void grant(Call call, LeaseGrantRequest request) {
@@ -148,9 +150,13 @@ public final class LeaseService {
         keys.stream().mapToLong(key -> OBJECT_BYTES + key.length()).sum());
   }
 
-  private LazyMessage leases(StoreView view) {
+  private LazyMessage leases(Call call, StoreView view) {
     // Renewals replace the leases, so the response keeps only their IDs.
     long[] ids = view.leases().all().stream().mapToLong(Lease::id).toArray();
+    Access access = new Access(view, call.caller());
+    for (long id : ids) {
+      access.checkLease(Permission.Type.READ, id);
+    }
     return LazyMessage.of(
         LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision())),
         LeaseLeasesResponse.LEASES_FIELD_NUMBER,

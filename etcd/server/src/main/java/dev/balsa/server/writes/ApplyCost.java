@@ -3,6 +3,7 @@ package dev.balsa.server.writes;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
@@ -43,6 +44,7 @@ public final class ApplyCost {
   private static final int VALUE_VISITS_MIN = 64;
 
   private static final int VALUE_BYTES_PER_VISIT = 128;
+  private static final int AUTH_BYTES_PER_VISIT = 16;
 
   /** The number of values that are read to estimate the size of a range. */
   private static final int SAMPLED_KEYS = 16;
@@ -80,6 +82,8 @@ public final class ApplyCost {
       case LeaseRevokeRequest revoke ->
           ADDED_KEYS + 2L * CHANGE_VISITS * view.leases().keyCount(revoke.id());
       case CompactionRequest _ -> ADDED_KEYS + view.history().size();
+      // A change may rebuild a role with all its permissions, or rewrite every user.
+      case AuthRequest _ -> ADDED_KEYS + view.auth().sizeBytes() / AUTH_BYTES_PER_VISIT;
       case ControlRequest _ -> CHANGE_VISITS;
     };
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -28,11 +29,12 @@ class ApplyCostTest {
   private static final StoreView EMPTY = new Store().view();
   private static final StoreView FULL = fill();
 
-  /** Writes many small keys with the prefix k and lease 1, and one large value. */
+  /** Writes many small keys with the prefix k and lease 1, many roles, and one large value. */
   private static StoreView fill() {
     StoreView view = EMPTY.attempt(new LeaseGrantRequest(1, 60)).after();
     for (int i = 0; i < KEYS; i++) {
       view = view.attempt(PutRequest.of(utf8("k" + i), Bytes.EMPTY).withLease(1)).after();
+      view = i % 2 == 0 ? view.attempt(new AuthRequest.RoleAdd("r" + i)).after() : view;
     }
     return view.attempt(PutRequest.of(utf8("large"), Bytes.wrap(new byte[1 << 20]))).after();
   }
@@ -57,6 +59,7 @@ class ApplyCostTest {
         new DeleteRangeRequest(utf8("k"), utf8("l"), false),
         new TakeRequest(utf8("queue"), utf8("k"), 0, Bytes.EMPTY),
         new LeaseRevokeRequest(1),
+        new AuthRequest.RoleDelete("r0"),
         new CompactionRequest(KEYS));
   }
 
