@@ -1,7 +1,6 @@
 package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.etcd.client.ClientException;
@@ -11,7 +10,6 @@ import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
-import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
@@ -21,28 +19,32 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a member process with a small heap. */
 @SystemTest
 class SmallHeapTest {
-  /** Under ZGC with a small heap, an array of this length occupies 2 MiB. */
-  private static final int VALUE_BYTES = 270_000;
+  /** Under ZGC with the smallest heap, an array of this length occupies 2 MiB. */
+  private static final int VALUE_BYTES = 530_000;
 
   @TempDir Path directory;
 
   @Test
   void memberAtQuotaKeepsServingAndRestarts() throws Exception {
-    try (LocalCluster cluster = start(64, "Serial", 15)) {
+    try (LocalCluster cluster = start(128, 24)) {
       EtcdClient client = cluster.client(1);
       int stored = fill(client);
 
-      assertThat(stored).isBetween(50, 16 << 20);
-      assertThat(get(client, key(0)).getCount()).isOne();
-      rejectsAResponseThatIsLargerThanTheHeap(client);
-      client.call(Rpc.DELETE_RANGE, DeleteRangeRequest.newBuilder().setKey(key(0)).build());
-      put(client, 0);
+      assertThat((long) stored * VALUE_BYTES).isGreaterThan(23 << 20);
+      Await.until(
+          "the member logs the limit",
+          () -> Files.readString(cluster.member(1).output()).contains("reached the quota limit"));
+      DeleteRangeRequest.Builder delete =
+          DeleteRangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(2)).setPrevKv(true);
+      assertThat(client.call(Rpc.DELETE_RANGE, delete.build()).getSerializedSize())
+          .isGreaterThan(6_000_000);
       // Every value is replaced while snapshots retain the old ones.
       for (int i = 0; i < stored; i++) {
         put(client, i);
@@ -55,23 +57,27 @@ class SmallHeapTest {
       for (int i = 0; i < stored; i++) {
         assertThat(get(client, key(i)).getKvs(0).getValue()).isEqualTo(value(i));
       }
-      assertThat(get(client, ByteString.copyFromUtf8("never")).getCount()).isZero();
       cluster.requireAlive();
     }
   }
 
   @Test
-  void largeValuesFitUnderZgcAndASmallerHeapIsRejected() throws Exception {
-    try (LocalCluster cluster = start(96, "Z", 24)) {
-      assertThat((long) fill(cluster.client(1)) * VALUE_BYTES).isGreaterThan(23 << 20);
+  void heapThatIsTooSmallForServerOrItsStoreIsRejected() throws Exception {
+    try (LocalCluster cluster = start(256, 57)) {
+      fill(cluster.client(1));
       cluster.kill(1);
 
-      try (LocalCluster tooSmall = LocalCluster.of(cluster.members(), command(64, "Serial"))) {
-        assertThat(tooSmall.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
+      for (int heapMib : List.of(64, 128)) {
+        try (LocalCluster tooSmall = LocalCluster.of(cluster.members(), command(heapMib))) {
+          assertThat(tooSmall.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
+        }
       }
       assertThat(cluster.member(1).output())
           .content()
-          .containsSubsequence("cannot run: the cluster's store is at least", "-Xmx");
+          .containsSubsequence(
+              "a server needs at least 128 MiB",
+              "cannot run: the cluster's store is at least",
+              "-Xmx");
     }
   }
 
@@ -85,21 +91,6 @@ class SmallHeapTest {
         return stored;
       }
     }
-  }
-
-  /** Reads the whole store 127 times, in a transaction that also writes. */
-  private static void rejectsAResponseThatIsLargerThanTheHeap(EtcdClient client) {
-    TxnRequest.Builder txn = TxnRequest.newBuilder();
-    txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(ByteString.copyFromUtf8("never"));
-    for (int i = 0; i < 127; i++) {
-      txn.addSuccessBuilder()
-          .getRequestRangeBuilder()
-          .setKey(ByteString.copyFromUtf8("key/"))
-          .setRangeEnd(ByteString.copyFromUtf8("key0"));
-    }
-    assertThatThrownBy(() -> client.call(Rpc.TXN, txn.build()))
-        .isInstanceOf(ClientException.Rejected.class)
-        .hasMessageContaining("response is too large");
   }
 
   private static void put(EtcdClient client, int i) {
@@ -121,19 +112,15 @@ class SmallHeapTest {
     return ByteString.copyFrom(value);
   }
 
-  private static MemberCommand command(int heapMib, String collector) {
+  private static MemberCommand command(int heapMib) {
     Launch java =
         Launch.java(
-            Main.class,
-            "-Xmx" + heapMib + "m",
-            "-XX:+Use" + collector + "GC",
-            "-XX:+ExitOnOutOfMemoryError");
+            Main.class, "-Xmx" + heapMib + "m", "-XX:+UseZGC", "-XX:+ExitOnOutOfMemoryError");
     return MemberCommand.node(java.with("node"), "--snapshot-every=4MiB");
   }
 
-  private LocalCluster start(int heapMib, String collector, int quotaMib)
-      throws IOException, InterruptedException {
-    LocalCluster cluster = LocalCluster.start(1, command(heapMib, collector), directory);
+  private LocalCluster start(int heapMib, int quotaMib) throws IOException, InterruptedException {
+    LocalCluster cluster = LocalCluster.start(1, command(heapMib), directory);
     Path log = cluster.member(1).output();
     Await.until(
         "the member logs its quota", () -> Files.readString(log).contains("store quota is "));

@@ -160,6 +160,12 @@ enum Flag {
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
+  MAX_SCANNED_KEYS(
+      TUNING,
+      "N",
+      "0",
+      "Maximum number of keys that one request reads or compares; 0 for as many as fit in the "
+          + "quota, at least 1000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,

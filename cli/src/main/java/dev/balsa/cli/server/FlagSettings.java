@@ -5,6 +5,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
@@ -31,6 +32,7 @@ final class FlagSettings {
     }
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(requestBytes(flags));
     StoreLimits store = base.store();
+    long quotaBytes = quotaBytes(flags, Runtime.getRuntime().maxMemory());
     boolean unlimitedHistory =
         FormDefault.UNLIMITED_HISTORY.of(flags)
             || flags.has(Flag.AUTO_COMPACTION_RETENTION)
@@ -49,10 +51,18 @@ final class FlagSettings {
                 store.commandBytesMax(),
                 flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
                 store.txnDepthMax(),
-                quotaBytes(flags, Runtime.getRuntime().maxMemory()),
+                quotaBytes,
                 store.responseBytesMax(),
-                store.visitedKeysMax(),
+                scannedKeys(flags, quotaBytes),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
+  }
+
+  /** By default, a request may scan the whole store once, however small its keys are. */
+  static long scannedKeys(Flags flags, long quotaBytes) {
+    long most = 1L << 31;
+    long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, most);
+    long fitting = quotaBytes / KeyValue.OVERHEAD_BYTES;
+    return asked > 0 ? asked : Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), most);
   }
 
   /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */
@@ -136,7 +146,9 @@ final class FlagSettings {
     if (asked == 0) {
       return flags.isLab()
           ? MemberSettings.DEFAULT.store().storeBytesMax()
-          : new HeapPlan(heapBytes, requestBytes(flags)).quotaBytes();
+          : Math.min(
+              StoreLimits.DEFAULT.storeBytesMax(),
+              new HeapPlan(heapBytes, requestBytes(flags)).quotaBytes());
     }
     return asked < 0 ? most : asked;
   }

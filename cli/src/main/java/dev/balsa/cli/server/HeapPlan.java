@@ -1,7 +1,7 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberSettings;
-import dev.balsa.kv.StoreLimits;
+import dev.balsa.server.config.ServerSettings;
 
 /**
  * Divides the heap of a server, so that it suffices when every consumer is at its limit at the same
@@ -30,12 +30,13 @@ public record HeapPlan(long heapBytes, int requestBytes) {
    */
   private static final int STORE_PERCENT = 225;
 
-  private static final long STEP_BYTES = 16 << 20;
+  private static final long MIB = 1 << 20;
+  private static final long STEP_BYTES = 16 * MIB;
 
-  /** Returns the default quota: what the other consumers leave for the store, up to 2 GiB. */
+  /** Returns the largest quota for which the other consumers leave room. */
   long quotaBytes() {
     long left = heapBytes - heapBytes / CLIENT_HEAP_DIVISOR - BASE_BYTES - queueBytes();
-    return Math.min(StoreLimits.DEFAULT.storeBytesMax(), left * 100 / STORE_PERCENT >> 20 << 20);
+    return left * 100 / STORE_PERCENT / MIB * MIB;
   }
 
   /** Returns the memory for commands on their way to the store, and for session results. */
@@ -45,7 +46,7 @@ public record HeapPlan(long heapBytes, int requestBytes) {
         + settings.node().queues().peerBytesMax()
         + settings.consensus().uncommittedBytesMax()
         + Math.max(settings.consensus().recentBytesMax(), settings.log().tailBytesMax())
-        + settings.sessions().bytesMax() / 2
+        + ServerSettings.forHeap(heapBytes).services().sessions().bytesMax()
         // One command is being received, and one is being applied.
         + 2L * requestBytes;
   }

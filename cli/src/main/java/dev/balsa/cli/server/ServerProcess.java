@@ -1,6 +1,7 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.Server;
 import java.io.IOException;
@@ -59,6 +60,15 @@ final class ServerProcess implements Server.Lifecycle {
             .formatted(
                 Runtime.getRuntime().maxMemory() >> 20,
                 member.memberSettings().store().storeBytesMax() >> 20));
+    StoreLimits store = member.memberSettings().store();
+    long safeBytes =
+        new HeapPlan(Runtime.getRuntime().maxMemory(), store.commandBytesMax()).quotaBytes();
+    if (store.storeBytesMax() > safeBytes) {
+      ServerLog.warn(
+          ("a store above %,d MiB may exhaust this heap if it is rewritten during a snapshot while"
+                  + " clients are at their limits; lower %s or increase the heap size")
+              .formatted(safeBytes >> 20, Flag.QUOTA_BACKEND_BYTES));
+    }
   }
 
   /**

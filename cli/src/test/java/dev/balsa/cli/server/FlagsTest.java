@@ -143,6 +143,24 @@ class FlagsTest {
   }
 
   @Test
+  void smallestHeapDependsOnRequestSize() {
+    new HeapPlan(HeapPlan.HEAP_BYTES_MIN, 1536 << 10).check();
+    assertThatThrownBy(() -> new HeapPlan(127 << 20, 1536 << 10).check())
+        .hasMessageContaining("needs at least 128 MiB; add memory");
+    new HeapPlan(176 << 20, 10 << 20).check();
+    assertThatThrownBy(() -> new HeapPlan(128 << 20, 10 << 20).check())
+        .hasMessageContaining("176 MiB with --max-request-bytes=10485760");
+  }
+
+  @Test
+  void oneRequestMayScanWholeStore() throws IOException {
+    assertThat(FlagSettings.scannedKeys(flags("--name=a"), 1 << 20)).isEqualTo(1_000_000);
+    assertThat(FlagSettings.scannedKeys(flags("--name=a"), 2L << 30)).isGreaterThan(14_000_000);
+    assertThat(FlagSettings.member(flags("--max-scanned-keys=7")).store().visitedKeysMax())
+        .isEqualTo(7);
+  }
+
+  @Test
   void retentionWithoutUnitMeansHoursOrRevisions() throws IOException {
     assertThat(FlagSettings.member(flags("--auto-compaction-retention=2")))
         .isEqualTo(FlagSettings.member(flags("--auto-compaction-retention=120m")))

@@ -66,7 +66,7 @@ final class EtcdServices implements AutoCloseable {
     new SnapshotService(store, reads).addTo(methods);
     RangeCache ranges = new RangeCache(member.store(), memory, clientLimits.exempt());
     new KvService(member, store, reads, ranges).addTo(methods);
-    new SessionService(member, store, settings).addTo(methods);
+    new SessionService(member, store, settings, clientLimits.tracker()).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
     cluster.addTo(methods);

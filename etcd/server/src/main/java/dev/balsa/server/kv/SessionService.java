@@ -16,9 +16,12 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionResult;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
@@ -34,15 +37,24 @@ import org.jspecify.annotations.Nullable;
 public final class SessionService {
   private final ServedMember member;
   private final StoreAccess store;
+  private final LimitTracker tracker;
   private final SessionLimits limits;
   private final RemoteSessions entries;
   private final SecureRandom random = new SecureRandom();
 
-  public SessionService(ServedMember member, StoreAccess store, ServerSettings settings) {
+  public SessionService(
+      ServedMember member, StoreAccess store, ServerSettings settings, LimitTracker tracker) {
+    this.tracker = tracker;
     this.member = member;
     this.store = store;
     this.limits = settings.services().sessions();
     this.entries = new RemoteSessions(member.sessions(), limits, member.limits(), System::nanoTime);
+    tracker.register(Limit.SESSIONS, () -> status().sessions(), limits.sessionsMax());
+    tracker.register(Limit.SESSION_BYTES, () -> status().resultBytes(), limits.bytesMax());
+  }
+
+  private Sessions.RemoteStatus status() {
+    return member.sessions().remoteStatus();
   }
 
   public void addTo(MethodTable methods) {
@@ -82,6 +94,12 @@ public final class SessionService {
     byte[] bytes = new byte[RemoteSessions.ID_BYTES];
     random.nextBytes(bytes);
     ByteString secret = ByteString.copyFrom(bytes);
+    if (status().sessions() >= limits.sessionsMax()) {
+      tracker.reached(
+          Limit.SESSIONS,
+          call.client().name(),
+          "a new session replaces one of a client that has more, or is rejected");
+    }
     store.propose(
         call,
         entries.open(id(call, secret), call.client().name()),
@@ -114,6 +132,12 @@ public final class SessionService {
 
   private void execute(Call call, ExecuteRequest command) {
     RemoteSessions.Id id = id(call, command.getSession());
+    if (status().resultBytes() >= limits.bytesMax()) {
+      tracker.reached(
+          Limit.SESSION_BYTES,
+          call.client().name(),
+          "a write closes the sessions of a client that holds more, or is rejected");
+    }
     long number = command.getNumber();
     long below = command.getAcknowledgedBelow();
     if (command.hasMachine()) {

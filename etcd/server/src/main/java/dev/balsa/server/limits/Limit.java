@@ -25,6 +25,24 @@ public enum Limit {
   /** The connections of the client ports, or of a metrics port. */
   CONNECTIONS("--max-connections"),
 
+  /** The size of the store. */
+  QUOTA("--quota-backend-bytes"),
+
+  /** One user's leases, which may fill a part of the quota. */
+  USER_LEASES("--quota-backend-bytes"),
+
+  /** The size of all users and roles, which depends on the quota. */
+  USERS_AND_ROLES("--quota-backend-bytes"),
+
+  /** The keys that one request reads or compares. */
+  SCANNED_KEYS("--max-scanned-keys"),
+
+  /** The sessions of Balsa's Java clients. */
+  SESSIONS("--max-sessions"),
+
+  /** The unacknowledged results of those sessions. */
+  SESSION_BYTES("--max-session-bytes"),
+
   /** A client's request rate. */
   REQUEST_RATE("--client-rate"),
 

@@ -173,6 +173,9 @@ public final class StoreReads {
       R result;
       try {
         result = read.from(view, budget(call, Long.MAX_VALUE));
+      } catch (KvException rejected) {
+        store.reportLimit(call, rejected.error());
+        throw rejected;
       } finally {
         pin.release();
       }
