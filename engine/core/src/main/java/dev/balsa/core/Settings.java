@@ -126,6 +126,34 @@ public record Settings(
         driftPermille);
   }
 
+  /** Returns a copy with the given maximum sizes of a command and of the uncommitted entries. */
+  public Settings withCommandBytes(int newCommandBytesMax, long newUncommittedBytesMax) {
+    return withSizes(newCommandBytesMax, windowBytesMax, newUncommittedBytesMax, recentBytesMax);
+  }
+
+  /** Returns a copy whose queues and whose cache of recent entries are at most the given sizes. */
+  public Settings limitedTo(long queueBytes, long cacheBytes) {
+    return withSizes(
+        commandBytesMax,
+        Math.min(windowBytesMax, queueBytes),
+        Math.min(uncommittedBytesMax, queueBytes),
+        Math.min(recentBytesMax, cacheBytes));
+  }
+
+  private Settings withSizes(int command, long window, long uncommitted, long recent) {
+    return new Settings(
+        electionTimeoutMillis,
+        heartbeatMillis,
+        command,
+        appendBytesMax,
+        window,
+        uncommitted,
+        recent,
+        readsMax,
+        priority,
+        leaseDriftPermille);
+  }
+
   /** Returns a copy with the given election timeout and heartbeat interval. */
   public Settings withTimes(int newElectionTimeoutMillis, int newHeartbeatMillis) {
     return new Settings(

@@ -110,4 +110,11 @@ public record NetLimits(Sizes sizes, Timeouts timeouts, Retries retries, Handsha
       Check.range("handshakesPerAddressMax", handshakesPerAddressMax, 1, handshakesMax);
     }
   }
+
+  /** Returns a copy with the given maximum sizes of a message and of the queued bulk messages. */
+  public NetLimits withMessageBytes(int messageBytesMax, long bulkBytesMax) {
+    Sizes changed =
+        new Sizes(sizes.frameBytesMax, messageBytesMax, bulkBytesMax, sizes.urgentBytesMax);
+    return new NetLimits(changed, timeouts, retries, handshakes);
+  }
 }

@@ -84,6 +84,13 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
     }
   }
 
+  /** Returns a copy with the given sizes of the queues of commands and of peer messages. */
+  public NodeLimits withQueueBytes(long proposalBytesMax, long peerBytesMax) {
+    Queues changed =
+        new Queues(proposalBytesMax, queues.readsMax, queues.peerMessagesMax, peerBytesMax);
+    return new NodeLimits(changed, applyBytesMax, timeouts);
+  }
+
   /** Returns a copy with the given leadership transfer timeout, in milliseconds. */
   public NodeLimits withTransferTimeout(int newTransferTimeoutMillis) {
     Timeouts changed =

@@ -47,6 +47,11 @@ public record SessionLimits(
     Check.range("timeoutMillis", timeoutMillis, 100, 86_400_000);
   }
 
+  /** Returns a copy with the given maximum size of all results. */
+  public SessionLimits withBytes(long newBytesMax) {
+    return new SessionLimits(sessionsMax, resultsMax, resultBytesMax, newBytesMax, timeoutMillis);
+  }
+
   /** Returns a copy with the given idle timeout, in milliseconds. */
   public SessionLimits withTimeout(int newTimeoutMillis) {
     return new SessionLimits(sessionsMax, resultsMax, resultBytesMax, bytesMax, newTimeoutMillis);

@@ -95,37 +95,17 @@ public record MemberSettings(
   public static MemberSettings forHeap(long heapBytes) {
     long waitingBytes = Math.max(heapBytes / QUEUE_HEAP_DIVISOR, QUEUE_BYTES_MIN);
     long cacheBytes = Math.max(waitingBytes / arrayInflation(heapBytes), QUEUE_BYTES_MIN);
-    Settings core = Settings.DEFAULT;
     NodeLimits.Queues queues = NodeLimits.DEFAULT.queues();
     LogSettings log = LogSettings.DEFAULT;
     SessionLimits sessions = SessionLimits.DEFAULT;
     return new MemberSettings(
-        new Settings(
-            core.electionTimeoutMillis(),
-            core.heartbeatMillis(),
-            core.commandBytesMax(),
-            core.appendBytesMax(),
-            Math.min(core.windowBytesMax(), waitingBytes),
-            Math.min(core.uncommittedBytesMax(), waitingBytes),
-            Math.min(core.recentBytesMax(), cacheBytes),
-            core.readsMax()),
-        new NodeLimits(
-            new NodeLimits.Queues(
-                Math.min(queues.proposalBytesMax(), waitingBytes),
-                queues.readsMax(),
-                queues.peerMessagesMax(),
-                Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
-            NodeLimits.DEFAULT.applyBytesMax(),
-            NodeLimits.DEFAULT.timeouts()),
-        new LogSettings(
-            log.segmentBytes(),
-            log.recordBytesMax(),
-            log.batchBytesMax(),
-            Math.min(log.tailBytesMax(), cacheBytes),
-            log.group(),
-            log.owner(),
-            log.snapshotChunkBytes(),
-            (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
+        Settings.DEFAULT.limitedTo(waitingBytes, cacheBytes),
+        NodeLimits.DEFAULT.withQueueBytes(
+            Math.min(queues.proposalBytesMax(), waitingBytes),
+            Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
+        log.withMemory(log.batchBytesMax(), Math.min(log.tailBytesMax(), cacheBytes))
+            .withSnapshotFingerprintsMax(
+                (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
         NetLimits.DEFAULT,
         SnapshotLimits.DEFAULT,
         StoreLimits.DEFAULT
@@ -134,12 +114,7 @@ public record MemberSettings(
             .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes)),
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
-        new SessionLimits(
-            sessions.sessionsMax(),
-            sessions.resultsMax(),
-            sessions.resultBytesMax(),
-            Math.min(sessions.bytesMax(), 2 * waitingBytes),
-            sessions.timeoutMillis()),
+        sessions.withBytes(Math.min(sessions.bytesMax(), 2 * waitingBytes)),
         LEASE_SECONDS_DEFAULT);
   }
 
@@ -232,43 +207,17 @@ public record MemberSettings(
     NodeLimits.Queues queues = node.queues();
     NetLimits.Sizes sizes = net.sizes();
     return new MemberSettings(
-        new Settings(
-            consensus.electionTimeoutMillis(),
-            consensus.heartbeatMillis(),
+        consensus.withCommandBytes(
             Math.max(consensus.commandBytesMax(), bytes),
-            consensus.appendBytesMax(),
-            consensus.windowBytesMax(),
-            Math.max(consensus.uncommittedBytesMax(), room),
-            consensus.recentBytesMax(),
-            consensus.readsMax(),
-            consensus.priority(),
-            consensus.leaseDriftPermille()),
-        new NodeLimits(
-            new NodeLimits.Queues(
-                Math.max(queues.proposalBytesMax(), 2L * room),
-                queues.readsMax(),
-                queues.peerMessagesMax(),
-                Math.max(queues.peerBytesMax(), 2L * room)),
-            node.applyBytesMax(),
-            node.timeouts()),
-        new LogSettings(
+            Math.max(consensus.uncommittedBytesMax(), room)),
+        node.withQueueBytes(
+            Math.max(queues.proposalBytesMax(), 2L * room),
+            Math.max(queues.peerBytesMax(), 2L * room)),
+        log.withSizes(
             Math.max(log.segmentBytes(), 4 * Integer.highestOneBit(room)),
-            Math.max(log.recordBytesMax(), room),
-            log.batchBytesMax(),
-            log.tailBytesMax(),
-            log.group(),
-            log.owner(),
-            log.snapshotChunkBytes(),
-            log.snapshotFingerprintsMax()),
-        new NetLimits(
-            new NetLimits.Sizes(
-                sizes.frameBytesMax(),
-                Math.max(sizes.messageBytesMax(), 2 * room),
-                Math.max(sizes.bulkBytesMax(), 4L * room),
-                sizes.urgentBytesMax()),
-            net.timeouts(),
-            net.retries(),
-            net.handshakes()),
+            Math.max(log.recordBytesMax(), room)),
+        net.withMessageBytes(
+            Math.max(sizes.messageBytesMax(), 2 * room), Math.max(sizes.bulkBytesMax(), 4L * room)),
         snapshots,
         store.withCommandBytes(bytes),
         compaction,
