@@ -77,6 +77,8 @@
     <tier.browser>off</tier.browser>
     <tier.faults>off</tier.faults>
     <balsa.effort>quick</balsa.effort>
+    <!-- Skips balsa.jar, bench.jar and the page, which no test reads. -->
+    <skipPrograms>false</skipPrograms>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Set by JaCoCo in the coverage profile. -->
     <coverage.agent />
@@ -312,7 +314,7 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${tier.quick} | ${tier.lint} | ${tier.system} | ${tier.browser} | ${tier.faults}</groups>
             <!-- A fixed heap and processor count keep results independent of the machine's size. -->
-            <argLine>-Xms32m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
+            <argLine>-Xms256m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -535,8 +537,25 @@
         <tier.system>system</tier.system>
         <!-- These tests mostly wait for timers. -->
         <forkCount>4</forkCount>
+        <surefire.runOrder>alphabetical</surefire.runOrder>
         <balsa.effort>ci</balsa.effort>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <!-- Affects only classes with @Execution(CONCURRENT). -->
+                <systemPropertyVariables>
+                  <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                  <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <id>browser</id>
@@ -552,6 +571,13 @@
         <tier.quick>off</tier.quick>
         <tier.faults>faults</tier.faults>
         <balsa.effort>ci</balsa.effort>
+      </properties>
+    </profile>
+    <!-- Adds the quick tier to others, as in -Plint,quick. It must follow them, because the last profile wins. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <tier.quick>none() | quick</tier.quick>
       </properties>
     </profile>
 

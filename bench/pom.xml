@@ -67,6 +67,7 @@
                   <goal>shade</goal>
                 </goals>
                 <configuration>
+                  <skip>${skipPrograms}</skip>
                   <outputFile>${project.build.directory}/bench.jar</outputFile>
                   <createDependencyReducedPom>false</createDependencyReducedPom>
                   <filters>

@@ -98,6 +98,7 @@
               <goal>clean</goal>
             </goals>
             <configuration>
+              <skip>${skipPrograms}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
@@ -120,6 +121,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${skipPrograms}</skip>
               <outputFile>${project.build.directory}/balsa.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>

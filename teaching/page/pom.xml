@@ -88,6 +88,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
+                  <skip>${skipPrograms}</skip>
                   <executable>${java.home}/bin/java</executable>
                   <!-- Only this scope has both JSpecify (provided), for the weakened core, and the runtime libraries of TeaVM. -->
                   <classpathScope>test</classpathScope>
