@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The behavior of all clients for a few seconds. A uniform mix would keep the store in an average
@@ -60,6 +61,11 @@ record Phase(
         fills
             ? List.of(Kind.BULK_PUT, Kind.BULK_PUT, Kind.BULK_PUT, Kind.PUT, Kind.BURST)
             : mix(random, Kind.REQUESTS);
+    if (!fills && random.nextBoolean()) {
+      // Rewriting the store gives watchers their events, and makes open readers retain old data.
+      List<Kind> writes = Collections.nCopies(requests.size(), Kind.BULK_PUT);
+      requests = Stream.concat(requests.stream(), writes.stream()).toList();
+    }
     return new Phase(
         fills ? MAX_FILL_TIME : Duration.ofSeconds(random.nextInt(3, 10)),
         fills ? 0 : logUniform(random, 100_000),

@@ -66,6 +66,7 @@ final class Step {
   /** The pause after each response of a stream. The longest ones stop reading altogether. */
   private final Duration readPause;
 
+  /** How long a stream stays open. The longest ones see the whole store rewritten. */
   private final Duration holdTime;
 
   Step(
@@ -82,8 +83,8 @@ final class Step {
     this.member = member;
     this.grpc = grpc;
     this.json = useJson ? new JsonClient(member) : null;
-    this.readPause = Duration.ofMillis(random.nextBoolean() ? 0 : Phase.logUniform(random, 8_000));
-    this.holdTime = Duration.ofMillis(random.nextInt(1_000, 5_000));
+    this.readPause = Duration.ofMillis(random.nextBoolean() ? 0 : Phase.logUniform(random, 20_000));
+    this.holdTime = Duration.ofMillis(random.nextInt(1_000, random.nextInt(5) == 0 ? 20_000 : 5_000));
   }
 
   /** Returns a client that opens a new connection. */
