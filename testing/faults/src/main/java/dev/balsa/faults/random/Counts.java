@@ -21,7 +21,8 @@ public final class Counts {
       List.of(
           "required revision has been compacted",
           "response is too large",
-          "request scans too many keys");
+          "request scans too many keys",
+          "too many watchers");
 
   private static final int MAX_ERROR_LENGTH = 120;
 
