@@ -3,7 +3,9 @@ package dev.balsa.faults.hostile;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** A client that takes all it can of one shared resource. Immutable. */
@@ -25,24 +27,31 @@ public final class Attack {
   private final String name;
   private final Count measure;
   private final long goal;
+  private final Set<String> limits;
   private final Set<Trait> traits;
   private final Consumer<Attacker> start;
 
   /**
    * Defines an attack.
    *
-   * @param goal the value that {@code measure} must reach, unless the member reports a limit
+   * @param goal the value that {@code measure} must reach
    * @param start starts the attacker's threads, without blocking
    */
   Attack(String name, Count measure, long goal, Consumer<Attacker> start) {
-    this(name, measure, goal, Set.of(), start);
+    this(name, measure, goal, Set.of(), Set.of(), start);
   }
 
   private Attack(
-      String name, Count measure, long goal, Set<Trait> traits, Consumer<Attacker> start) {
+      String name,
+      Count measure,
+      long goal,
+      Set<String> limits,
+      Set<Trait> traits,
+      Consumer<Attacker> start) {
     this.name = name;
     this.measure = measure;
     this.goal = goal;
+    this.limits = limits;
     this.traits = traits;
     this.start = start;
   }
@@ -69,12 +78,18 @@ public final class Attack {
   Attack with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new Attack(name, measure, goal, more, start);
+    return new Attack(name, measure, goal, limits, more, start);
+  }
+
+  /** Returns an attack that need not reach its goal if the member reports one of these limits. */
+  Attack orLimit(String... labels) {
+    return new Attack(name, measure, goal, Set.of(labels), traits, start);
   }
 
   /** Returns the variant that comes from the second client's address. */
   Attack shared() {
-    return new Attack("shared-" + name, measure, goal, traits, start).with(Trait.SHARED_ADDRESS);
+    return new Attack("shared-" + name, measure, goal, limits, traits, start)
+        .with(Trait.SHARED_ADDRESS);
   }
 
   boolean has(Trait trait) {
@@ -85,12 +100,14 @@ public final class Attack {
     start.accept(attacker);
   }
 
-  Count measure() {
-    return measure;
+  /** Returns whether the attack has done its work, given its counts and the limits reached. */
+  boolean isEffective(Map<Count, Long> counts, Map<String, Long> reached) {
+    return counts.getOrDefault(measure, 0L) >= goal || limits.stream().anyMatch(reached::containsKey);
   }
 
-  long goal() {
-    return goal;
+  /** Returns the condition of {@link #isEffective} in words. */
+  String goal() {
+    return goal + " " + measure + (limits.isEmpty() ? "" : " or a limit in " + new TreeSet<>(limits));
   }
 
   /** Returns the name, such as {@code unread-ranges}. */

@@ -34,11 +34,6 @@ public record AttackResult(
    */
   public record Service(long served, List<String> errors, Duration worst) {}
 
-  /** Returns whether the attack reached its goal or one of the member's limits. */
-  private boolean wasEffective() {
-    return !limits.isEmpty() || counts.getOrDefault(attack.measure(), 0L) >= attack.goal();
-  }
-
   /** Returns the reasons why the cluster did not pass; empty if it did. */
   public List<String> violations() {
     List<String> all = new ArrayList<>(incidents);
@@ -50,8 +45,8 @@ public record AttackResult(
                 .formatted(operation, failed, failed + service.served(), service.errors().getFirst()));
       }
     });
-    if (all.isEmpty() && !wasEffective()) {
-      all.add("the attack reached neither a limit nor " + attack.goal() + " " + attack.measure());
+    if (all.isEmpty() && !attack.isEffective(counts, limits)) {
+      all.add("the attack did not reach " + attack.goal());
     }
     return all;
   }

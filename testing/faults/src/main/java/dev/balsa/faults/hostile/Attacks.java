@@ -36,6 +36,7 @@ import dev.balsa.etcd.session.OpenSessionRequest;
 import dev.balsa.faults.hostile.Attack.Trait;
 import dev.balsa.faults.hostile.Http2Connection.Reading;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -50,9 +51,12 @@ final class Attacks {
 
   /** The attack on the quota is last, so that the members restart with a full store. */
   static List<Attack> all() {
-    return Stream.of(connections(), requests(), responses(), watchers(), work(), state())
+    List<Attack> all = new ArrayList<>();
+    Stream.of(connections(), requests(), responses())
         .flatMap(List::stream)
-        .toList();
+        .forEach(each -> all.add(each.orLimit("connections", "memory", "heap")));
+    Stream.of(watchers(), work(), state()).forEach(all::addAll);
+    return all;
   }
 
   private static List<Attack> connections() {
@@ -127,12 +131,13 @@ final class Attacks {
   private static List<Attack> watchers() {
     return List.of(
         new Attack("watchers", RESPONSES, 100_000, a ->
-            a.flood(4, ALL, c -> c.stream(1, Rpc.WATCH, 1000, () -> watch(ATTACKER + a.next(), 0)))),
+            a.flood(4, ALL, c -> c.stream(1, Rpc.WATCH, 1000, () -> watch(ATTACKER + a.next(), 0))))
+            .orLimit("memory"),
         new Attack("unread-watchers", STALLS, 100, a -> {
           a.repeat(1, 40, () -> watchers(a.grpc(BRIEFLY), 10, 2, 0));
           a.repeat(1, 40, () -> watchers(a.grpc(NO_WINDOW), 10, 2, 0));
           a.flood(1, ALL, c -> rewrite(a, c, 10, 100_000, 50));
-        }),
+        }).orLimit("memory"),
         new Attack("historical-watchers", BYTES_RECEIVED, 20 * MB, a ->
             a.start(() -> {
               long first = a.operator.revision() + 1;
@@ -154,6 +159,7 @@ final class Attacks {
                 a.flood(4, ALL, c ->
                     c.call(10, Rpc.AUTHENTICATE, () -> Messages.login("guess" + a.next()))
                         .awaitOpenCalls(150)))
+            .orLimit("password_threads")
             .with(Trait.AUTHENTICATION);
     return List.of(
         new Attack("expensive-reads", RESPONSES, 2, a -> {
@@ -175,7 +181,8 @@ final class Attacks {
   private static List<Attack> state() {
     return List.of(
         new Attack("lock-waiters", RESPONSES, 2000, a ->
-            a.flood(20, ALL, c -> waitForLock(a, c))),
+            a.flood(20, ALL, c -> waitForLock(a, c)))
+            .orLimit("memory"),
         new Attack("sessions", ERRORS, 1, a ->
                 a.flood(2, ALL, c ->
                     c.call(100, SessionRpc.OPEN, OpenSessionRequest::getDefaultInstance)
@@ -188,12 +195,13 @@ final class Attacks {
                         .awaitOpenCalls(100)))
             .with(Trait.FILLS_STORE),
         // With a small heap, ZGC uses 2 MiB for an array of the larger size.
-        new Attack("keys", ERRORS, 100, a -> {
+        new Attack("keys", ERRORS, 1000, a -> {
               for (int bytes : List.of(1, 270_000)) {
                 a.flood(1, ALL, c ->
                     c.call(10, Rpc.PUT, () -> put(ATTACKER + a.next(), bytes)).awaitOpenCalls(10));
               }
             })
+            .orLimit("quota")
             .with(Trait.FILLS_STORE));
   }
 

@@ -146,8 +146,8 @@ public final class HostileRun implements AutoCloseable {
         Thread.sleep(round.time());
         while (since(start).compareTo(round.time().plus(round.extension())) < 0
             && !second.hasFailed()
-            && attacker.count(attack.measure()) < attack.goal()
-            && limitsSince(before, operator).isEmpty()) {
+            && !attack.isEffective(attacker.counts(), Map.of())
+            && !attack.isEffective(Map.of(), limitsSince(before, operator))) {
           Thread.sleep(POLL_INTERVAL);
         }
         duration = since(start);

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AttackTest {
-  private final Attack attack = new Attack("example", Count.STALLS, 10, _ -> {});
+  private final Attack attack = new Attack("example", Count.STALLS, 10, _ -> {}).orLimit("memory");
 
   @Test
   void namesSelectAttacks() {
@@ -31,11 +31,11 @@ class AttackTest {
   }
 
   @Test
-  void anAttackMustReachItsGoalOrALimit() {
+  void anAttackMustReachItsGoalOrItsLimit() {
     assertThat(violations(10, Map.of(), List.of())).isEmpty();
     assertThat(violations(9, Map.of("memory", 1L), List.of())).isEmpty();
-    assertThat(violations(9, Map.of(), List.of()))
-        .containsExactly("the attack reached neither a limit nor 10 stalls");
+    assertThat(violations(9, Map.of("quota", 1L), List.of()))
+        .containsExactly("the attack did not reach 10 stalls or a limit in [memory]");
   }
 
   @Test
