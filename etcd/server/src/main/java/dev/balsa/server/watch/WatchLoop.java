@@ -121,17 +121,12 @@ public final class WatchLoop {
     if (hub.streamCount() == 0) {
       return;
     }
-    advance();
-    long stepStartNanos = System.nanoTime();
-    do {
-      hub.turn();
-    } while (hub.hasWork() && System.nanoTime() - stepStartNanos < STEP_NANOS);
-    protobuf.clear();
-    json.clear();
-    chargeCompacted();
-    counts = new Counts(hub.streamCount(), hub.watcherCount(), hub.slowWatcherCount());
-    // Cleared last, so that wake-ups during a step cannot keep the loop from its sockets.
-    woken.set(false);
+    try {
+      runTurns();
+    } finally {
+      // Cleared last, so that wake-ups during a step cannot keep the loop from its sockets.
+      woken.set(false);
+    }
     if ((hub.hasWork() || !views.isEmpty() || reclaimed) && !woken.getAndSet(true)) {
       // Unlike a plain task, a scheduled one lets the event loop serve its sockets first.
       executor.schedule(this::step, 0, TimeUnit.MILLISECONDS);
@@ -142,6 +137,18 @@ public final class WatchLoop {
       timerMillis = deadline;
       timer = executor.schedule(this::onTimer, deadline - nowMillis(), TimeUnit.MILLISECONDS);
     }
+  }
+
+  private void runTurns() {
+    advance();
+    long stepStartNanos = System.nanoTime();
+    do {
+      hub.turn();
+    } while (hub.hasWork() && System.nanoTime() - stepStartNanos < STEP_NANOS);
+    protobuf.clear();
+    json.clear();
+    chargeCompacted();
+    counts = new Counts(hub.streamCount(), hub.watcherCount(), hub.slowWatcherCount());
   }
 
   /** Called on any thread when the budget has reclaimed the compacted changes. */

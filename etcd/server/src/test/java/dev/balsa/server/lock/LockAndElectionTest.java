@@ -22,6 +22,8 @@ import dev.balsa.etcd.lock.LockRequest;
 import dev.balsa.etcd.lock.LockResponse;
 import dev.balsa.etcd.lock.UnlockRequest;
 import dev.balsa.etcd.lock.UnlockResponse;
+import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.etcd.rpc.TxnResponse;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
@@ -64,6 +66,25 @@ class LockAndElectionTest {
     assertThat(next(second).getHeader().getRevision()).isEqualTo(released);
     client.revoke(0x1b);
     assertThat(next(third).getHeader().getRevision()).isEqualTo(released + 1);
+  }
+
+  @Test
+  void waiterBehindMoreKeysThanEventLoopSearchesAcquiresLock() {
+    client.grant(0x11, 600);
+    for (int first = 0; first < 200; first += 100) {
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int i = first; i < first + 100; i++) {
+        puts.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(copyFromUtf8("long/older" + i))
+            .setLease(0x11);
+      }
+      client.call("etcdserverpb.KV/Txn", puts, TxnResponse.getDefaultInstance());
+    }
+    var waiter = enqueue("long", 0x12, client.watch(prefix("long/")));
+    long released = unlock("long/older0") + 1;
+    client.revoke(0x11);
+    assertThat(next(waiter).getHeader().getRevision()).isEqualTo(released);
   }
 
   @Test

@@ -3,11 +3,15 @@ package dev.balsa.server.watch;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.balsa.server.EtcdCalls.next;
 import static dev.balsa.server.EtcdCalls.prefix;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.election.LeaderRequest;
+import dev.balsa.etcd.election.LeaderResponse;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
@@ -22,10 +26,13 @@ import dev.balsa.server.TestSettings;
 import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -151,6 +158,42 @@ class WatchServiceTest {
       String line = "{'result':" + JsonParts.print(expected).replace('"', '\'') + "}";
       assertThat(lines.next().equals(line)).as("the line equals the gRPC message").isTrue();
     }
+  }
+
+  @Test
+  void neverCompletesMessageWhoseRevisionIsCompactedMidway() throws IOException {
+    long revision = deleteMegabytes("cut/", 20);
+    String create = JsonParts.print(prefix("cut/").setStartRevision(revision).setPrevKv(true));
+    String body = "{\"create_request\":" + create + "}";
+    String head = "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length();
+    try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
+      socket.setSoTimeout(TestSettings.LONG_MILLIS);
+      socket.getOutputStream().write((head + "\r\n\r\n" + body).getBytes(UTF_8));
+      InputStream in = socket.getInputStream();
+      assertThat(new String(in.readNBytes(2000), UTF_8)).contains("\"events\":[");
+      client.call(
+          "etcdserverpb.KV/Compact",
+          CompactionRequest.newBuilder().setRevision(client.put("later", "", 0)),
+          CompactionResponse.getDefaultInstance());
+      assertThat(new String(in.readAllBytes(), UTF_8).contains("]}}")).isFalse();
+    }
+  }
+
+  @Test
+  void observersOfLargeValuesTakeTurnsWithinBudget() {
+    client.put("observed/1", MEGABYTE, 0);
+    var observers =
+        Stream.generate(() ->
+                client.open(
+                    "v3electionpb.Election/Observe",
+                    LeaderRequest.newBuilder().setName(copyFromUtf8("observed")),
+                    LeaderResponse.getDefaultInstance()))
+            .limit(20)
+            .toList();
+    observers.forEach(BlockingStream::halfClose);
+    observers.forEach(each -> assertThat(next(each).getKv().getVersion()).isEqualTo(1));
+    client.put("observed/1", MEGABYTE, 0);
+    observers.forEach(each -> assertThat(next(each).getKv().getVersion()).isEqualTo(2));
   }
 
   @Test
