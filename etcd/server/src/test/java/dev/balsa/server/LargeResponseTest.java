@@ -144,6 +144,20 @@ class LargeResponseTest {
   }
 
   @Test
+  void largePutGetsLargePreviousValue() {
+    port.put("k0", 1_200_000);
+    var put =
+        dev.balsa.etcd.rpc.PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k0"))
+            .setValue(ByteString.copyFrom(new byte[1_200_000]))
+            .setPrevKv(true)
+            .build();
+    assertThat(port.client.call(Rpc.PUT, put, WAIT).getPrevKv().getValue().size())
+        .isEqualTo(1_200_000);
+    port.put("k0", VALUE_BYTES);
+  }
+
+  @Test
   void http10ResponseEndsWithConnection() {
     try (RawHttp http = port.served.connect()) {
       String body = "{\"key\":\"azE=\"}";

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +61,7 @@ final class ResponseTransfer {
   }
 
   /** Charges the memory of messages that already exist, even if it is not available. */
-  void charge(long messageBytes) {
+  private void charge(long messageBytes) {
     ownBytes = messageBytes;
     memory.forceResize(ownBytes + pieceBytes);
     if (!call.isOpen()) {
@@ -82,9 +84,9 @@ final class ResponseTransfer {
     return List.of(response).iterator();
   }
 
-  /** Like {@link #start(Iterator, long)}, for a unary call. */
-  void start(LazyMessage response) {
-    start(only(response), response.ownBytes());
+  /** Like {@link #start(Iterator, long)}, for a unary response that a worker thread creates. */
+  void start(Supplier<LazyMessage> response, long messageBytes) {
+    start(Stream.of(response).map(each -> only(each.get()).next()).iterator(), messageBytes);
   }
 
   /**

@@ -116,10 +116,9 @@ public final class StoreReads {
             call.respond(message.apply(response).build());
           } else {
             Pinning large = new Pinning(call);
-            call.clearTimeout();
             large.pin.hold(since, pairBytes, 0);
-            large.transfer.charge(Long.BYTES * PairList.sum(response, List::size));
-            workers.run(call, () -> large.transfer.start(message.apply(response)));
+            large.transfer.start(
+                () -> message.apply(response), Long.BYTES * PairList.sum(response, List::size));
           }
         });
   }
