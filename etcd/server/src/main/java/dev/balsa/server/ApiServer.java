@@ -164,7 +164,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private Connections connections() {
-    int wanted = settings.connections().connectionsMax();
+    int wanted = settings.connectionsMax();
     long byMemory = HttpPort.connectionsMax(settings.memoryBytes());
     long byFiles = OpenFiles.forClients(OpenFiles.free());
     int max = (int) Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, Math.min(byMemory, byFiles));

@@ -276,7 +276,7 @@ class HttpTest {
   @Test
   void idleConnectionsDoNotBlockHealthChecks() {
     List<RawHttp> idle = new ArrayList<>();
-    try (TestServer served = new TestServer(TestServer.connections(30, 1))) {
+    try (TestServer served = new TestServer(TestSettings.SERVER.withConnectionsMax(30))) {
       for (int i = 0; i < 30; i++) {
         RawHttp http = served.connect();
         idle.add(http);
@@ -357,7 +357,7 @@ class HttpTest {
         .isThrownBy(() -> TestServer.bodies(1))
         .withMessage("bodyBytesMax is 1; it must be from 1024 to 134217728");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TestServer.connections(-1, 1))
+        .isThrownBy(() -> TestSettings.SERVER.withConnectionsMax(-1))
         .withMessageContaining("connectionsMax is -1");
   }
 }

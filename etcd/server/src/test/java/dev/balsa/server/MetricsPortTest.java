@@ -63,7 +63,7 @@ class MetricsPortTest {
   @Test
   void respondsWhenClientPortIsFullAndClosesWithServer() throws Exception {
     RawHttp open;
-    try (TestServer served = new TestServer(TestServer.connections(1, 1));
+    try (TestServer served = new TestServer(TestSettings.SERVER.withConnectionsMax(1));
         RawHttp busy = served.connect()) {
       InetSocketAddress metrics = served.server().listenForMetrics(FREE);
       served.local.inject(Fault.PAUSED);

@@ -15,7 +15,6 @@ import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.timing.DurationHistogram;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.ServerSettings.ConnectionLimits;
 import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
@@ -183,13 +182,6 @@ public final class TestServer implements AutoCloseable {
     return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, 16 << 10, 100));
   }
 
-  /** Returns test settings with the given connection limits. */
-  public static ServerSettings connections(int connectionsMax, int eventStreamsMax) {
-    return settings(
-        new ConnectionLimits(connectionsMax, eventStreamsMax),
-        TestSettings.SERVER.timeouts());
-  }
-
   public static ServerSettings idleTimeout(int millis) {
     return timeouts(new Timeouts(millis, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, HEALTH_MILLIS));
   }
@@ -211,15 +203,11 @@ public final class TestServer implements AutoCloseable {
   }
 
   private static ServerSettings timeouts(Timeouts timeouts) {
-    return settings(TestSettings.SERVER.connections(), timeouts);
-  }
-
-  static ServerSettings settings(ConnectionLimits connections, Timeouts timeouts) {
     return new ServerSettings(
         TestSettings.SERVER.threads(),
         TestSettings.SERVER.memoryBytes(),
         TestSettings.SERVER.requests(),
-        connections,
+        TestSettings.SERVER.connectionsMax(),
         timeouts,
         TestSettings.SERVER.rates(),
         TestSettings.SERVER.grpc(),

@@ -46,7 +46,7 @@ public final class TestSettings {
             1,
             base.memoryBytes(),
             base.requests(),
-            base.connections(),
+            base.connectionsMax(),
             new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
             base.rates(),
             new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0),

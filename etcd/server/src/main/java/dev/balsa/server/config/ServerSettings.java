@@ -13,7 +13,8 @@ import java.util.Set;
  * @param memoryBytes the budget for all heap and direct memory that clients hold; 64 KiB to 1 TiB;
  *     the default is a quarter of the heap
  * @param requests the limits on request sizes
- * @param connections the limits on connections
+ * @param connectionsMax the maximum number of connections; 0 to 1,000,000; the default is 0, which
+ *     allows as many as the file descriptors and the memory budget do
  * @param timeouts how long the server waits for clients and for the member
  * @param rates the per-client rate limits
  * @param grpc the settings of gRPC connections
@@ -23,7 +24,7 @@ public record ServerSettings(
     int threads,
     long memoryBytes,
     RequestLimits requests,
-    ConnectionLimits connections,
+    int connectionsMax,
     Timeouts timeouts,
     RateLimits rates,
     GrpcSettings grpc,
@@ -45,6 +46,7 @@ public record ServerSettings(
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
     Check.range("memoryBytes", memoryBytes, 64 * KIB, 1024 * GIB);
+    Check.range("connectionsMax", connectionsMax, 0, 1_000_000);
   }
 
   /**
@@ -61,20 +63,6 @@ public record ServerSettings(
       Check.range("bodyBytesMax", bodyBytesMax, KIB, 128 * MIB);
       Check.range("headerBytesMax", headerBytesMax, 256, MIB);
       Check.range("jsonDepthMax", jsonDepthMax, 1, 1000);
-    }
-  }
-
-  /**
-   * Limits on connections.
-   *
-   * @param connectionsMax the maximum number of connections; 0 to 1,000,000; the default is 0,
-   *     which allows as many as the file descriptors and the memory budget do
-   * @param eventStreamsMax the maximum number of event streams; 0 to 1,000; the default is 16
-   */
-  public record ConnectionLimits(int connectionsMax, int eventStreamsMax) {
-    public ConnectionLimits {
-      Check.range("connectionsMax", connectionsMax, 0, 1_000_000);
-      Check.range("eventStreamsMax", eventStreamsMax, 0, 1000);
     }
   }
 
@@ -114,7 +102,7 @@ public record ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
         heapBytes / 4,
         new RequestLimits(BODY_BYTES_DEFAULT, 16 * KIB, 100),
-        new ConnectionLimits(0, 16),
+        0,
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.DEFAULT,
         GrpcSettings.DEFAULT,
@@ -135,13 +123,13 @@ public record ServerSettings(
   /** Returns a copy with the given memory budget. */
   public ServerSettings withMemoryBytes(long bytes) {
     return new ServerSettings(
-        threads, bytes, requests, connections, timeouts, rates, grpc, services);
+        threads, bytes, requests, connectionsMax, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given request limits. */
   public ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, memoryBytes, newRequests, connections, timeouts, rates, grpc, services);
+        threads, memoryBytes, newRequests, connectionsMax, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given authentication settings. */
@@ -151,21 +139,20 @@ public record ServerSettings(
 
   /** Returns a copy with the given maximum number of connections. */
   public ServerSettings withConnectionsMax(int max) {
-    ConnectionLimits limits = new ConnectionLimits(max, connections.eventStreamsMax());
     return new ServerSettings(
-        threads, memoryBytes, requests, limits, timeouts, rates, grpc, services);
+        threads, memoryBytes, requests, max, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given rate limits. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, memoryBytes, requests, connections, timeouts, newRates, grpc, services);
+        threads, memoryBytes, requests, connectionsMax, timeouts, newRates, grpc, services);
   }
 
   /** Returns a copy with the given gRPC settings. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, memoryBytes, requests, connections, timeouts, rates, newGrpc, services);
+        threads, memoryBytes, requests, connectionsMax, timeouts, rates, newGrpc, services);
   }
 
   /** Returns a copy with the given {@link ServiceSettings#watchProgressMillis}. */
@@ -186,7 +173,7 @@ public record ServerSettings(
   /** Returns a copy with the given service settings. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
-        threads, memoryBytes, requests, connections, timeouts, rates, grpc, newServices);
+        threads, memoryBytes, requests, connectionsMax, timeouts, rates, grpc, newServices);
   }
 
   /**
@@ -206,6 +193,6 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(threads, memoryBytes, larger, connections, longer, rates, grpc, services);
+    return new ServerSettings(threads, memoryBytes, larger, connectionsMax, longer, rates, grpc, services);
   }
 }
