@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /**
  * Limits the number and the memory of a port's connections. A new connection is always admitted. At
  * the limit, it replaces a connection of the address that has the most: the one that has been idle
- * longest, or else the one that has been busy longest. Thread-safe.
+ * longest, or else the one whose latest request is oldest. Thread-safe.
  */
 public final class Connections {
   /** How long a connection counts as busy after it was opened or used, so that it can be served. */
@@ -47,8 +47,9 @@ public final class Connections {
       busy = false;
     }
 
-    /** Marks the connection as busy with a request, so that idle connections are closed first. */
+    /** Marks the start of a request, so that less active connections are closed first. */
     public void markBusy() {
+      sinceNanos = nanoClock.getAsLong();
       busy = true;
     }
   }

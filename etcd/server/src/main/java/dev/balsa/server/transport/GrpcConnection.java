@@ -255,9 +255,7 @@ final class GrpcConnection {
   private final class Streams extends Http2ConnectionAdapter {
     @Override
     public void onStreamActive(Http2Stream stream) {
-      if (http2.connection().numActiveStreams() == 1) {
-        client.admitted.markBusy();
-      }
+      client.admitted.markBusy();
     }
 
     /** Resets a finished stream that the client keeps open, as etcd does (RFC 9113, 8.1). */

@@ -51,6 +51,7 @@ final class GrpcStream {
   private long callBytes;
   private long unreadBytes;
   private Wait wait = Wait.NOTHING;
+  private boolean denied;
   private boolean wanted;
   private boolean reading;
   private boolean ended;
@@ -71,11 +72,12 @@ final class GrpcStream {
       return true;
     }
     callBytes = CALL_BYTES + (long) headerBytes;
-    boolean allowed = connection.client.state().tryAdd(callBytes);
-    if (!allowed) {
-      connection.client.state().add(callBytes);
+    denied = !connection.client.state().tryAdd(callBytes);
+    if (denied) {
+      // The stream lasts only until its error is sent. As state, it would displace others' calls.
+      connection.client.queued(callBytes);
     }
-    return allowed;
+    return !denied;
   }
 
   boolean hasCall() {
@@ -130,7 +132,11 @@ final class GrpcStream {
 
   void onClosed() {
     finish();
-    connection.client.state().add(-callBytes);
+    if (denied) {
+      connection.client.queued(-callBytes);
+    } else {
+      connection.client.state().add(-callBytes);
+    }
   }
 
   /** Discards all further data, but keeps the memory of the last message. */

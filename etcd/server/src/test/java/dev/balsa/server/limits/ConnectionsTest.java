@@ -73,6 +73,21 @@ class ConnectionsTest {
   }
 
   @Test
+  void keepsOldConnectionThatStartsNewRequests() {
+    From active = new From("10.0.0.1");
+    Connections.Admitted admitted = connections.admit(active, 10);
+    From quiet = open("10.0.0.1", true);
+    open("10.0.0.1", true);
+    open("10.0.0.1", true);
+    admitted.markBusy();
+
+    open("10.0.0.1", false);
+
+    assertThat(active.isOpen()).isTrue();
+    assertThat(quiet.isOpen()).isFalse();
+  }
+
+  @Test
   void addressCannotEvictAnotherThatHasNoMoreConnections() {
     List<From> all = List.of("1", "2", "3", "4").stream().map(n -> open("10.0.0." + n, true)).toList();
     for (int i = 0; i < 4; i++) {
