@@ -72,8 +72,9 @@ final class Attacks {
             a.openConnections(() -> a.grpc(NEVER))),
         new Attack("busy-connections", CONNECTIONS, max, a ->
             a.openConnections(() -> a.grpc(NEVER).stream(1, Rpc.WATCH, 1, () -> watch(ATTACKER, 0)))),
-        new Attack("connections", RESPONSES, 1100, a ->
-                a.flood(1100, ALL, c -> watchers(c, 1, 1, 0).awaitOpenCalls(0)))
+        // The smallest heap holds 910. Beyond that, an address loses its own connections.
+        new Attack("connections", RESPONSES, 850, a ->
+                a.flood(850, ALL, c -> watchers(c, 1, 1, 0).awaitOpenCalls(0)))
             .shared(),
         new Attack("slow-handshakes", CONNECTIONS, max, a ->
             a.openConnections(() -> a.send(NEVER, beginnings.get((int) (a.next() % 4))))),
