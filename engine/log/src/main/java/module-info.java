@@ -1,6 +1,7 @@
 /** The durable log. */
 @SuppressWarnings("module") // the targets of qualified exports are compiled later
 module dev.balsa.log {
+  requires static java.logging;
   requires static org.jspecify;
   requires transitive dev.balsa.core;
 

@@ -67,7 +67,11 @@ public final class AsyncLogger implements System.Logger {
   public void log(
       Level level, @Nullable ResourceBundle bundle, String text, @Nullable Throwable thrown) {
     if (isLoggable(level)) {
-      writer.execute(1, () -> target.log(level, bundle, text, thrown));
+      writer.execute(
+          1,
+          usesJul()
+              ? JulRecords.publisher(getName(), level, bundle, text, thrown, null)
+              : () -> target.log(level, bundle, text, thrown));
     }
   }
 
@@ -78,7 +82,15 @@ public final class AsyncLogger implements System.Logger {
       String format,
       @Nullable Object @Nullable ... parameters) {
     if (isLoggable(level)) {
-      writer.execute(1, () -> target.log(level, bundle, format, parameters));
+      writer.execute(
+          1,
+          usesJul()
+              ? JulRecords.publisher(getName(), level, bundle, format, null, parameters)
+              : () -> target.log(level, bundle, format, parameters));
     }
+  }
+
+  private boolean usesJul() {
+    return "java.logging".equals(target.getClass().getModule().getName());
   }
 }

@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.ResourceBundle;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,22 @@ class AsyncLoggerTest {
     public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
       log(level, bundle, format, (Throwable) null);
     }
+  }
+
+  @Test
+  void julRecordNamesTheCallerAndItsThread() {
+    Logger jul = Logger.getLogger("dev.balsa.test.source");
+    List<LogRecord> records = Collections.synchronizedList(new ArrayList<>());
+    jul.setFilter(record -> !records.add(record));
+    AsyncLogger.of(jul.getName()).log(Level.WARNING, "{0} lines", 2);
+    AsyncLogger.flush(PATIENCE_MILLIS);
+    assertThat(records).hasSize(1);
+    LogRecord record = records.getFirst();
+    assertThat(record.getSourceClassName()).isEqualTo(getClass().getName());
+    assertThat(record.getSourceMethodName()).isEqualTo("julRecordNamesTheCallerAndItsThread");
+    assertThat(record.getLongThreadID()).isEqualTo(Thread.currentThread().threadId());
+    assertThat(record.getLoggerName()).isEqualTo(jul.getName());
+    assertThat(record.getParameters()).containsExactly(2);
   }
 
   @Test
