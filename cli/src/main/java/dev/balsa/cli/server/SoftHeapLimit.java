@@ -3,6 +3,7 @@ package dev.balsa.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import dev.balsa.kv.Store;
+import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -43,11 +44,11 @@ final class SoftHeapLimit {
   }
 
   /**
-   * Returns the size of the largest file, which is a snapshot unless the store is small. Returns 0
-   * if the directory is unreadable, which startup reports later.
+   * Returns the size of the largest snapshot. Returns 0 if there is none or the directory is
+   * unreadable, which startup reports later.
    */
   static long snapshotBytes(Path dataDirectory) {
-    File[] files = dataDirectory.toFile().listFiles();
+    File[] files = dataDirectory.toFile().listFiles((in, name) -> SnapshotHeader.isSnapshot(name));
     return files == null ? 0 : Stream.of(files).mapToLong(File::length).max().orElse(0);
   }
 

@@ -94,7 +94,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Moves the contents of a data directory to a subdirectory named {@code lost-1}, {@code lost-2},
+   * Moves a member's own files to a subdirectory named {@code lost-1}, {@code lost-2},
    * and so on. The next member to open the directory is a replacement; see {@link MemberId}. If
    * this call is interrupted, the directory cannot be opened until it is repeated.
    *

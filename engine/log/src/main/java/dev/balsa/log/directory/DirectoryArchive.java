@@ -1,12 +1,15 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.segments.SegmentHeader;
+import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Moves a member's data aside so that the member restarts with a new ID. */
 final class DirectoryArchive {
@@ -18,11 +21,14 @@ final class DirectoryArchive {
    */
   static final String MARK = "successor";
   private static final String DIRECTORY = "lost-";
-  private static final String LOCK = "lock";
+
+  /** The reserve, and the directories and marker files of a member with many groups. */
+  private static final Pattern OTHER_DATA =
+      Pattern.compile("reserve(\\.new)?|groups|journal|(journal|group-\\d+)\\.(made|refused)");
 
   private DirectoryArchive() {}
 
-  /** Moves all files except the lock and the marker to a new subdirectory and returns it. */
+  /** Moves the member's data, and no other file, to a new subdirectory and returns it. */
   static Path setAside(Path directory) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     try {
@@ -40,7 +46,7 @@ final class DirectoryArchive {
     Files.createDirectory(folder);
     disk.sync();
     List<String> names = new ArrayList<>(disk.list());
-    names.removeIf(name -> name.equals(MARK) || name.equals(LOCK) || name.startsWith(DIRECTORY));
+    names.removeIf(name -> !isData(name));
     names.sort((a, b) -> Boolean.compare(IdentityFile.isSlot(b), IdentityFile.isSlot(a)));
     for (String name : names) {
       Files.move(directory.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -51,6 +57,16 @@ final class DirectoryArchive {
     FileDisk.at(folder).sync();
     disk.sync();
     return folder;
+  }
+
+  private static boolean isData(String name) {
+    return IdentityFile.isSlot(name)
+        || SegmentHeader.idOf(name) > 0
+        || SegmentHeader.idOfSpare(name) > 0
+        || SegmentHeader.isNew(name)
+        || SnapshotHeader.isSnapshot(name)
+        || SnapshotHeader.isNew(name)
+        || OTHER_DATA.matcher(name).matches();
   }
 
   private static Path freeDirectory(Path directory) {

@@ -7,6 +7,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
 import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,8 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   private static final String PREFIX = "snapshot-";
   private static final String SUFFIX = ".snap";
   private static final String NEW = ".new";
+  private static final Pattern NAME = Pattern.compile("snapshot-[0-9a-f]{16}-[0-9a-f]{16}\\.snap");
+  private static final Pattern NEW_NAME = Pattern.compile(NAME.pattern() + "\\.\\d+\\.new");
 
   /** Returns the file name of the snapshot with the given index and term. */
   public static String fileName(long index, long term) {
@@ -63,14 +66,12 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
 
   /** Returns whether the name is that of a complete snapshot. Such names sort by index. */
   public static boolean isSnapshot(String fileName) {
-    return fileName.startsWith(PREFIX)
-        && fileName.endsWith(SUFFIX)
-        && fileName.length() == fileName(1, 1).length();
+    return NAME.matcher(fileName).matches();
   }
 
   /** Returns whether the name is that of an incomplete snapshot. */
   public static boolean isNew(String fileName) {
-    return fileName.startsWith(PREFIX) && fileName.endsWith(NEW);
+    return NEW_NAME.matcher(fileName).matches();
   }
 
   /**

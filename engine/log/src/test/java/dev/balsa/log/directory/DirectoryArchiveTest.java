@@ -64,6 +64,21 @@ class DirectoryArchiveTest {
     assertThat(begin(directory).memberId()).isNotIn(3L, successor.memberId());
   }
 
+  @Test
+  void neitherMovesNorDeletesFilesOfOthers() throws IOException {
+    Path directory = folder.resolve("data");
+    Files.createDirectories(directory.resolve("lost+found"));
+    List<String> files =
+        List.of("notes.txt", "snapshot-of-monday.new", "snapshot-" + "x".repeat(33) + ".snap");
+    for (String name : files) {
+      Files.writeString(directory.resolve(name), "not Balsa's");
+    }
+    begin(directory);
+    DataDirectory.setAside(directory);
+    begin(directory);
+    assertThat(names(directory)).contains("lost+found").containsAll(files);
+  }
+
   private static Identity reopen(Path directory) throws IOException {
     try (DataDirectory data =
         DataDirectory.open(directory, CLUSTER, 3, Bootstrap.of(CLUSTER, List.of(3L)))) {
