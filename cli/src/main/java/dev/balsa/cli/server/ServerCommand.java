@@ -6,6 +6,7 @@ import dev.balsa.server.config.Version;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
 import java.io.IOException;
+import java.security.Security;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -119,6 +120,9 @@ public final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    // The JVM would remember a member's old address for 30 seconds, and a missing one for 10.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     if (LabPreset.isSelected(arguments)) {
       return LabPreset.run(arguments, spec.commandLine());
     }

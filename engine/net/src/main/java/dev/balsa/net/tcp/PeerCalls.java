@@ -61,7 +61,7 @@ public record PeerCalls(Security security, long caller) {
     // timeout.
     try (Socket socket =
         security instanceof Security.Tls tls ? TlsSockets.forMember(tls.files()) : new Socket()) {
-      connect(socket, new InetSocketAddress(host, port), timeoutMillis);
+      connect(socket, host, port, timeoutMillis);
       CRC32C crc = new CRC32C();
       ByteBuf buffer = Unpooled.buffer();
       int start = Frame.open(buffer, FrameType.CALL, 0);
@@ -78,10 +78,10 @@ public record PeerCalls(Security security, long caller) {
     }
   }
 
-  private static void connect(Socket socket, InetSocketAddress address, int timeoutMillis)
+  private static void connect(Socket socket, String host, int port, int timeoutMillis)
       throws ConnectException {
     try {
-      socket.connect(address, timeoutMillis);
+      socket.connect(new InetSocketAddress(UncachedHosts.address(host), port), timeoutMillis);
       socket.setSoTimeout(timeoutMillis);
       socket.setTcpNoDelay(true);
       if (socket instanceof SSLSocket tls) {

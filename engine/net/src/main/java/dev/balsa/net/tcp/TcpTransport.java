@@ -21,7 +21,6 @@ import dev.balsa.node.admission.Admission;
 import dev.balsa.node.admission.MemberAddresses;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
@@ -81,7 +80,7 @@ public final class TcpTransport implements Transport {
 
   /** Creates an unstarted transport. */
   public static TcpTransport of(NetSettings settings, NetListener listener) {
-    return of(settings, listener, InetAddress::getByName);
+    return of(settings, listener, UncachedHosts::address);
   }
 
   /** Creates an unstarted transport with a custom host resolver. */
@@ -97,7 +96,7 @@ public final class TcpTransport implements Transport {
   public static TcpTransport startMultiplexed(
       NetSettings settings, NetListener listener, int groupsMax) {
     TcpTransport transport =
-        new TcpTransport(settings, listener, InetAddress::getByName, Groups.many(groupsMax));
+        new TcpTransport(settings, listener, UncachedHosts::address, Groups.many(groupsMax));
     transport.open();
     return transport;
   }

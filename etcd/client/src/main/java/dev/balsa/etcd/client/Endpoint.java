@@ -11,7 +11,6 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -44,22 +43,16 @@ final class Endpoint implements AutoCloseable {
   private volatile boolean draining;
   private volatile @Nullable String abortReason;
 
+  @SuppressWarnings("deprecation") // The alternative is to register the resolver for the whole JVM.
   Endpoint(InetSocketAddress address, ClientSettings settings) {
     String host = address.getHostString();
-    name = (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-    // grpc-java rejects underscores, which container names often have.
-    if (host.contains("_")) {
-      InetAddress resolved =
-          (address.isUnresolved() ? new InetSocketAddress(host, 0) : address).getAddress();
-      // No name in the domain "invalid" resolves, so calls report an unknown host.
-      host = resolved == null ? "unknown.invalid" : resolved.getHostAddress();
-    }
+    name = UncachedResolver.authority(host, address.getPort());
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(host, address.getPort())
+        NettyChannelBuilder.forTarget("endpoint:///member")
+            .nameResolverFactory(UncachedResolver.of(host, address.getPort()))
             .directExecutor()
             .disableRetry()
             .disableServiceConfigLookUp()
-            .proxyDetector(target -> null)
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis())
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
