@@ -19,11 +19,13 @@ import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.server.ServerConfig;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,26 @@ class EtcdClusterTest {
     c.close();
     c.start("--initial-cluster=stale=http://127.0.0.1:1", "--initial-cluster-token=other").ready();
     assertThat(c.get("k")).isEqualTo("v");
+  }
+
+  @Test
+  void promotionOfDeadLearnerDoesNotBlockItsRemoval() throws Exception {
+    a.start().ready();
+    long learner = a.add(b.peerUrl(), true).getID();
+    CompletableFuture<?> promotion;
+    // The leader rejects the promotion unless it has heard from the learner in the last second.
+    do {
+      b.start(EXISTING, initialCluster(a, b)).ready();
+      b.close();
+      CompletableFuture<?> started = CompletableFuture.runAsync(() -> promote(a, learner));
+      Await.until(
+          "the promotion starts or is rejected",
+          () -> started.isDone() || a.members().stream().noneMatch(Member::getIsLearner));
+      promotion = started;
+    } while (a.members().stream().anyMatch(Member::getIsLearner));
+    remove(a, learner);
+    assertThat(a.members()).hasSize(1);
+    assertThat(Await.failure(promotion)).hasMessageContaining("superseded");
   }
 
   @Test

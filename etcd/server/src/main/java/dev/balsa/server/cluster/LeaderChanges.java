@@ -26,6 +26,9 @@ final class LeaderChanges {
   /** How long to wait for the previous change, and for a learner to catch up. */
   private static final long WAIT_MILLIS = 1_000;
 
+  /** How long to wait for a promotion that has started. It continues afterward. */
+  private static final long PROMOTION_MILLIS = 5_000;
+
   private static final long POLL_MILLIS = 5;
 
   private final ServedMember member;
@@ -51,8 +54,17 @@ final class LeaderChanges {
       return new ChangeOutcome.Retry();
     }
     try {
-      ChangeOutcome obstacle = checkPreconditions(change);
-      return obstacle != null ? obstacle : new ChangeOutcome.Done(commit(change));
+      CompletableFuture<MembershipView> done;
+      try {
+        ChangeOutcome obstacle = checkPreconditions(change);
+        if (obstacle != null) {
+          return obstacle;
+        }
+        done = commit(change);
+      } finally {
+        lock.unlock();
+      }
+      return new ChangeOutcome.Done(done.get().configuration());
     } catch (ExecutionException failed) {
       if (!(failed.getCause() instanceof NotDone notDone)) {
         throw failed;
@@ -61,8 +73,6 @@ final class LeaderChanges {
         case NOT_LEADER, NO_LEADER, LOST, STOPPED -> new ChangeOutcome.Retry();
         default -> new ChangeOutcome.Rejected(error(notDone));
       };
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -108,7 +118,8 @@ final class LeaderChanges {
             .anyMatch(each -> each.member() == learner && each.matchIndex() >= index);
   }
 
-  private Configuration commit(ClusterChange change)
+  /** Blocks for as long as a change depends only on the current voters. */
+  private CompletableFuture<MembershipView> commit(ClusterChange change)
       throws InterruptedException, ExecutionException {
     long id = change.id();
     if (change.adds()) {
@@ -117,9 +128,14 @@ final class LeaderChanges {
       storeUrls(change).get();
     }
     CompletableFuture<MembershipView> done = start(change);
+    if (change.kind() == ClusterChange.Kind.PROMOTE) {
+      // If the learner dies now, the next change may be its removal.
+      await(() -> done.isDone() || isCommittedFutureVoter(id), Long.MAX_VALUE);
+      return done.copy().orTimeout(PROMOTION_MILLIS, TimeUnit.MILLISECONDS);
+    }
     // Clients start a new voter only after the response, so do not wait until it becomes a voter.
     await(() -> done.isDone() || (change.adds() && isCommittedMember(id)), Long.MAX_VALUE);
-    return (done.isDone() ? done.get() : node.status().members()).configuration();
+    return done.isDone() ? done : CompletableFuture.completedFuture(node.status().members());
   }
 
   /** Starts a change. The future completes once the members and their stored URLs have changed. */
@@ -150,6 +166,11 @@ final class LeaderChanges {
           }
           return after;
         });
+  }
+
+  private boolean isCommittedFutureVoter(long id) {
+    MembershipView members = node.status().members();
+    return members.isCommitted() && members.configuration().targetVoters().contains(id);
   }
 
   private boolean isCommittedMember(long id) {
