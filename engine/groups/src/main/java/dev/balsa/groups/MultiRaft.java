@@ -183,7 +183,7 @@ public final class MultiRaft implements AutoCloseable {
       host.close();
       transport.close();
       peers.close();
-      if (logs.areAllClosed()) {
+      if (logs.areAllClosed() && peers.isClosed()) {
         release(logs);
       }
     } finally {

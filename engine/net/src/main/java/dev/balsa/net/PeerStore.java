@@ -25,6 +25,9 @@ public final class PeerStore implements NetListener, AutoCloseable {
   /** The interval between checks that the data directory still exists. */
   private static final long CHECK_MILLIS = 1000;
 
+  /** The maximum time that another thread waits for a write. */
+  private static final long WAIT_MILLIS_MAX = 2000;
+
   private final DataDirectory directory;
   private final boolean trustsAnyPeer;
   private final CompletableFuture<FencedException> fenced = new CompletableFuture<>();
@@ -94,7 +97,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
-  /** Blocks on disk I/O. This happens only once, before the member is connected to its cluster. */
+  /** Blocks on disk I/O, which happens only until the member has joined its cluster. */
   private void join(long bootstrapId) {
     CompletableFuture.runAsync(
             () -> {
@@ -105,6 +108,7 @@ public final class PeerStore implements NetListener, AutoCloseable {
               }
             },
             writer)
+        .orTimeout(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -160,8 +164,26 @@ public final class PeerStore implements NetListener, AutoCloseable {
     }
   }
 
+  /** Waits up to two seconds for the queued writes. See {@link #isClosed}. */
   @Override
   public void close() {
-    writer.close();
+    writer.shutdown();
+    // An interrupted caller still waits, so that it can release the directory.
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (!writer.awaitTermination(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        LOG.log(Level.ERROR, "stopped waiting for the disk of " + directory.path());
+      }
+    } catch (InterruptedException again) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns whether this store is closed and can no longer write to the directory. */
+  public boolean isClosed() {
+    return writer.isTerminated();
   }
 }

@@ -8,7 +8,9 @@ import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,27 @@ class PeerStoreTest {
       assertThat(Await.result(keeper.fenced()))
           .hasMessageContaining("this member ID was previously used with another data directory");
     }
+  }
+
+  /** The directory's monitor stands in for a hung disk: the periodic check blocks on it. */
+  @Test
+  @SystemTest
+  void closeReturnsWhileTheDiskHangs() throws Exception {
+    try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING)) {
+      PeerStore store = new PeerStore(directory);
+      synchronized (directory) {
+        Await.until("the check is blocked", PeerStoreTest::isWriterBlocked);
+        Await.result(CompletableFuture.runAsync(store::close));
+        assertThat(store.isClosed()).isFalse();
+      }
+      Await.until("the check has ended", store::isClosed);
+    }
+  }
+
+  private static boolean isWriterBlocked() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(each ->
+            each.getName().equals("balsa-identity") && each.getState() == Thread.State.BLOCKED);
   }
 
   /** Closing the store waits for its writer thread, so any fencing would have happened by then. */

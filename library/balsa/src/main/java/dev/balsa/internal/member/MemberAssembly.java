@@ -72,7 +72,8 @@ public record MemberAssembly(
       rollback.add(log);
       MemberList.check(opened, cluster, member);
       List<NodeObserver> observers = new ArrayList<>(List.of(first));
-      observers.add(new MemberLog(member));
+      MemberLog memberLog = new MemberLog(member);
+      observers.add(memberLog);
       cluster.observers().forEach(observing -> observers.add(observing.of(log)));
       boolean mayStartOver = cluster.part().rejoins() || cluster.part().joins();
       PeerStore keeper = new PeerStore(directory, mayStartOver && opened.isBlank());
@@ -103,6 +104,7 @@ public record MemberAssembly(
               cluster.part().witness() ? new Witness() : sessions,
               observers.toArray(NodeObserver[]::new));
       replacementHandler.of(node);
+      memberLog.of(node::status);
       rollback.forget();
       return new MemberAssembly(
           directory, log, transport, store, machines, sessions, node, keeper, opened.isBlank());
@@ -285,7 +287,7 @@ public record MemberAssembly(
     closeQuietly(node);
     closeQuietly(peerStore);
     // A thread that is blocked in disk I/O may still write to the log.
-    if (log.isClosed()) {
+    if (log.isClosed() && peerStore.isClosed()) {
       closeQuietly(directory);
     }
     // Flush now, so that the last lines are not lost if the process exits.

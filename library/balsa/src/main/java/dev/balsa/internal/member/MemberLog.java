@@ -1,20 +1,36 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.core.Effect;
+import dev.balsa.core.Event;
+import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.core.RoleName;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
+import dev.balsa.node.NodeStatus;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Logs the node events that matter to operators: leader changes and a full disk. */
+/** Logs what matters to operators: leader changes, lagging followers, and a full disk. */
 final class MemberLog implements NodeObserver {
   private static final System.Logger LOG = AsyncLogger.of(MemberLog.class);
 
+  private static final long CHECK_MILLIS = 1000;
+
   private final long self;
   private final BiConsumer<Level, String> lines;
+  private volatile @Nullable Supplier<NodeStatus> status;
+
+  // Confined to the consensus thread.
+  private final Map<Long, FollowerLog> followers = new HashMap<>();
+  private long checkedNanos;
 
   MemberLog(long self) {
     this(self, LOG::log);
@@ -26,22 +42,66 @@ final class MemberLog implements NodeObserver {
     this.lines = lines;
   }
 
+  /** Sets the source of the followers' progress, once the node exists. */
+  void of(Supplier<NodeStatus> nodeStatus) {
+    status = nodeStatus;
+  }
+
   @Override
   public void on(NodeEvent event) {
     if (event instanceof NodeEvent.DiskFull(boolean full)) {
       lines.accept(
           Level.WARNING,
           full
-              ? "the disk is full: rejecting writes until space is available; reads are "
-                  + "still served"
+              ? "the disk is full: rejecting writes until space is available; reads and "
+                  + "deletions are still served"
               : "the disk has free space again");
     } else if (event instanceof NodeEvent.TurnEnded turn) {
+      if (turn.state().role() == RoleName.LEADER) {
+        checkFollowers(turn);
+      }
       for (Effect effect : turn.effects()) {
         if (effect instanceof Effect.LeaderChanged(long term, long leader)) {
           lines.accept(Level.INFO, line(term, leader));
+          followers.clear();
+          checkedNanos = turn.nowNanos();
+        } else if (effect instanceof Effect.SendSnapshot(long to, SnapshotMeta meta)
+            && responds(to)) {
+          follower(to).snapshotStarted(meta.index(), turn.nowNanos());
         }
       }
     }
+  }
+
+  private void checkFollowers(NodeEvent.TurnEnded turn) {
+    for (Event event : turn.events()) {
+      if (event instanceof Event.SnapshotSent(long to, long index, boolean arrived)) {
+        follower(to).snapshotEnded(index, arrived, turn.nowNanos());
+      }
+    }
+    Supplier<NodeStatus> source = status;
+    if (source == null || turn.nowNanos() - checkedNanos < CHECK_MILLIS * 1_000_000) {
+      return;
+    }
+    checkedNanos = turn.nowNanos();
+    NodeStatus now = source.get();
+    followers.keySet().removeIf(member -> !now.members().configuration().isMember(member));
+    for (FollowerStatus each : now.followers()) {
+      if (responds(each.member())) {
+        follower(each.member()).check(each, now.commitIndex(), turn.nowNanos());
+      } else {
+        follower(each.member()).silent();
+      }
+    }
+  }
+
+  private boolean responds(long member) {
+    Supplier<NodeStatus> source = status;
+    return source != null && source.get().millisSinceResponse(member) < 2 * CHECK_MILLIS;
+  }
+
+  private FollowerLog follower(long member) {
+    return followers.computeIfAbsent(member, id -> new FollowerLog(id, lines));
   }
 
   private String line(long term, long leader) {
