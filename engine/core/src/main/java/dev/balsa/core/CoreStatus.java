@@ -32,6 +32,21 @@ public record CoreStatus(
     boolean configurationIsCommitted,
     boolean diskFull,
     List<FollowerStatus> followers) {
+  /**
+   * Returns whether this server rejects writes for lack of disk space: its own disk is full, or it
+   * is the leader and no majority of the voters has space.
+   */
+  public boolean lacksSpace() {
+    int full = 0;
+    for (int i = 0; i < followers.size(); i++) {
+      FollowerStatus follower = followers.get(i);
+      if (follower.diskFull() && configuration.configuration().votes(follower.member())) {
+        full++;
+      }
+    }
+    return diskFull || (full > 0 && 2 * full >= configuration.configuration().voters().size());
+  }
+
   /** Returns an immutable copy of this status, with the followers' current values. */
   public CoreStatus immutableCopy() {
     return new CoreStatus(

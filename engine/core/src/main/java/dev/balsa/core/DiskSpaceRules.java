@@ -13,9 +13,13 @@ final class DiskSpaceRules {
   /** The earliest time at which a leader with a full disk may step down. */
   private final long stepDownNanos;
 
+  /** The last entry that may not use the reserve. Inherited entries count as such. */
+  private long lastOrdinaryIndex;
+
   DiskSpaceRules(State state, ProgressTracker followers) {
     this.state = state;
     this.followers = followers;
+    this.lastOrdinaryIndex = state.log().lastIndex();
     // A server with a full disk is elected only if no other server was. If it stepped down
     // immediately, the cluster might never have a leader.
     this.stepDownNanos =
@@ -28,12 +32,33 @@ final class DiskSpaceRules {
     return !state.diskFull() && followers.quorumHasSpace();
   }
 
+  /** Returns whether there is space for a proposal, and takes it if it is part of the reserve. */
+  boolean admits(Event.Propose proposal) {
+    if (acceptsProposals()) {
+      return true;
+    }
+    long bytes = 0;
+    for (Bytes command : proposal.commands()) {
+      bytes += Entry.OVERHEAD_BYTES + command.length();
+    }
+    return proposal.mayUseReserve() && state.reserveSpaceFor(bytes);
+  }
+
+  /** Called when the commands of a proposal have been appended. */
+  void appended(Event.Propose proposal) {
+    if (!proposal.mayUseReserve()) {
+      lastOrdinaryIndex = state.log().lastIndex();
+    }
+  }
+
   /**
    * Returns whether entries may be sent to the follower now. The reserve of a full disk is used
-   * only for entries that cannot be committed without it, one message at a time.
+   * only for entries that may use it or cannot be committed without it, one message at a time.
    */
   boolean mayStream(Progress follower) {
-    return !follower.diskFull() || (!acceptsProposals() && follower.nothingInFlight());
+    return !follower.diskFull()
+        || (follower.nothingInFlight()
+            && (follower.nextIndex() > lastOrdinaryIndex || !acceptsProposals()));
   }
 
   /**

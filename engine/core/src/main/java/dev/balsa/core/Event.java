@@ -30,8 +30,16 @@ public sealed interface Event {
    * @param commands one or more commands
    * @param forwarder the member that forwarded the commands and whose client is waiting for the
    *     commit, or {@link HardState#NONE} for a local client
+   * @param mayUseReserve whether the commands are accepted while disks are full, as long as they
+   *     fit in the space that remains
    */
-  record Propose(long id, List<Bytes> commands, long forwarder) implements FromClient {
+  record Propose(long id, List<Bytes> commands, long forwarder, boolean mayUseReserve)
+      implements FromClient {
+    /** Creates a proposal that is rejected while disks are full. */
+    public Propose(long id, List<Bytes> commands, long forwarder) {
+      this(id, commands, forwarder, false);
+    }
+
     /** Creates a proposal from a local client. */
     public Propose(long id, List<Bytes> commands) {
       this(id, commands, HardState.NONE);
@@ -91,7 +99,7 @@ public sealed interface Event {
   record Persisted(long sequence) implements Event {}
 
   /**
-   * Reports that the disk is nearly full: there is no space for the next segment or the reserve.
+   * Reports that the disk is nearly full: there is no space for the next segment or snapshot.
    * The event is repeated when the remaining space changes.
    *
    * @param spareBytes the total {@link Entry#sizeBytes()} that can still be appended; terms and

@@ -152,7 +152,7 @@ final class Follower implements Role {
     if (known == entries.size()) {
       return known;
     }
-    if (!state.reserveSpaceFor(entries.get(known))) {
+    if (!state.reserveSpaceFor(entries.get(known).sizeBytes())) {
       state.note(Mark.ENTRIES_DO_NOT_FIT);
       return known;
     }
@@ -170,7 +170,7 @@ final class Follower implements Role {
     }
     log.append(entries.get(known));
     for (int i = known + 1; i < entries.size(); i++) {
-      if (!state.reserveSpaceFor(entries.get(i))) {
+      if (!state.reserveSpaceFor(entries.get(i).sizeBytes())) {
         state.note(Mark.ENTRIES_DO_NOT_FIT);
         return i;
       }

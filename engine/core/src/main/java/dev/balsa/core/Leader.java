@@ -75,7 +75,7 @@ final class Leader implements Role {
     if (state.transfer().rejects(proposal.id())) {
       return;
     }
-    if (!space.acceptsProposals()) {
+    if (!space.admits(proposal)) {
       state.note(Mark.PROPOSAL_WITHOUT_SPACE);
       state.reject(proposal.id(), Rejection.NO_SPACE);
       return;
@@ -102,6 +102,7 @@ final class Leader implements Role {
     for (Bytes command : proposal.commands()) {
       log.append(new Entry(log.lastIndex() + 1, state.term(), EntryKind.COMMAND, command));
     }
+    space.appended(proposal);
     Progress forwarder = followers.find(proposal.forwarder());
     if (forwarder != null) {
       forwarder.awaits(log.lastIndex());

@@ -209,17 +209,17 @@ final class State {
   }
 
   /**
-   * Returns whether the entry fits on the disk. If the disk is nearly full, also reserves the
-   * space.
+   * Returns whether entries of this size fit on the disk. If the disk is nearly full, also reserves
+   * the space.
    */
-  boolean reserveSpaceFor(Entry entry) {
+  boolean reserveSpaceFor(long bytes) {
     if (!diskFull) {
       return true;
     }
-    if (entry.sizeBytes() > spareBytes) {
+    if (bytes > spareBytes) {
       return false;
     }
-    spareBytes -= entry.sizeBytes();
+    spareBytes -= bytes;
     return true;
   }
 

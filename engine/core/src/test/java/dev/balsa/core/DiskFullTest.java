@@ -5,6 +5,7 @@ import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a full disk limits writes temporarily, loses no data and does not prevent reads. */
@@ -61,6 +62,32 @@ class DiskFullTest {
     assertThat(server.propose(2, "y")).contains("refused #2 no-space leader=1");
     server.receive(ok(3, 1, 1, 1, 1));
     assertThat(server.propose(3, "z")).contains("proposed #3 at=3/1");
+  }
+
+  private static Event fromReserve(long id, String command) {
+    return new Event.Propose(id, List.of(Bytes.utf8(command)), HardState.NONE, true);
+  }
+
+  @Test
+  void admitsMarkedProposalsWhileTheyFitInTheReserve() {
+    OneServer server = OneServer.of(1).leader();
+    server.persisted();
+    server.on(new Event.DiskFull(Entry.OVERHEAD_BYTES + 1));
+    assertThat(server.propose(1, "x")).contains("refused #1 no-space leader=1");
+    assertThat(server.on(fromReserve(2, "y"))).contains("proposed #2 at=2/1");
+    assertThat(server.on(fromReserve(3, "z"))).contains("refused #3 no-space leader=1");
+  }
+
+  @Test
+  void fullFollowerReceivesMarkedEntriesUntilItLacksAnOrdinaryOne() {
+    OneServer server = OneServer.of(3).settled();
+    server.receive(full(2, 1, 1, 1, 1));
+    assertThat(server.on(fromReserve(1, "x")))
+        .contains("send AppendEntries 1->2 term=1 prev=1/1 [2/1 x] commit=1 round=1");
+    server.receive(full(2, 1, 1, 1, 2));
+    server.propose(2, "y");
+    assertThat(server.on(fromReserve(3, "z")))
+        .noneMatch(line -> line.startsWith("send AppendEntries 1->2"));
   }
 
   @Test

@@ -61,13 +61,13 @@ class FullDiskRequestsTest {
   @Test
   void followerWithFullDiskDoesNotForwardWrites() {
     requests.changed(0, new Effect.LeaderChanged(5, 2));
-    requests.handleLogEvent(new Event.DiskFull(1000));
-    requests.handleLogEvent(new Event.Persisted(1));
+    requests.reserve().handle(new Event.DiskFull(1000));
+    requests.reserve().handle(new Event.Persisted(1));
     Proposal rejected = propose("a");
     requests.dispatch(1, events);
     assertRejected(rejected);
     assertThat(transport.taken()).isEmpty();
-    requests.handleLogEvent(new Event.DiskHasRoom());
+    requests.reserve().handle(new Event.DiskHasRoom());
     Proposal passedOn = propose("b");
     requests.dispatch(2, events);
     assertThat(transport.taken())
@@ -78,7 +78,7 @@ class FullDiskRequestsTest {
   @Test
   void leaderWithFullDiskPassesWritesToCore() {
     requests.changed(0, new Effect.RoleChanged(RoleName.LEADER, 5));
-    requests.handleLogEvent(new Event.DiskFull(0));
+    requests.reserve().handle(new Event.DiskFull(0));
     Proposal asked = propose("a");
     requests.dispatch(1, events);
     assertThat(asked).isNotDone();

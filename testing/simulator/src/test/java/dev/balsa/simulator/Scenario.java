@@ -7,6 +7,7 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.RequestException;
@@ -210,7 +211,7 @@ public final class Scenario {
     return process(member).node().status().appliedIndex();
   }
 
-  Incarnation process(long member) {
+  public Incarnation process(long member) {
     Incarnation process = world.machine(member).process();
     if (process == null) {
       throw new AssertionError("member " + member + " is not running");
@@ -288,6 +289,12 @@ public final class Scenario {
     world.machine(member).disk().fill(0);
   }
 
+  /** Limits a member's disk to its current content plus the given number of segments. */
+  public void limitDisk(long member, int segments) {
+    int segmentBytes = world.machine(member).logSettings().segmentBytes();
+    world.machine(member).disk().fill(segments * segmentBytes);
+  }
+
   /** Removes the capacity limit of a member's disk. */
   public void freeDisk(long member) {
     world.machine(member).disk().disarm();
@@ -354,6 +361,23 @@ public final class Scenario {
         process.node().propose(Commands.encode(put, StoreLimits.DEFAULT)).thenApply(any -> value);
     process.requestSubmitted();
     return response;
+  }
+
+  /** Starts any request. The future completes with the name of the response's class. */
+  public CompletableFuture<String> request(long member, Request request) {
+    Incarnation process = process(member);
+    CompletableFuture<Bytes> result =
+        process.node().propose(Commands.encode(request, StoreLimits.DEFAULT));
+    process.requestSubmitted();
+    return result.thenApply(bytes -> Commands.decodeResponse(bytes).getClass().getSimpleName());
+  }
+
+  /** Starts to replace a member's log with a snapshot, as {@code etcdctl defrag} does. */
+  public CompletableFuture<String> reclaimSpace(long member) {
+    Incarnation process = process(member);
+    CompletableFuture<Long> index = process.node().reclaimSpace();
+    process.requestSubmitted();
+    return index.thenApply(String::valueOf);
   }
 
   /** Starts the given number of writes without waiting for them. */

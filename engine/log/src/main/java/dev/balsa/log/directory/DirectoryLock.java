@@ -136,8 +136,8 @@ final class DirectoryLock implements AutoCloseable {
       }
       DataDirectoryException.Problem.Locked us = currentProcess();
       String text = "pid " + us.pid() + "\nstarted " + us.started() + "\n";
-      channel.truncate(0);
-      channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+      // Truncating first would free a block that a full disk may not give back.
+      channel.truncate(channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0));
       locked = true;
       return new DirectoryLock(real, channel, fileKey(file));
     } finally {

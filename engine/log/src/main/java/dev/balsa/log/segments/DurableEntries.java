@@ -79,6 +79,13 @@ final class DurableEntries {
     }
   }
 
+  /** Returns the approximate number of file bytes after the entry at an index. */
+  long bytesAfter(long entryIndex) {
+    synchronized (lock) {
+      return index.bytesAfter(entryIndex);
+    }
+  }
+
   public LogId start() {
     synchronized (lock) {
       return start;

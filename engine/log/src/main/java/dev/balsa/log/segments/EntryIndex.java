@@ -143,6 +143,19 @@ final class EntryIndex {
     return end;
   }
 
+  /** Returns the approximate number of file bytes after the entry at an index. */
+  long bytesAfter(long index) {
+    long bytes = 0;
+    for (Part part : parts) {
+      long first = Math.max(part.firstIndex, index + 1);
+      long last = part.firstIndex + part.count - 1;
+      if (first <= last) {
+        bytes += part.offsetOf(last) - part.offsetOf(first);
+      }
+    }
+    return bytes;
+  }
+
   /** Returns the part that contains an entry, which must be in the log. */
   Part partOf(long index) {
     int low = 0;

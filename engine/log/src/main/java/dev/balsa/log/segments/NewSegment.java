@@ -2,7 +2,6 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
-import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +26,7 @@ public final class NewSegment {
   private final Sectors own;
   private final ByteBuffer piece = ByteBuffer.allocate(PAGE_BYTES);
   private final boolean used;
-  private int filled;
+  private volatile int filled;
 
   private NewSegment(
       Disk disk, long id, long owner, int segmentBytes, Disk.File file, boolean used) {
@@ -55,30 +54,7 @@ public final class NewSegment {
     }
   }
 
-  /**
-   * Creates and fills the file, using the reserve if the disk is full.
-   *
-   * @throws DiskFullException if the disk is full and there is no reserve of this size
-   */
-  static NewSegment filled(
-      Disk disk, LogSettings settings, long id, int segmentBytes, ReserveSegment reserve)
-      throws IOException {
-    try {
-      NewSegment segment = create(disk, id, settings.owner(), segmentBytes);
-      segment.fill(segmentBytes);
-      return segment;
-    } catch (DiskFullException full) {
-      if (!reserve.exists() || segmentBytes != settings.segmentBytes()) {
-        throw full;
-      }
-      reserve.renameTo(SegmentHeader.newFileName(id));
-      NewSegment segment = used(disk, id, settings.owner(), segmentBytes);
-      segment.fill(segmentBytes);
-      return segment;
-    }
-  }
-
-  /** Reuses a former segment or reserve file that has already been given the temporary name. */
+  /** Reuses a former segment file that has already been given the temporary name. */
   public static NewSegment used(Disk disk, long id, long owner, int segmentBytes)
       throws IOException {
     Disk.File file = disk.openForWriting(SegmentHeader.newFileName(id));
@@ -91,6 +67,11 @@ public final class NewSegment {
 
   int segmentBytes() {
     return segmentBytes;
+  }
+
+  /** Returns the space that the file occupies. May be called from any thread. */
+  int filledBytes() {
+    return used ? segmentBytes : filled;
   }
 
   /** Returns whether the file has been completely filled. */
@@ -108,12 +89,13 @@ public final class NewSegment {
     try {
       long until = Math.min(segmentBytes, filled + bytesWanted);
       while (filled < until) {
-        int length = Math.min(PAGE_BYTES, segmentBytes - filled);
+        int at = filled;
+        int length = Math.min(PAGE_BYTES, segmentBytes - at);
         if (!used || !isUnwritten(length)) {
-          unwritten.fill(piece.clear().limit(length), filled);
-          file.write(filled, piece);
+          unwritten.fill(piece.clear().limit(length), at);
+          file.write(at, piece);
         }
-        filled += length;
+        filled = at + length;
       }
     } catch (DiskFullException full) {
       abandon();

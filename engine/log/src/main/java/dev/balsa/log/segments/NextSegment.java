@@ -49,7 +49,7 @@ public final class NextSegment {
   private volatile boolean isDiskFull;
   private volatile boolean complete;
   private volatile @Nullable IOException failure;
-  private @Nullable NewSegment segment;
+  private volatile @Nullable NewSegment segment;
 
   public NextSegment(Disk disk, LogSettings settings, SpareSegments spares) {
     this.disk = disk;
@@ -151,9 +151,20 @@ public final class NextSegment {
     isDiskFull = false;
   }
 
+  /** Records that another file of this size did not fit. */
+  void markDiskFull() {
+    isDiskFull = true;
+  }
+
   /** Returns whether preallocation failed because the disk was full. */
   public boolean isDiskFull() {
     return isDiskFull;
+  }
+
+  /** Returns the space that the segment already occupies. */
+  int allocatedBytes() {
+    NewSegment making = segment;
+    return making == null ? 0 : making.filledBytes();
   }
 
   /** Removes and returns the completed segment. Must be called after {@link #finish}. */

@@ -25,8 +25,8 @@ public final class Recovery {
    * valid part is copied to a new file, which durably replaces it. A crash before that leaves the
    * old file in place, and the next start deletes the new one. The end mark of the previous segment
    * is rewritten for the same reason: it is the only record there that may not be durable. Syncing
-   * the rename makes all names durable, including that of the latest snapshot. On a full disk, the
-   * copy uses the reserve, and the space of the replaced file is freed.
+   * the rename makes all names durable, including that of the latest snapshot. If the copy does
+   * not fit, the segment is rewritten in place.
    */
   private static final int CHUNK_BYTES = 2000 * Sectors.CONTENT_BYTES;
 
@@ -35,6 +35,7 @@ public final class Recovery {
   private final Replay replay;
   private final ReserveSegment reserve;
   private final SpareSegments spares;
+  private final NextSegment next;
   private @Nullable SnapshotMeta snapshot;
   private long firstSegmentId;
 
@@ -78,6 +79,7 @@ public final class Recovery {
     this.settings = settings;
     this.reserve = reserve;
     this.spares = spares;
+    this.next = new NextSegment(disk, settings, spares);
     this.replay = new Replay(settings.tailBytesMax());
   }
 
@@ -100,7 +102,7 @@ public final class Recovery {
    * Recovers the log on a disk, or creates the first segment of a new log.
    *
    * @throws DamagedLogException if durable data is corrupt; nothing is modified
-   * @throws DiskFullException if there is no space for a segment; no data is lost
+   * @throws DiskFullException if there is no space for the first segment of a new log
    */
   public static Outcome run(Disk disk, LogSettings settings) throws IOException {
     List<String> names = disk.list();
@@ -149,9 +151,7 @@ public final class Recovery {
       throws IOException {
     SegmentHeader header = last.header();
     BatchFrame rest = rest(last);
-    NewSegment segment =
-        NewSegment.filled(disk, settings, header.id(), header.segmentBytes(), reserve);
-    Disk.File file = copied(segment, last, rest);
+    Disk.File file = rewritten(last, rest);
     boolean sealed = false;
     try {
       if (secondLast != null) {
@@ -168,6 +168,19 @@ public final class Recovery {
     return rest == null
         ? outcome(header, file, end(last), last.sequence(), last.chain())
         : outcome(header, file, rest.end(), last.sequence() + 1, last.chain());
+  }
+
+  private Disk.File rewritten(LogWalk.Segment last, @Nullable BatchFrame rest) throws IOException {
+    SegmentHeader header = last.header();
+    NewSegment segment;
+    try {
+      segment = NewSegment.create(disk, header.id(), settings.owner(), header.segmentBytes());
+      segment.fill(header.segmentBytes());
+    } catch (DiskFullException full) {
+      next.markDiskFull();
+      return InPlaceRenewal.run(disk, header, end(last), rest == null ? null : bytes(rest, last));
+    }
+    return copied(segment, last, rest);
   }
 
   private Disk.File copied(NewSegment segment, LogWalk.Segment last, @Nullable BatchFrame rest)
@@ -236,8 +249,7 @@ public final class Recovery {
             offset,
             sequence,
             chain);
-    SegmentWriter writer =
-        new SegmentWriter(new NextSegment(disk, settings, spares), file, header, offset);
+    SegmentWriter writer = new SegmentWriter(next, file, header, offset);
     return new Outcome(replay, snapshot, firstSegmentId, appendBuffer, writer, reserve, spares);
   }
 }

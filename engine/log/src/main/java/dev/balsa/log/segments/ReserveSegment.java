@@ -9,14 +9,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A segment-sized file that reserves disk space. Recovery must copy the last segment (rule D6), and
- * uses this file if the disk is full. Not thread-safe.
+ * A segment-sized file that reserves disk space for the snapshot that frees a full disk. Changes
+ * require external synchronization.
  */
 final class ReserveSegment {
   /*
-   * Replacing the copied segment frees as many blocks as the reserve had, so the reserve can be
-   * recreated even on a full disk. The reserve is filled and synced because some file systems
-   * allocate blocks only on writeback.
+   * The reserve is filled and synced because some file systems allocate blocks only on writeback.
    */
   static final String NAME = "reserve";
   static final String NEW = "reserve.new";
@@ -25,7 +23,7 @@ final class ReserveSegment {
 
   private final Disk disk;
   private final LogSettings settings;
-  private boolean whole;
+  private volatile boolean whole;
 
   private ReserveSegment(Disk disk, LogSettings settings, boolean whole) {
     this.disk = disk;
@@ -90,9 +88,11 @@ final class ReserveSegment {
     }
   }
 
-  /** Renames the reserve so that its blocks can be reused. */
-  void renameTo(String name) throws IOException {
-    disk.rename(NAME, name);
-    whole = false;
+  /** Deletes the reserve, if it exists. */
+  void release() throws IOException {
+    if (whole) {
+      whole = false;
+      disk.delete(NAME);
+    }
   }
 }

@@ -38,8 +38,8 @@ public final class SegmentedLog implements AutoCloseable {
    * the entries that a snapshot covers. Obsolete segments are deleted once that record is durable,
    * in ascending order and with a sync after each, so the files always hold a gapless suffix of the
    * stream. Writes that fail on a full disk are unacknowledged; they stay in memory and are retried
-   * with the same bytes at the same position. isFull() reports that the next segment cannot be
-   * allocated while the open one still has space.
+   * with the same bytes at the same position. isFull() reports a full disk while the open segment
+   * still has space.
    */
   /** Maximum number of segments deleted per sync, which limits write latency. */
   static final int DELETES_PER_SYNC = 8;
@@ -50,7 +50,7 @@ public final class SegmentedLog implements AutoCloseable {
   private final Recovered recovered;
   private final AppendBuffer appendBuffer;
   private final SegmentWriter writer;
-  private final ReserveSegment reserve;
+  private final DiskSpace space;
   private final SpareSegments spares;
   private final ArrayList<Batch> written = new ArrayList<>();
   private final DurableEntries durable;
@@ -66,10 +66,10 @@ public final class SegmentedLog implements AutoCloseable {
     this.settings = settings;
     this.appendBuffer = outcome.appendBuffer();
     this.writer = outcome.writer();
-    this.reserve = outcome.reserve();
     this.spares = outcome.spares();
     this.durable = new DurableEntries(replay, outcome.firstSegmentId());
-    this.snapshots = new Snapshots(disk, settings, outcome.spares(), outcome.snapshot());
+    this.space = new DiskSpace(settings.segmentBytes(), outcome, durable);
+    this.snapshots = new Snapshots(disk, settings, space, outcome.snapshot());
     this.recovered = outcome.recovered();
     this.firstSegmentId = outcome.firstSegmentId();
     this.appendedTerm = replay.hardState().term();
@@ -84,9 +84,7 @@ public final class SegmentedLog implements AutoCloseable {
    *
    * @throws dev.balsa.log.DamagedLogException if durable data is corrupt, or no snapshot covers the
    *     entries before the start of the log; nothing is modified
-   * @throws DiskFullException if there is neither space for a segment nor a reserve; no data is
-   *     lost. The reserve is created at the first start so that the log can be opened on a full
-   *     disk
+   * @throws DiskFullException if there is no space for the first segment of a new log
    * @throws IOException if an I/O error occurs
    */
   public static SegmentedLog open(Disk disk, LogSettings settings) throws IOException {
@@ -198,11 +196,11 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Returns whether the disk lacks space for the next segment or the reserve. Up to {@link
-   * #remainingBytes} bytes can still be appended. Must be called on the appending thread.
+   * Returns whether the disk lacks space for the next segment, the reserve file or the next
+   * snapshot. Up to {@link #remainingBytes} bytes can still be appended. Thread-safe.
    */
   public boolean isFull() {
-    return writer.lacksNext() || !reserve.exists();
+    return space.isFull();
   }
 
   /**
@@ -213,8 +211,13 @@ public final class SegmentedLog implements AutoCloseable {
     return appendBuffer.remainingBytes();
   }
 
+  /** Like {@link #remainingBytes}, but includes the next segment unless it did not fit. */
+  public long appendableBytes() {
+    return remainingBytes() + (writer.lacksNext() ? 0L : settings.segmentBytes());
+  }
+
   /**
-   * Retries allocating the next segment and the reserve.
+   * Retries allocating the next segment and the reserve, and checks the free space.
    *
    * @return whether the log is no longer full
    * @throws IOException if an I/O error occurs; see {@link #sync}
@@ -225,13 +228,8 @@ public final class SegmentedLog implements AutoCloseable {
       if (isFull()) {
         deleteUnneeded(Long.MAX_VALUE);
       }
-      if (writer.lacksNext()) {
-        writer.prepare();
-      }
-      reserve.create(spares);
-      return true;
-    } catch (DiskFullException full) {
-      return false;
+      space.allocate(snapshots);
+      return !isFull();
     } catch (IOException e) {
       throw failed(e);
     }
@@ -396,10 +394,12 @@ public final class SegmentedLog implements AutoCloseable {
       throw failed(e);
     }
     durable.publish(written);
+    long bytes = written.getLast().end() - written.getFirst().offset();
     for (Batch batch : written) {
       appendBuffer.recycle(batch.buffer());
     }
     written.clear();
+    space.wrote(bytes, snapshots);
   }
 
   private IOException failed(IOException e) {

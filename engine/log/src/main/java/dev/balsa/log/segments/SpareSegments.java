@@ -2,7 +2,6 @@ package dev.balsa.log.segments;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
-import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +10,7 @@ import java.util.List;
 /**
  * A pool of old segment files, recycled because their blocks are already allocated. Thread-safe.
  */
-final class SpareSegments implements Snapshots.SpareSpace {
+final class SpareSegments {
   /*
    * A segment becomes a spare under the same conditions under which it could be deleted (decision
    * 0008), and each rename is durable before the next. When a spare is reused, its temporary name
@@ -69,9 +68,13 @@ final class SpareSegments implements Snapshots.SpareSpace {
     disk.sync();
   }
 
+  /** Returns the size of all spares. */
+  synchronized long bytes() {
+    return (long) ids.size() * segmentBytes;
+  }
+
   /** Deletes all spares to free disk space. */
-  @Override
-  public synchronized void release() throws IOException {
+  synchronized void release() throws IOException {
     while (!ids.isEmpty()) {
       disk.delete(SegmentHeader.spareName(ids.removeFirst()));
     }

@@ -7,6 +7,7 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A snapshot file under construction. It has a temporary name until it is complete, durable, and
@@ -19,7 +20,9 @@ public final class SnapshotDraft {
   private final String name;
   private final SnapshotMeta meta;
   private final Disk.File file;
-  private long writtenBytes;
+  private final boolean mayUseReserve;
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private volatile boolean usingReserve;
   private boolean closed;
 
   /**
@@ -27,19 +30,57 @@ public final class SnapshotDraft {
    *
    * @throws DiskFullException if the disk is full
    */
-  public SnapshotDraft(
-      Snapshots snapshots, Disk disk, LogSettings settings, String name, SnapshotMeta meta)
+  SnapshotDraft(
+      Snapshots snapshots,
+      Disk disk,
+      LogSettings settings,
+      String name,
+      SnapshotMeta meta,
+      boolean mayUseReserve)
       throws IOException {
     this.snapshots = snapshots;
     this.disk = disk;
     this.settings = settings;
     this.name = name;
     this.meta = meta;
+    this.mayUseReserve = mayUseReserve;
     try {
-      this.file = disk.create(name);
+      this.file = reclaimingSpace(() -> disk.create(name));
     } catch (DiskFullException full) {
       throw noSpace(full);
     }
+  }
+
+  private interface Allocation<T> {
+    T run() throws IOException;
+  }
+
+  private <T> T reclaimingSpace(Allocation<T> allocation) throws IOException {
+    try {
+      return allocation.run();
+    } catch (DiskFullException full) {
+      snapshots.releaseSpareSpace(false);
+    }
+    try {
+      return allocation.run();
+    } catch (DiskFullException full) {
+      if (!mayUseReserve) {
+        throw full;
+      }
+    }
+    usingReserve = true;
+    snapshots.releaseSpareSpace(true);
+    return allocation.run();
+  }
+
+  /** May be called from any thread. */
+  long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  /** May be called from any thread. */
+  boolean isUsingReserve() {
+    return usingReserve;
   }
 
   /**
@@ -48,14 +89,17 @@ public final class SnapshotDraft {
    * @throws DiskFullException if the disk is full; the file is closed and deleted
    */
   void write(long position, ByteBuffer bytes) throws IOException {
-    long end = position + bytes.remaining();
+    int start = bytes.position();
     try {
-      file.write(position, bytes);
+      reclaimingSpace(() -> {
+        file.write(position, bytes.position(start));
+        return bytes;
+      });
     } catch (DiskFullException full) {
       close();
       throw noSpace(full);
     }
-    writtenBytes = Math.max(writtenBytes, end);
+    writtenBytes.addAndGet(bytes.limit() - (long) start);
   }
 
   void sync() throws IOException {
@@ -81,14 +125,19 @@ public final class SnapshotDraft {
     }
     scan.checkAll();
     closed = true;
-    file.close();
-    snapshots.install(name, meta, scan.sizeBytes());
+    try {
+      file.close();
+      snapshots.install(name, meta, scan.sizeBytes());
+    } finally {
+      snapshots.closed(this);
+    }
   }
 
   /** Deletes the file, unless it was committed. */
   void close() throws IOException {
     if (!closed) {
       closed = true;
+      snapshots.closed(this);
       file.close();
       disk.delete(name);
     }
@@ -101,13 +150,12 @@ public final class SnapshotDraft {
     }
   }
 
-  private DiskFullException noSpace(DiskFullException full) throws IOException {
-    snapshots.releaseSpareSpace();
+  private DiskFullException noSpace(DiskFullException full) {
     return new DiskFullException(
         "No space for "
             + SnapshotHeader.fileName(meta)
             + ": only "
-            + writtenBytes
+            + writtenBytes.get()
             + " bytes could be written. Free some disk space; no durable data was lost, "
             + "and the snapshot will be retried.",
         full);

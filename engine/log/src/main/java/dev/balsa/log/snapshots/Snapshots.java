@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +40,15 @@ public final class Snapshots {
   private final Object lock = new Object();
   private final Map<SnapshotMeta, Integer> readers = new HashMap<>();
   private final Set<SnapshotMeta> replaced = new HashSet<>();
+  private final Set<SnapshotDraft> open = ConcurrentHashMap.newKeySet();
   private @Nullable SnapshotMeta newest;
   private long drafts;
   private volatile long recentBytes;
 
   /** Disk space that the log has preallocated and can release for a snapshot. */
   public interface SpareSpace {
-    /** Deletes the spare files. */
-    void release() throws IOException;
+    /** Deletes the spare segments and, if requested, the reserve file. */
+    void release(boolean includingReserve) throws IOException;
   }
 
   /** Creates the snapshot store of a recovered log. */
@@ -82,22 +84,45 @@ public final class Snapshots {
     return disk.freeBytes();
   }
 
-  /** Deletes the spare segments to free space for a snapshot. */
-  public void releaseSpareSpace() throws IOException {
-    spares.release();
+  /** Returns the size of the snapshots that are being written or received. */
+  public long draftBytes() {
+    return open.stream().mapToLong(SnapshotDraft::writtenBytes).sum();
+  }
+
+  /** Returns whether an unfinished snapshot is using the space of the reserve file. */
+  public boolean isUsingReserve() {
+    return open.stream().anyMatch(SnapshotDraft::isUsingReserve);
+  }
+
+  void releaseSpareSpace(boolean includingReserve) throws IOException {
+    spares.release(includingReserve);
+  }
+
+  /** Called when a draft has been installed or deleted. */
+  void closed(SnapshotDraft draft) {
+    open.remove(draft);
+  }
+
+  /** Like {@link #create(SnapshotMeta, boolean)}, but does not use the reserve. */
+  public SnapshotWriter create(SnapshotMeta meta) throws IOException {
+    return create(meta, false);
   }
 
   /**
    * Starts writing a snapshot of the local state.
    *
    * @param meta the last entry, which must be committed, and the configuration at that entry
+   * @param mayUseReserve whether to delete the reserve file if the snapshot does not fit otherwise.
+   *     Another process may then take the space, so this is for a snapshot that is expected to free
+   *     more
    * @throws dev.balsa.log.DiskFullException if the disk is full
    * @throws IOException if an I/O error occurs
    */
-  public SnapshotWriter create(SnapshotMeta meta) throws IOException {
+  public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve) throws IOException {
     SnapshotHeader header =
         new SnapshotHeader(settings.owner(), settings.group(), settings.snapshotChunkBytes(), meta);
-    return new SnapshotWriter(draft(meta), header, settings.snapshotFingerprintsMax());
+    return new SnapshotWriter(
+        draft(meta, mayUseReserve), header, settings.snapshotFingerprintsMax());
   }
 
   /**
@@ -125,8 +150,9 @@ public final class Snapshots {
     if (sizeBytes < SIZE_BYTES_MIN) {
       throw new IllegalArgumentException("invalid snapshot size: " + sizeBytes + " bytes");
     }
+    boolean fitsInReserve = sizeBytes - settings.segmentBytes() <= disk.freeBytes();
     return new SnapshotReceiver(
-        draft(meta), meta, sizeBytes, settings, reuses ? this : null, before);
+        draft(meta, fitsInReserve), meta, sizeBytes, settings, reuses ? this : null, before);
   }
 
   /**
@@ -246,13 +272,15 @@ public final class Snapshots {
     }
   }
 
-  private SnapshotDraft draft(SnapshotMeta meta) throws IOException {
+  private SnapshotDraft draft(SnapshotMeta meta, boolean mayUseReserve) throws IOException {
     long ordinal;
     synchronized (lock) {
       ordinal = ++drafts;
     }
     String name = SnapshotHeader.newFileName(meta, ordinal);
-    return new SnapshotDraft(this, disk, settings, name, meta);
+    SnapshotDraft draft = new SnapshotDraft(this, disk, settings, name, meta, mayUseReserve);
+    open.add(draft);
+    return draft;
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.DiskFullException;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
@@ -15,6 +16,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -115,6 +117,50 @@ public class CrashPointsTest {
         }
       }
       disk.redo(workload.operations.get(i));
+    }
+  }
+
+  /** The same holds if the disk is too full for a copy, so that recovery writes in place. */
+  @Test
+  void recoversFromCrashDuringRecoveryOnFullDisk() throws IOException {
+    Workload workload = Workload.run(9, 12, false);
+    MemoryDisk disk = new MemoryDisk();
+    for (int i = 0; i < workload.operations.size(); i++) {
+      Operation operation = workload.operations.get(i);
+      disk.redo(operation);
+      if (operation instanceof Operation.Write && disk.list().contains("reserve")) {
+        for (CrashOutcome torn : List.of(CrashOutcome.END_LOST, CrashOutcome.STRIPES)) {
+          crashesDuringRecoveryOnFullDisk(workload, disk.afterPowerFailure(torn), i + 1);
+        }
+      }
+    }
+  }
+
+  private void crashesDuringRecoveryOnFullDisk(Workload workload, MemoryDisk disk, int at)
+      throws IOException {
+    MemoryDisk replayed = disk.copy();
+    List<Operation> operations = new java.util.ArrayList<>();
+    disk.listen(operation -> {
+      if (operation instanceof Operation.Create) {
+        throw new DiskFullException("no space left on device");
+      } else if (operation.changes()) {
+        operations.add(operation);
+      }
+    });
+    State state;
+    try (SegmentedLog log = SegmentedLog.open(disk, Workload.SETTINGS)) {
+      state = State.of(log);
+      assertThat(workload.allowed(state, at)).isTrue();
+    }
+    try (SegmentedLog log =
+        SegmentedLog.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST), Workload.SETTINGS)) {
+      assertThat(State.of(log)).isEqualTo(state);
+    }
+    for (Operation operation : operations) {
+      replayed.redo(operation);
+      for (MemoryDisk cut : cuts(replayed)) {
+        recovers(workload, cut, at, "power failure in recovery, after " + operation);
+      }
     }
   }
 

@@ -337,7 +337,7 @@ class SnapshotReuseTest {
     take(sender, NEW, content());
     int[] left = {40};
     receivers.listen(operation -> {
-      if (operation instanceof Operation.Write && left[0]-- == 0) {
+      if (operation instanceof Operation.Write && left[0]-- <= 0) {
         throw new DiskFullException("no space left on device");
       }
     });

@@ -239,9 +239,7 @@ public class SnapshotsTest {
             .as("byte %d", at)
             .isInstanceOf(DamagedSnapshotException.class);
         disk.put(SnapshotHeader.fileName(meta(5, 1)), corrupt);
-        Snapshots snapshots =
-            new Snapshots(
-                disk, settings, SpareSegments.find(disk, List.of(), settings), meta(5, 1));
+        Snapshots snapshots = new Snapshots(disk, settings, reserve -> {}, meta(5, 1));
         assertThat(catchThrowable(() -> contentOf(snapshots)))
             .as("byte %d", at)
             .isInstanceOf(DamagedSnapshotException.class);

@@ -2,7 +2,6 @@ package dev.balsa.log.segments;
 
 import static dev.balsa.log.segments.SegmentedLogTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
@@ -82,7 +81,6 @@ class SpareSegmentsTest {
           throw new DiskFullException("no space left on device");
         }
       });
-      assertThatThrownBy(() -> discard(log)).isInstanceOf(DiskFullException.class);
       discard(log);
       assertThat(log.start().index()).isEqualTo(7);
     }

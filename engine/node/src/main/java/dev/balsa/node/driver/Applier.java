@@ -131,7 +131,7 @@ final class Applier implements Agent {
       observers.timings().applies().record(clock.nanos() - startNanos);
     }
     long nowNanos = clock.nanos();
-    if (policy.checkLowSpace(nowNanos)) {
+    if (policy.checkLowSpace(log.isFull(), nowNanos)) {
       snapshotter.add(new SnapshotterMessage.Discard(appliedIndex.get()));
       snapshotIfDue();
     }
@@ -222,19 +222,22 @@ final class Applier implements Agent {
   private void snapshotIfDue() {
     // A member waiting to be added does not yet have the configuration that a snapshot requires.
     if (fetching == null && policy.isDue() && !configuration.isNone()) {
-      snapshot();
+      snapshot(List.of());
     }
   }
 
   /** Starts a snapshot, and returns false if the state machine does not support snapshots. */
-  private boolean snapshot() {
+  private boolean snapshot(List<Request.TakeSnapshot> reclaiming) {
     policy.begin();
     FrozenState state = stateMachine.freeze();
     if (state == null) {
       return false;
     }
     SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
-    snapshotter.add(new SnapshotterMessage.Take(meta, state, policy.keptBytes()));
+    long keptBytes = reclaiming.isEmpty() ? policy.keptBytes() : 0;
+    if (!snapshotter.add(new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming))) {
+      reclaiming.forEach(request -> request.drop(lifecycle.reason()));
+    }
     return true;
   }
 
@@ -242,11 +245,11 @@ final class Applier implements Agent {
     if (appliedIndex.get() == 0 || configuration.isNone()) {
       request.fail(
           new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
-    } else if (snapshot()) {
-      request.succeed(appliedIndex.get());
-    } else {
+    } else if (!snapshot(request.reclaimsSpace() ? List.of(request) : List.of())) {
       request.fail(
           new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
+    } else if (!request.reclaimsSpace()) {
+      request.succeed(appliedIndex.get());
     }
   }
 

@@ -139,7 +139,7 @@ final class ConsensusLoop implements Agent {
     switch (message) {
       case Request<?> request -> requests.add(request, events);
       case ConsensusMessage.Done done -> {
-        requests.handleLogEvent(done.event());
+        requests.reserve().handle(done.event());
         events.add(done.event());
       }
       case ConsensusMessage.Arrived arrived -> {
@@ -175,6 +175,7 @@ final class ConsensusLoop implements Agent {
   }
 
   private void turn(long nowNanos) {
+    requests.reserve().mark(events);
     List<Event> taken = Collections.unmodifiableList(events);
     events = new ArrayList<>();
     List<Effect> effects = core.step(nowNanos, taken);

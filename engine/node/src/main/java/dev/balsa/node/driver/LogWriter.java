@@ -57,6 +57,7 @@ final class LogWriter implements Agent {
   private final List<Effect.Persist> unsynced = new ArrayList<>();
   private boolean full;
   private boolean stuck;
+  private boolean compacted;
   private long retryAtNanos;
 
   /**
@@ -97,7 +98,8 @@ final class LogWriter implements Agent {
       append();
       if (again) {
         retryAtNanos = clock.nanos() + pauseNanos;
-        stuck &= !log.tryAllocate();
+        log.tryAllocate();
+        stuck &= log.appendableBytes() == 0;
       }
       if (!stuck) {
         write();
@@ -117,6 +119,7 @@ final class LogWriter implements Agent {
           log.append(write.hardState(), write.start(), write.entries());
         }
         unsynced.add(write);
+        compacted |= write.start() != null;
       }
     }
   }
@@ -132,6 +135,10 @@ final class LogWriter implements Agent {
         stuck = true;
       }
     }
+    if (compacted && full) {
+      log.tryAllocate();
+    }
+    compacted = false;
     reportDiskSpace(stuck || log.isFull());
   }
 
@@ -149,7 +156,7 @@ final class LogWriter implements Agent {
 
   private void reportDiskSpace(boolean fullNow) {
     if (fullNow) {
-      long spareBytes = stuck ? 0 : log.remainingBytes() / SPARE_PART;
+      long spareBytes = stuck ? 0 : log.appendableBytes() / SPARE_PART;
       consensus.add(new ConsensusMessage.Done(new Event.DiskFull(spareBytes)));
     } else if (full) {
       consensus.add(new ConsensusMessage.Done(new Event.DiskHasRoom()));

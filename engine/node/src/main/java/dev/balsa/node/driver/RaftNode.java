@@ -356,7 +356,15 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    *     entry has been applied or the state machine does not support snapshots
    */
   public CompletableFuture<Long> takeSnapshot() {
-    return requests.takeSnapshot();
+    return requests.takeSnapshot(false);
+  }
+
+  /**
+   * Like {@link #takeSnapshot}, but may use the disk's reserve and discards all entries up to the
+   * snapshot. The future completes when the snapshot is durable, and fails if it does not fit.
+   */
+  public CompletableFuture<Long> reclaimSpace() {
+    return requests.takeSnapshot(true);
   }
 
   @Override

@@ -94,10 +94,10 @@ public final class OpenRequests {
   private final WaitingRequests waiting;
   private final HeldProposals held;
   private final OpenChanges changes;
+  private final DiskReserve reserve;
   private final Map<Long, Open> byId = new LinkedHashMap<>();
   private boolean isLeader;
   private long leader = HardState.NONE;
-  private boolean diskFull;
 
   /** True if this member is the leader and has a write in flight. */
   private boolean writeInFlight;
@@ -125,6 +125,7 @@ public final class OpenRequests {
     this.toApplier = toApplier;
     this.held = new HeldProposals(settings);
     this.waiting = new WaitingRequests(settings, transport, this::register, held);
+    this.reserve = new DiskReserve(stateMachine);
     this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
   }
 
@@ -171,7 +172,7 @@ public final class OpenRequests {
 
   private void release(long nowNanos, List<Event> events) {
     if (!writeInFlight) {
-      held.release(nowNanos, !isLeader || diskFull, events);
+      held.release(nowNanos, !isLeader || reserve.isDiskFull(), events);
     }
   }
 
@@ -200,8 +201,10 @@ public final class OpenRequests {
   /** Sends the queued commands and reads to the leader, if it is reachable. */
   public void dispatch(long nowNanos, List<Event> events) {
     release(nowNanos, events);
-    if (diskFull && !isLeader) {
-      fail(waiting.take(Proposal.class::isInstance), RequestErrors.ownDiskFull());
+    if (reserve.isDiskFull() && !isLeader) {
+      fail(
+          waiting.take(each -> each instanceof Proposal own && !reserve.admits(own.command())),
+          RequestErrors.ownDiskFull());
     }
     waiting.dispatch(nowNanos, isLeader, leader, writeInFlight, events);
     release(nowNanos, events);
@@ -267,6 +270,10 @@ public final class OpenRequests {
     NotDone cause = RequestErrors.ofCommandOrRead(rejection);
     if (cause == null) {
       waiting.requeue(nowNanos, proposals, reads);
+    } else if (rejection == Rejection.NO_SPACE) {
+      List<Proposal> failed = new ArrayList<>(proposals);
+      waiting.requeue(nowNanos, reserve.takeRetries(failed), reads);
+      fail(failed, cause);
     } else {
       fail(proposals, cause);
       fail(reads, cause);
@@ -304,10 +311,9 @@ public final class OpenRequests {
     }
   }
 
-  /** Updates the disk-full state from an event of the log writer. */
-  public void handleLogEvent(Event event) {
-    diskFull =
-        event instanceof Event.DiskFull || (diskFull && !(event instanceof Event.DiskHasRoom));
+  /** Returns the rules for a full disk. */
+  public DiskReserve reserve() {
+    return reserve;
   }
 
   /** Called when this member's role changes. */

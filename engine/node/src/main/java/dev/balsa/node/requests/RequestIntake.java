@@ -157,12 +157,13 @@ public final class RequestIntake {
     return request;
   }
 
-  /** Implements {@link RaftNode#takeSnapshot}. */
-  public CompletableFuture<Long> takeSnapshot() {
+  /** Implements {@link RaftNode#takeSnapshot} and {@link RaftNode#reclaimSpace}. */
+  public CompletableFuture<Long> takeSnapshot(boolean reclaimsSpace) {
     if (!readsOpen.tryAcquire(1)) {
       return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
-    Request.TakeSnapshot request = new Request.TakeSnapshot(deadlineNanos(), readsOpen);
+    Request.TakeSnapshot request =
+        new Request.TakeSnapshot(reclaimsSpace, deadlineNanos(), readsOpen);
     submit(mailboxes.applier(), request);
     return request;
   }

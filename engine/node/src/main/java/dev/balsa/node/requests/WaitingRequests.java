@@ -3,6 +3,7 @@ package dev.balsa.node.requests;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
@@ -164,9 +165,11 @@ final class WaitingRequests {
         Math.min(settings.consensus().appendBytesMax(), settings.consensus().uncommittedBytesMax());
     List<List<@Nullable Proposal>> batches = new ArrayList<>();
     long cost = 0;
+    CommandClass batchClass = null;
     for (Proposal proposal : proposals) {
       cost += proposal.cost();
-      if (batches.isEmpty() || cost > costMax) {
+      if (batches.isEmpty() || cost > costMax || proposal.batchClass() != batchClass) {
+        batchClass = proposal.batchClass();
         batches.add(new ArrayList<>());
         cost = proposal.cost();
       }

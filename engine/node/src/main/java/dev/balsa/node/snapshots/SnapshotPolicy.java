@@ -18,12 +18,17 @@ public final class SnapshotPolicy {
   /** The number of free space checks to skip while no entries are applied. */
   private static final long IDLE_CHECKS_SKIPPED = 59;
 
+  /** The number of free space checks between the snapshots of a full log. */
+  private static final int FULL_CHECKS_PER_SNAPSHOT = 30;
+
   private final SnapshotLimits limits;
   private final Volume volume;
   private final LongSupplier snapshotBytes;
   private long bytesSince;
   private long nextCheckNanos;
   private boolean lowSpace;
+  private long fullChecks;
+  private boolean mayFreeSpace;
 
   public SnapshotPolicy(
       SnapshotLimits limits, Volume volume, LongSupplier snapshotBytes, long nowNanos) {
@@ -41,10 +46,15 @@ public final class SnapshotPolicy {
   /** Resets the byte count when a snapshot is started or restored. */
   public void begin() {
     bytesSince = 0;
+    mayFreeSpace = false;
   }
 
   /** Returns whether a snapshot should be taken now. */
   public boolean isDue() {
+    // Little is applied while the log is full, but a single deletion may shrink the state.
+    if (mayFreeSpace && bytesSince > 0) {
+      return true;
+    }
     return bytesSince
         >= (lowSpace
             ? Math.min(limits.everyBytes(), limits.space().lowSpaceEveryBytes())
@@ -56,14 +66,20 @@ public final class SnapshotPolicy {
     return lowSpace ? 0 : limits.keptBytes();
   }
 
-  /** Checks the free space if a check is due, and returns true if that check found low space. */
-  public boolean checkLowSpace(long nowNanos) {
+  /**
+   * Checks the free space if a check is due, and returns true if that check found low space.
+   *
+   * @param logIsFull whether the log lacks space, which counts as low space on any volume
+   */
+  public boolean checkLowSpace(boolean logIsFull, long nowNanos) {
     if (nowNanos < nextCheckNanos) {
       return false;
     }
     nextCheckNanos = nowNanos + limits.space().freeCheckMillis() * 1_000_000L;
+    fullChecks = logIsFull ? fullChecks + 1 : 0;
+    mayFreeSpace = logIsFull && (mayFreeSpace || fullChecks % FULL_CHECKS_PER_SNAPSHOT == 1);
     try {
-      lowSpace = volume.freeBytes() < limits.space().freeBytesMin();
+      lowSpace = logIsFull || volume.freeBytes() < limits.space().freeBytesMin();
     } catch (IOException unknown) {
       // The next write will fail with the same error and report it.
       lowSpace = false;

@@ -84,7 +84,7 @@ final class SnapshotWriteTask {
     if (!progress.compareAndSet(Progress.PENDING, Progress.RUNNING)) {
       return;
     }
-    try (SnapshotWriter writer = snapshots.create(take.meta())) {
+    try (SnapshotWriter writer = snapshots.create(take.meta(), !take.requests().isEmpty())) {
       take.state().writeTo(way.apply(writer));
       writer.commit();
     } catch (Throwable thrown) {

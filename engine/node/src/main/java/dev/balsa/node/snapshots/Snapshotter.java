@@ -10,13 +10,18 @@ import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
+import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.Request;
+import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes, sends and receives snapshots (§7), and scrubs durable data, so that this work never
  * delays heartbeats, writes or the state machine.
+ *
+ * <p>This class is long because it covers all three, and they share one thread and one disk.
  */
 public final class Snapshotter implements Agent {
   /*
@@ -50,6 +57,8 @@ public final class Snapshotter implements Agent {
   private final SnapshotLimits limits;
   private final Mailbox<SnapshotterMessage> inbox;
   private final Mailbox<ConsensusMessage> consensus;
+  private final Mailbox<ApplierMessage> applier;
+  private final Lifecycle lifecycle;
   private final Transport transport;
   private final NanoClock clock;
   private final @Nullable Executor writer;
@@ -79,6 +88,8 @@ public final class Snapshotter implements Agent {
     this.limits = limits;
     this.inbox = context.mailboxes().snapshotter();
     this.consensus = context.mailboxes().consensus();
+    this.applier = context.mailboxes().applier();
+    this.lifecycle = context.lifecycle();
     this.transport = context.transport();
     this.clock = context.clock();
     this.writer = writer;
@@ -111,7 +122,8 @@ public final class Snapshotter implements Agent {
 
   private void handle(SnapshotterMessage message) throws IOException {
     switch (message) {
-      case SnapshotterMessage.Take newest -> wanted = newest;
+      case SnapshotterMessage.Take newest ->
+          wanted = wanted == null ? newest : newest.replacing(wanted);
       case SnapshotterMessage.Written over -> {}
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
       case SnapshotterMessage.Fetch request ->
@@ -151,6 +163,22 @@ public final class Snapshotter implements Agent {
           writer.execute(begun::writeThrottled);
         }
         endWriting();
+      } else if (!next.requests().isEmpty()) {
+        discard(next.meta().index());
+        respond(next, null);
+      }
+    }
+  }
+
+  /** Completes the requests that wait for a snapshot, on the applier's thread if it still runs. */
+  private void respond(SnapshotterMessage.Take take, @Nullable NotDone failure) {
+    for (Request.TakeSnapshot request : take.requests()) {
+      ApplierMessage response =
+          failure == null
+              ? new ApplierMessage.Succeeded<>(request, take.meta().index())
+              : new ApplierMessage.Failed(List.of(request), failure);
+      if (!applier.add(response)) {
+        response.drop(lifecycle.reason());
       }
     }
   }
@@ -162,18 +190,22 @@ public final class Snapshotter implements Agent {
     }
     writing = null;
     SnapshotterMessage.Take take = over.take();
+    NotDone failure = RequestErrors.stopped("the snapshot could not be written");
     try {
       over.result();
+      failure = null;
+      // A newer snapshot may have arrived from another member during the write.
+      if (take.meta().equals(snapshots.newest())) {
+        long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
+        consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
+      }
     } catch (DiskFullException full) {
+      failure = RequestErrors.noSpaceForSnapshot();
       LOGGER.log(
           System.Logger.Level.WARNING,
           "cannot take a snapshot of entry " + take.meta().index() + ": " + full.getMessage());
-      return;
-    }
-    // A newer snapshot may have arrived from another member during the write.
-    if (take.meta().equals(snapshots.newest())) {
-      long discard = log.discardableIndex(take.meta().index(), take.keptBytes());
-      consensus.add(new ConsensusMessage.Done(new Event.SnapshotTaken(take.meta(), discard)));
+    } finally {
+      respond(take, failure);
     }
   }
 
@@ -343,9 +375,19 @@ public final class Snapshotter implements Agent {
   /** Aborts all transfers and deletes the unfinished files. */
   @Override
   public void close() {
-    inbox.close();
+    NotDone stopped = RequestErrors.stopped(lifecycle.reason());
+    messages.addAll(inbox.close());
+    if (wanted != null) {
+      messages.add(wanted);
+    }
+    for (SnapshotterMessage message : messages) {
+      if (message instanceof SnapshotterMessage.Take take) {
+        respond(take, stopped);
+      }
+    }
     SnapshotWriteTask inProgress = writing;
     if (inProgress != null) {
+      respond(inProgress.take(), stopped);
       inProgress.cancel();
     }
     try {

@@ -2,6 +2,7 @@ package dev.balsa.node.turns;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeLimits;
@@ -80,6 +81,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     private final boolean needsState;
     private long term;
     private @Nullable Proposal next;
+    private @Nullable CommandClass batchClass;
 
     public Proposal(Bytes command, long deadlineNanos, Quota quota) {
       this(command, true, deadlineNanos, quota);
@@ -112,6 +114,16 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
 
     public Bytes command() {
       return command;
+    }
+
+    /** Returns the class of all commands that may share a batch with this one, or null for any. */
+    public @Nullable CommandClass batchClass() {
+      return batchClass;
+    }
+
+    /** From now on, sends this command only together with others of the same class. */
+    public void batchWith(CommandClass commandClass) {
+      batchClass = commandClass;
     }
 
     /** Returns the term in which the command was appended. Valid only after {@link #appended}. */
@@ -175,8 +187,16 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
 
   /** A request to take a snapshot now; completes with the index of its last entry. */
   public static final class TakeSnapshot extends Request<Long> {
-    public TakeSnapshot(long deadlineNanos, Quota quota) {
+    private final boolean reclaimsSpace;
+
+    public TakeSnapshot(boolean reclaimsSpace, long deadlineNanos, Quota quota) {
       super(deadlineNanos, quota, 1);
+      this.reclaimsSpace = reclaimsSpace;
+    }
+
+    /** Returns whether the request is for {@code RaftNode.reclaimSpace}. */
+    public boolean reclaimsSpace() {
+      return reclaimsSpace;
     }
   }
 

@@ -29,8 +29,8 @@ public final class RequestErrors {
       case NO_SPACE ->
           new NotDone(
               Reason.NO_SPACE,
-              "the disk of the leader or of a majority is full; free disk space (reads "
-                  + "are still served)");
+              "the disk of the leader or of a majority is full; free disk space, or delete "
+                  + "data (reads and deletions are still served)");
       case TOO_LARGE ->
           new NotDone(Reason.TOO_LARGE, "the command exceeds the leader's size limit");
       case UNREADABLE ->
@@ -139,6 +139,14 @@ public final class RequestErrors {
         Reason.NO_SPACE,
         "the disk of this member is full, so it cannot apply the command; free disk "
             + "space, or try another member");
+  }
+
+  /** Returns the exception for a requested snapshot that does not fit on the disk. */
+  public static NotDone noSpaceForSnapshot() {
+    return new NotDone(
+        Reason.NO_SPACE,
+        "the disk of this member has no space for a snapshot; delete and compact more data, or "
+            + "free disk space");
   }
 
   /** Returns the exception for a leader-only request on a member that is not the leader. */

@@ -3,6 +3,8 @@ package dev.balsa.node.turns;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.PeerMessage;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A message for the snapshotter. */
 public sealed interface SnapshotterMessage {
@@ -10,8 +12,23 @@ public sealed interface SnapshotterMessage {
    * Requests that a frozen state be written.
    *
    * @param keptBytes the number of log bytes to retain before the snapshot
+   * @param requests the requests to reclaim space that wait for this snapshot
    */
-  record Take(SnapshotMeta meta, FrozenState state, long keptBytes) implements SnapshotterMessage {}
+  record Take(
+      SnapshotMeta meta, FrozenState state, long keptBytes, List<Request.TakeSnapshot> requests)
+      implements SnapshotterMessage {
+    /** Creates a message for a snapshot that no request waits for. */
+    public Take(SnapshotMeta meta, FrozenState state, long keptBytes) {
+      this(meta, state, keptBytes, List.of());
+    }
+
+    /** Returns this message in place of an older one, which has not been started. */
+    public Take replacing(Take older) {
+      List<Request.TakeSnapshot> all = new ArrayList<>(older.requests);
+      all.addAll(requests);
+      return new Take(meta, state, all.isEmpty() ? keptBytes : 0, all);
+    }
+  }
 
   /** A snapshot write has finished. */
   enum Written implements SnapshotterMessage {

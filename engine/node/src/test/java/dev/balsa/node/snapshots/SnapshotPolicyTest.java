@@ -51,7 +51,7 @@ class SnapshotPolicyTest {
   void lowSpaceSnapshotsSoonerAndKeepsNoLog() {
     policy.applied(2048);
     free = 999;
-    assertThat(policy.checkLowSpace(0)).isTrue();
+    assertThat(policy.checkLowSpace(false, 0)).isTrue();
     assertThat(policy.isDue()).isTrue();
     assertThat(policy.keptBytes()).isZero();
     policy.begin();
@@ -62,9 +62,9 @@ class SnapshotPolicyTest {
   @Test
   void revertsWhenSpaceIsFreed() {
     free = 999;
-    assertThat(policy.checkLowSpace(0)).isTrue();
+    assertThat(policy.checkLowSpace(false, 0)).isTrue();
     free = 1000;
-    assertThat(policy.checkLowSpace(SECOND)).isFalse();
+    assertThat(policy.checkLowSpace(false, SECOND)).isFalse();
     policy.applied(2048);
     assertThat(policy.isDue()).isFalse();
     assertThat(policy.keptBytes()).isEqualTo(4096);
@@ -76,20 +76,20 @@ class SnapshotPolicyTest {
         new SnapshotPolicy(
             LIMITS.withFree(1000, 1 << 30, 1_000), this::look, () -> snapshotBytes, 0);
     free = 0;
-    assertThat(policy.checkLowSpace(0)).isTrue();
+    assertThat(policy.checkLowSpace(false, 0)).isTrue();
     policy.applied(1 << 20);
     assertThat(policy.isDue()).isTrue();
   }
 
   @Test
   void checksOncePerInterval() {
-    assertThat(policy.checkLowSpace(0)).isFalse();
+    assertThat(policy.checkLowSpace(false, 0)).isFalse();
     free = 0;
-    assertThat(policy.checkLowSpace(SECOND - 1)).isFalse();
+    assertThat(policy.checkLowSpace(false, SECOND - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(SECOND);
     assertThat(policy.idleDeadlineNanos()).isEqualTo(60 * SECOND);
     assertThat(looks).isEqualTo(1);
-    assertThat(policy.checkLowSpace(SECOND)).isTrue();
+    assertThat(policy.checkLowSpace(false, SECOND)).isTrue();
     assertThat(looks).isEqualTo(2);
   }
 
@@ -97,7 +97,7 @@ class SnapshotPolicyTest {
   void zeroThresholdDisablesChecks() {
     policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
     free = 0;
-    assertThat(policy.checkLowSpace(Long.MAX_VALUE - 1)).isFalse();
+    assertThat(policy.checkLowSpace(false, Long.MAX_VALUE - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(policy.idleDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(looks).isZero();
@@ -106,7 +106,7 @@ class SnapshotPolicyTest {
   @Test
   void failedCheckIsNotLowSpace() {
     free = -1;
-    assertThat(policy.checkLowSpace(0)).isFalse();
+    assertThat(policy.checkLowSpace(false, 0)).isFalse();
     assertThat(looks).isEqualTo(1);
   }
 }

@@ -81,7 +81,7 @@ public final class HealthService {
 
   /** Returns the reason why the member is unhealthy, or an empty string if it is healthy. */
   private CompletableFuture<String> unhealthyReason(HttpExchange exchange) {
-    for (Alarm alarm : member.store().view().alarms()) {
+    for (Alarm alarm : member.alarms(member.store().view())) {
       if (!isExcluded(exchange, alarm.type().name())) {
         return CompletableFuture.completedFuture("ALARM " + alarm.type());
       }

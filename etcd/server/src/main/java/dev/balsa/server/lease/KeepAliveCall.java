@@ -34,6 +34,7 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
 
   @Override
   public void onRequest(LeaseKeepAliveRequest request) {
+    store.checkRenewal(call);
     pending++;
     authorizing = true;
     // The store checks again, but would reject all renewals of this caller that share the entry.

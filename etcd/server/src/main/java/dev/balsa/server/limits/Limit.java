@@ -25,6 +25,9 @@ public enum Limit {
   /** The connections of the client ports, or of a metrics port. */
   CONNECTIONS("--max-connections"),
 
+  /** The rate at which a client uses the log space that remains while disks are full. */
+  DISK_RESERVE("--data-dir"),
+
   /** The size of the store. */
   QUOTA("--quota-backend-bytes"),
 

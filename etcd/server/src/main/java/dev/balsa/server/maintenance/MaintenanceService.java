@@ -26,6 +26,8 @@ import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** etcd's Maintenance service, except for hashes and snapshots. Thread-safe. */
@@ -35,6 +37,9 @@ public final class MaintenanceService {
       ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: not leader");
   private static final ApiError BAD_TRANSFEREE =
       ApiError.of(ApiError.FAILED_PRECONDITION, "etcdserver: bad leader transferee");
+
+  private static final int SPACE_POLL_MILLIS = 20;
+  private static final int SPACE_POLLS_MAX = 50;
 
   private final ServedMember member;
   private final StoreAccess store;
@@ -56,11 +61,31 @@ public final class MaintenanceService {
         "Maintenance/Downgrade",
         DowngradeRequest.getDefaultInstance(),
         (call, request) -> call.respond(downgrade(request)));
-    // A no-op: the garbage collector frees memory, and the next snapshot replaces the files.
     methods.add(
         "Maintenance/Defragment",
         DefragmentRequest.getDefaultInstance(),
-        (call, request) -> call.respond(DefragmentResponse.getDefaultInstance()));
+        (call, request) -> defragment(call));
+  }
+
+  /** Replaces the log and the previous snapshot with a snapshot of the current state. */
+  private void defragment(Call call) {
+    if (member.node().status().witness()) {
+      call.respond(DefragmentResponse.getDefaultInstance());
+    } else {
+      call.when(
+          member.node().reclaimSpace().thenCompose(_ -> awaitSpace(SPACE_POLLS_MAX)),
+          _ -> call.respond(DefragmentResponse.getDefaultInstance()));
+    }
+  }
+
+  /** Gives the log time to delete its files, so that the operator's next write succeeds. */
+  private CompletableFuture<Boolean> awaitSpace(int polls) {
+    if (polls == 0 || !member.node().coreStatus().diskFull()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return new CompletableFuture<Integer>()
+        .completeOnTimeout(polls - 1, SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS)
+        .thenCompose(this::awaitSpace);
   }
 
   private StatusResponse status() {
@@ -85,7 +110,7 @@ public final class MaintenanceService {
     if (status.leader() == HardState.NONE) {
       response.addErrors(ApiError.NO_LEADER.message());
     }
-    for (AlarmMember alarm : describe(view.alarms())) {
+    for (AlarmMember alarm : describe(member.alarms(view))) {
       response.addErrors(
           "memberID:"
               + Long.toUnsignedString(alarm.getMemberID())
@@ -113,7 +138,7 @@ public final class MaintenanceService {
               call.respond(
                   alarms(
                       view.revision(),
-                      view.alarms().stream()
+                      member.alarms(view).stream()
                           .filter(each -> type == Alarm.Type.NONE || each.type() == type)
                           .toList())));
     } else {

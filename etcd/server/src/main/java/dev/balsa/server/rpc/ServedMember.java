@@ -4,6 +4,8 @@ import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Alarm;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
@@ -11,7 +13,9 @@ import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.events.EventHub;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -48,6 +52,18 @@ public record ServedMember(
     Supplier<Optional<String>> snapshotProblem) {
   public Identity identity() {
     return identitySupplier.get();
+  }
+
+  /**
+   * Returns the stored alarms, and a NOSPACE alarm for this member while it rejects writes for lack
+   * of disk space. That alarm is not stored, so it does not stop members that have space.
+   */
+  public List<Alarm> alarms(StoreView view) {
+    List<Alarm> alarms = new ArrayList<>(view.alarms());
+    if (node.coreStatus().lacksSpace()) {
+      alarms.add(new Alarm(identity().memberId(), Alarm.Type.NOSPACE));
+    }
+    return alarms;
   }
 
   /**

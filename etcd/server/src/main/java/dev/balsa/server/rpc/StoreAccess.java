@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class StoreAccess {
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final WriteAdmission admission;
   private final LimitTracker tracker;
+  private final DiskReserveGate reserve;
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
@@ -55,6 +57,7 @@ public final class StoreAccess {
     this.member = member;
     this.tracker = tracker;
     this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
+    this.reserve = new DiskReserveGate(member, tracker);
     this.witness = member.node().status().witness();
     this.terminated = member.node().terminated();
   }
@@ -122,6 +125,7 @@ public final class StoreAccess {
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Bytes command = Commands.encode(request, member.limits(), call.caller(), id);
     rejectIfCorrupt();
+    reserve.chargeWrite(call, command);
     Waiter waiter = member.store().waiters().register(id);
     Consumer<Bytes> respond =
         result -> {
@@ -129,7 +133,10 @@ public final class StoreAccess {
           Response response = large != null ? large : Commands.decodeResponse(result);
           complete(call, response, ResponseOp.class, then);
         };
-    var _ = propose(call, command, request, respond).whenComplete((_, _) -> waiter.close());
+    var _ =
+        admission
+            .write(call, command, request, () -> start(call, command, respond))
+            .whenComplete((_, _) -> waiter.close());
   }
 
   /**
@@ -140,6 +147,7 @@ public final class StoreAccess {
    */
   public CompletableFuture<Bytes> propose(
       Call call, Bytes command, @Nullable Request request, Consumer<Bytes> then) {
+    reserve.chargeWrite(call, command);
     return admission.write(call, command, request, () -> start(call, command, then));
   }
 
@@ -148,6 +156,7 @@ public final class StoreAccess {
    * passes its result to {@code then}.
    */
   public void keepAlive(Call call, Bytes command, Consumer<Bytes> then) {
+    reserve.chargeWrite(call, command);
     var _ = admission.prioritized(call, command, () -> start(call, command, then));
   }
 
@@ -200,6 +209,7 @@ public final class StoreAccess {
    * outcome remains "not done", because a token that its client never receives has no effect.
    */
   public CompletableFuture<Response> login(Call call, AuthRequest.Authenticate request) {
+    reserve.chargeLogin(call, request.user());
     return proposeTrusted(call, request);
   }
 
@@ -218,8 +228,20 @@ public final class StoreAccess {
    */
   public CompletableFuture<Response> renew(
       EventExecutor loop, LeaseRenewRequest request, Caller caller) {
-    return submit(loop, Commands.encode(request, member.limits(), caller))
+    Bytes command = Commands.encode(request, member.limits(), caller);
+    long delayNanos = reserve.renewalDelayNanos();
+    if (delayNanos == 0) {
+      return submit(loop, command).thenApply(Commands::decodeResponse);
+    }
+    Executor later = CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, loop);
+    return CompletableFuture.completedFuture(command)
+        .thenComposeAsync(delayed -> submit(loop, delayed), later)
         .thenApply(Commands::decodeResponse);
+  }
+
+  /** Throws an {@link ApiException} if a client renews leases too often for a full disk. */
+  public void checkRenewal(Call call) {
+    reserve.chargeRenewal(call);
   }
 
   /**

@@ -139,7 +139,7 @@ public final class Machine {
   private @Nullable OpenedLog open() {
     directory.starts();
     SimDisk disk = disk();
-    boolean reserve = OpenedLog.hasReserve(disk, world.plan().journals());
+    boolean existed = OpenedLog.exists(disk, world.plan().journals());
     boolean full = disk.freeBytes() < logSettings().segmentBytes();
     try {
       OpenedLog opened = OpenedLog.of(disk, logSettings(), member(), world.plan().journals());
@@ -151,7 +151,7 @@ public final class Machine {
       reject(damaged);
       return rejects ? null : open();
     } catch (InjectedException | DiskFullException failed) {
-      if (failed instanceof DiskFullException && reserve) {
+      if (failed instanceof DiskFullException && existed) {
         throw new InvariantViolation(
             "a member starts on a full disk", "member " + member() + ": " + failed);
       }

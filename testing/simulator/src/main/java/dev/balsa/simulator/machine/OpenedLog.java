@@ -23,10 +23,12 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
   /** The prefix of the journal's file names. */
   static final String JOURNAL = "journal.";
 
-  /** Returns whether the reserve files exist that allow a start on a full disk. */
-  static boolean hasReserve(SimDisk disk, boolean journaled) {
-    return disk.files().containsKey("reserve")
-        && (!journaled || disk.files().containsKey(JOURNAL + "reserve"));
+  /** Returns whether the logs exist, so that a start needs no disk space. */
+  static boolean exists(SimDisk disk, boolean journaled) {
+    List<String> segments =
+        disk.files().keySet().stream().filter(name -> name.endsWith(".segment")).toList();
+    return segments.stream().anyMatch(name -> !name.startsWith(JOURNAL))
+        && (!journaled || segments.stream().anyMatch(name -> name.startsWith(JOURNAL)));
   }
 
   /** Recovers a member's log, using its journal if it has one. */

@@ -1,0 +1,99 @@
+package dev.balsa.log.segments;
+
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.snapshots.Snapshots;
+import java.io.IOException;
+
+/**
+ * Decides whether a log's disk is full, and shares its space between segments and snapshots
+ * (decision 0075). {@link #isFull} and {@link #release} are thread-safe; the other methods are
+ * confined to the appending thread.
+ */
+final class DiskSpace implements Snapshots.SpareSpace {
+  /*
+   * Only a snapshot frees space, so the disk counts as full as soon as the next snapshot might not
+   * fit. That snapshot is at most about as large as the latest one and the log after it. A log
+   * without a snapshot keeps no space free, because its state machine may not support snapshots.
+   *
+   * The monitor keeps a failing allocation, which briefly takes all free space, from defeating a
+   * snapshot that has just released some.
+   */
+
+  /** The free space is queried at most this often per segment. */
+  private static final int CHECKS_PER_SEGMENT_MAX = 16;
+
+  /** The next query is due when this part of the surplus has been written. */
+  private static final int SURPLUS_PART = 4;
+
+  private final int segmentBytes;
+  private final SegmentWriter writer;
+  private final ReserveSegment reserve;
+  private final SpareSegments spares;
+  private final DurableEntries durable;
+  private long bytesUntilCheck;
+  private volatile boolean lacksSnapshotSpace;
+
+  DiskSpace(int segmentBytes, Recovery.Outcome outcome, DurableEntries durable) {
+    this.segmentBytes = segmentBytes;
+    this.writer = outcome.writer();
+    this.reserve = outcome.reserve();
+    this.spares = outcome.spares();
+    this.durable = durable;
+  }
+
+  /** See {@link SegmentedLog#isFull}. */
+  boolean isFull() {
+    return writer.lacksNext() || !reserve.exists() || lacksSnapshotSpace;
+  }
+
+  /** Called when the log has grown. */
+  void wrote(long bytes, Snapshots snapshots) {
+    bytesUntilCheck -= bytes;
+    if (bytesUntilCheck <= 0) {
+      check(snapshots);
+    }
+  }
+
+  /** Allocates whatever is missing, if it fits. */
+  synchronized void allocate(Snapshots snapshots) throws IOException {
+    try {
+      if (!snapshots.isUsingReserve()) {
+        if (writer.lacksNext()) {
+          writer.prepare();
+        }
+        reserve.create(spares);
+      }
+    } catch (DiskFullException stillFull) {
+      // The caller tries again later.
+    }
+    check(snapshots);
+  }
+
+  private void check(Snapshots snapshots) {
+    SnapshotMeta newest = snapshots.newest();
+    if (newest == null || snapshots.recentBytes() == 0) {
+      return;
+    }
+    long neededBytes = snapshots.recentBytes() + durable.bytesAfter(newest.index()) + segmentBytes;
+    long heldBytes = spares.bytes() + writer.next().allocatedBytes() + snapshots.draftBytes();
+    try {
+      long surplusBytes = snapshots.freeBytes() - Math.max(0, neededBytes - heldBytes);
+      lacksSnapshotSpace = surplusBytes < 0;
+      bytesUntilCheck =
+          Math.clamp(
+              surplusBytes / SURPLUS_PART, segmentBytes / CHECKS_PER_SEGMENT_MAX, segmentBytes);
+    } catch (IOException unknown) {
+      // If the disk has failed, the next write reports it.
+      lacksSnapshotSpace = false;
+    }
+  }
+
+  @Override
+  public synchronized void release(boolean includingReserve) throws IOException {
+    spares.release();
+    if (includingReserve) {
+      reserve.release();
+    }
+  }
+}
