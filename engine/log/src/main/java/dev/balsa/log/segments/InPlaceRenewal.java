@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class InPlaceRenewal {
   /*
    * Sector writes are atomic, so rewriting a sector with its own content cannot harm it. The rest
-   * is ordered so that a crash leaves what SegmentScan classifies as a torn write: the sectors after
-   * the valid part lose their stamps before their content, and a torn batch gets its shorter header
-   * only after that.
+   * is ordered so that a crash leaves what SegmentScan classifies as a torn write: the sectors
+   * after the valid part lose their stamps before their content, and a torn batch gets its shorter
+   * header only after that.
    */
   private static final int PAGE_BYTES = 4096;
 

@@ -419,10 +419,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness);
   }
 
-  /**
-   * Returns the status of the core after its last turn. Unlike {@link #status}, this method does
-   * not allocate.
-   */
+  /** Returns the core's status after its last turn. Unlike {@link #status}, does not allocate. */
   public CoreStatus coreStatus() {
     return consensus.status();
   }

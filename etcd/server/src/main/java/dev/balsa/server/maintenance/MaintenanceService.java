@@ -69,7 +69,8 @@ public final class MaintenanceService {
 
   /** Replaces the log and the previous snapshot with a snapshot of the current state. */
   private void defragment(Call call) {
-    if (member.node().status().witness()) {
+    NodeStatus status = member.node().status();
+    if (status.witness() || status.appliedIndex() == 0) {
       call.respond(DefragmentResponse.getDefaultInstance());
     } else {
       call.when(
