@@ -45,11 +45,10 @@ final class Endpoint implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // The alternative is to register the resolver for the whole JVM.
   Endpoint(InetSocketAddress address, ClientSettings settings) {
-    String host = address.getHostString();
-    name = UncachedResolver.authority(host, address.getPort());
+    name = UncachedResolver.authority(address.getHostString(), address.getPort());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("endpoint:///member")
-            .nameResolverFactory(UncachedResolver.of(host, address.getPort()))
+            .nameResolverFactory(UncachedResolver.of(address))
             .directExecutor()
             .disableRetry()
             .disableServiceConfigLookUp()

@@ -33,22 +33,24 @@ final class UncachedResolver extends NameResolver {
 
   private final String host;
   private final int port;
+  private final @Nullable InetAddress given;
   private final Args args;
   private @Nullable Listener2 listener;
   private boolean resolving;
 
-  private UncachedResolver(String host, int port, Args args) {
-    this.host = host;
-    this.port = port;
+  private UncachedResolver(InetSocketAddress endpoint, Args args) {
+    this.host = endpoint.getHostString();
+    this.port = endpoint.getPort();
+    this.given = endpoint.getAddress();
     this.args = args;
   }
 
   /** Returns a factory that resolves the given endpoint, whatever the channel's target is. */
-  static Factory of(String host, int port) {
+  static Factory of(InetSocketAddress endpoint) {
     return new Factory() {
       @Override
       public NameResolver newNameResolver(URI target, Args args) {
-        return new UncachedResolver(host, port, args);
+        return new UncachedResolver(endpoint, args);
       }
 
       @Override
@@ -103,6 +105,9 @@ final class UncachedResolver extends NameResolver {
     try {
       return StatusOr.fromValue(Arrays.stream(lookUp()).map(this::group).toList());
     } catch (UnknownHostException e) {
+      if (given != null) {
+        return StatusOr.fromValue(List.of(group(given)));
+      }
       return StatusOr.fromStatus(
           Status.UNAVAILABLE.withDescription("Unable to resolve host " + host).withCause(e));
     }
