@@ -150,9 +150,10 @@ public final class Snapshots {
     if (sizeBytes < SIZE_BYTES_MIN) {
       throw new IllegalArgumentException("invalid snapshot size: " + sizeBytes + " bytes");
     }
-    boolean fitsInReserve = sizeBytes - settings.segmentBytes() <= disk.freeBytes();
+    boolean freesSpace =
+        sizeBytes < recentBytes && sizeBytes - settings.segmentBytes() <= disk.freeBytes();
     return new SnapshotReceiver(
-        draft(meta, fitsInReserve), meta, sizeBytes, settings, reuses ? this : null, before);
+        draft(meta, freesSpace), meta, sizeBytes, settings, reuses ? this : null, before);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.balsa.node.requests;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
+import dev.balsa.core.Message;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.turns.Request.Proposal;
@@ -22,6 +23,9 @@ public final class DiskReserve {
   private final StateMachine stateMachine;
   private boolean diskFull;
   private long spareBytes;
+
+  /** Whether the leader withholds committed entries from this member. */
+  private boolean leftBehind;
 
   /** The most space that the log has reported since the disk became full. */
   private long reserveBytes;
@@ -56,12 +60,24 @@ public final class DiskReserve {
         && (!diskFull || spareBytes > reserveBytes / keptPart);
   }
 
-  /** Marks the proposals among the events whose commands may all use the reserve. */
+  /** Returns whether a follower with a full disk can expect to apply a command that it forwards. */
+  boolean forwards(Bytes command) {
+    return !leftBehind && admits(command);
+  }
+
+  /**
+   * Marks the proposals whose commands may all use the reserve. Called with the events of each
+   * turn.
+   */
   public void mark(List<Event> events) {
     for (int i = 0; i < events.size(); i++) {
       if (events.get(i) instanceof Event.Propose proposal && admitsAll(proposal.commands())) {
         events.set(
             i, new Event.Propose(proposal.id(), proposal.commands(), proposal.forwarder(), true));
+      } else if (events.get(i) instanceof Event.Received(Message.AppendEntries request)) {
+        boolean nothingInFlight =
+            request.entries().isEmpty() && request.prevLogIndex() <= request.matchIndex();
+        leftBehind = diskFull && nothingInFlight && request.matchIndex() < request.leaderCommit();
       }
     }
   }

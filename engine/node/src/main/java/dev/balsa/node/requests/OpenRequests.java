@@ -203,7 +203,7 @@ public final class OpenRequests {
     release(nowNanos, events);
     if (reserve.isDiskFull() && !isLeader) {
       fail(
-          waiting.take(each -> each instanceof Proposal own && !reserve.admits(own.command())),
+          waiting.take(each -> each instanceof Proposal own && !reserve.forwards(own.command())),
           RequestErrors.ownDiskFull());
     }
     waiting.dispatch(nowNanos, isLeader, leader, writeInFlight, events);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
+import dev.balsa.core.Message;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
 import java.util.List;
@@ -32,6 +33,22 @@ class DiskReserveTest {
     return Stream.of(CommandClass.values())
         .filter(each -> reserve.admits(Bytes.utf8(each.name())))
         .toList();
+  }
+
+  @Test
+  void followerForwardsNothingWhileTheLeaderWithholdsEntries() {
+    Bytes login = Bytes.utf8("CONTROL");
+    reserve.handle(new Event.DiskFull(1000));
+    heartbeat(7, 7);
+    assertThat(reserve.forwards(login)).isTrue();
+    heartbeat(7, 8);
+    assertThat(reserve.forwards(login)).isFalse();
+  }
+
+  private void heartbeat(long matchIndex, long commitIndex) {
+    Message request =
+        new Message.AppendEntries(2, 1, 1, matchIndex, 1, List.of(), commitIndex, 1, matchIndex);
+    reserve.mark(List.of(new Event.Received(request)));
   }
 
   @Test
