@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +18,9 @@ class SoftHeapLimitTest {
   }
 
   @Test
-  void estimatesStoreFromLargestFileBeforeStart(@TempDir Path directory) throws IOException {
-    Files.write(directory.resolve("segment"), new byte[10]);
-    Files.write(directory.resolve("snapshot"), new byte[30]);
+  void estimatesStoreFromSnapshotBeforeStart(@TempDir Path directory) throws IOException {
+    Files.write(directory.resolve("core"), new byte[90]);
+    Files.write(directory.resolve(SnapshotHeader.fileName(7, 1)), new byte[30]);
     assertThat(SoftHeapLimit.snapshotBytes(directory)).isEqualTo(30);
     assertThat(SoftHeapLimit.snapshotBytes(directory.resolve("absent"))).isZero();
   }
