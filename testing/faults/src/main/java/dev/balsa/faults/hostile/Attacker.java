@@ -88,6 +88,7 @@ final class Attacker implements AutoCloseable {
   }
 
   /** Runs a step on each of several connections without a pause, and reconnects after a failure. */
+  @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   void flood(int connections, Reading reading, ConnectionStep step) {
     repeat(connections, 0, () -> {
       try (Http2Connection connection = grpc(reading)) {
