@@ -39,9 +39,11 @@ record FairShare(long capacity) {
     if (reservation.use == Use.STATE) {
       // State is never returned voluntarily, so it must leave room for requests and responses.
       long stateFree = capacity / 2 - all.of(Use.STATE) - delta;
-      return free >= 0
-          && (client.of(Use.STATE) + delta <= stateFree
-              || (account.of(Use.STATE) + delta <= SMALL_BYTES && stateFree >= headroom()));
+      boolean isSmall = account.of(Use.STATE) + delta <= SMALL_BYTES;
+      // A call cannot wait for state, and others' buffers may exceed a limit that was just lowered.
+      boolean isExempt = isSmall && client.of(Use.STATE) + delta <= headroom();
+      return (free >= 0 || (isExempt && all.total() + delta <= capacity))
+          && (client.of(Use.STATE) + delta <= stateFree || (isSmall && stateFree >= headroom()));
     }
     boolean withinShare = client.buffers() + delta <= free;
     if (reservation.bytes + delta <= SMALL_BYTES) {

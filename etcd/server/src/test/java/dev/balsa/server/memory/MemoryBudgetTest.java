@@ -49,6 +49,14 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aFewCallsAreAdmittedWhileOthersExceedALoweredLimit() {
+    fill(connect("a"), Use.REQUEST, MIB);
+    budget.limitTo(-CAPACITY);
+
+    assertThat(fill(connect("b"), Use.STATE, 4096)).hasSize(FairShare.SMALL_BYTES / 4096);
+  }
+
+  @Test
   void oneClientCannotDelayTheLargestResponseOfAnother() {
     fill(connect("a"), Use.RESPONSE, MIB);
 
