@@ -65,7 +65,7 @@ final class CallWatch implements WatchSink {
    * @throws ApiException if the client has no memory for the watchers
    */
   void start(long revision, KeyRange... ranges) {
-    permit.release();
+    permit.sent();
     loop.refresh();
     for (KeyRange range : ranges) {
       watchIds.add(stream.create(WatchRequest.of(range, revision)));
@@ -131,10 +131,11 @@ final class CallWatch implements WatchSink {
         default -> {}
       }
     });
-    permit.release();
+    permit.sent();
   }
 
   private void resume() {
+    permit.drained();
     if (mustReread) {
       mustReread = false;
       reread.run();

@@ -16,6 +16,9 @@ public final class SendPermit {
   private final Reservation memory;
   private boolean waiting;
 
+  /** True while the memory covers messages that the transport has not written. */
+  private boolean unsent;
+
   /**
    * Creates a permit that is released when the call ends.
    *
@@ -33,13 +36,15 @@ public final class SendPermit {
    * it must not hold it while waiting for the client.
    */
   public boolean isReady() {
-    return !waiting && (call.isReady() || (isHeld() && call.isOpen()));
+    return !waiting && (call.isReady() || (isHeld() && !unsent && call.isOpen()));
   }
 
   /** Reserves the given number of bytes and returns true, or else starts to wait for them. */
   public boolean acquire(long bytes) {
     long wanted = Math.min(bytes, call.memory().reservationBytesMax());
-    if (isHeld()) {
+    if (unsent) {
+      release();
+    } else if (isHeld()) {
       if (memory.tryResize(wanted)) {
         return true;
       }
@@ -50,8 +55,32 @@ public final class SendPermit {
     return !waiting;
   }
 
+  /**
+   * Releases the memory unless the stream is full, in which case {@link #drained} does. The
+   * transport does not count large messages itself.
+   */
+  public void sent() {
+    if (waiting || !isHeld() || call.isReady() || !call.isOpen()) {
+      release();
+    } else {
+      unsent = true;
+      memory.awaitClient(true);
+    }
+  }
+
+  /** Reports that the stream may have become ready. */
+  public void drained() {
+    if (unsent && call.isReady()) {
+      release();
+    }
+  }
+
   /** Releases the memory, or stops waiting for it. */
   public void release() {
+    if (unsent) {
+      unsent = false;
+      memory.awaitClient(false);
+    }
     if (waiting || isHeld()) {
       waiting = false;
       memory.release();

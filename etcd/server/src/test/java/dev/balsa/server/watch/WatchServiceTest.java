@@ -197,6 +197,27 @@ class WatchServiceTest {
   }
 
   @Test
+  void unreadObserversLoseTheirConnectionWhenAnotherNeedsTheirMemory() {
+    LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(copyFromUtf8("unread"));
+    LeaderResponse type = LeaderResponse.getDefaultInstance();
+    var idle = client.watch(prefix("idle/"));
+    for (int i = 0; i < 20; i++) {
+      client.open("v3electionpb.Election/Observe", election, type).halfClose();
+    }
+    client.put("unread/1", "", 0);
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      var healthy = other.open("v3electionpb.Election/Observe", election, type);
+      healthy.halfClose();
+      next(healthy);
+      for (int version = 2; version < 20; version++) {
+        other.put("unread/1", version < 8 ? "" : MEGABYTE, 0);
+        assertThat(next(healthy).getKv().getVersion()).isEqualTo(version);
+      }
+    }
+    assertThatThrownBy(() -> next(idle)).cause().hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
   void rejectsWatchersBeyondClientShareUntilOneIsCanceled() {
     var large = prefix("k".repeat(300_000));
     var stream = client.watch(large);
