@@ -133,7 +133,8 @@ public abstract class Call extends Exchange {
     if (response.getSerializedSize() <= WHOLE_BYTES_MAX || method.isAdmin()) {
       respondWhole(response);
     } else {
-      new ResponseTransfer(this).start(LazyMessage.of(response));
+      LazyMessage lazy = LazyMessage.of(response);
+      new ResponseTransfer(this).start(() -> lazy, lazy.ownBytes());
     }
   }
 
