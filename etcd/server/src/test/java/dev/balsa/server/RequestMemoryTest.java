@@ -146,6 +146,20 @@ class RequestMemoryTest {
   }
 
   @Test
+  void burstOfCallsBeyondTheShareLeavesStateForOthers() throws IOException {
+    ByteArrayOutputStream burst = new ByteArrayOutputStream();
+    for (int stream = 1; stream < 4000; stream += 2) {
+      burst.writeBytes(
+          RawHttp2.frame(HEADERS, END_HEADERS, stream, RawHttp2.headers("Watch/Watch", "h")));
+    }
+    try (RawHttp2 client = connect()) {
+      client.socket.getOutputStream().write(burst.toByteArray());
+      assertThat(client.sync()).anyMatch(frame -> frame.type() == RST_STREAM && frame.number() == 7);
+      assertThat(usedBytes()).isLessThan(BUDGET_BYTES / 2);
+    }
+  }
+
+  @Test
   void finishedStreamIsResetIfTheClientKeepsItOpen() throws IOException {
     try (RawHttp2 client = connect()) {
       client.open(1, "KV/Unknown");

@@ -46,6 +46,9 @@ final class GrpcConnection {
   /** Each SETTINGS frame can take time proportional to the number of streams. */
   private static final int SETTINGS_PER_READ_MAX = 16;
 
+  /** With this many errors pending, further streams are reset, which takes much less memory. */
+  private static final int REJECTED_STREAMS_MAX = 16;
+
   final ClientConnection client;
   final @Nullable String commonName;
   private final Http2ConnectionHandler http2;
@@ -61,6 +64,9 @@ final class GrpcConnection {
 
   /** The number of streams that have memory and wait for the rest of their message. */
   int receivingStreams;
+
+  /** The number of streams that were rejected for lack of memory and are not closed yet. */
+  int rejectedStreams;
 
   GrpcConnection(ClientConnection client, Http2ConnectionHandler http2, int headerBytesMax) {
     this.client = client;
@@ -201,6 +207,12 @@ final class GrpcConnection {
         throws Http2Exception {
       Http2Stream stream = http2.connection().stream(id);
       GrpcStream requests = stream.getProperty(key);
+      if (requests == null && rejectedStreams >= REJECTED_STREAMS_MAX) {
+        ChannelPromise written = ctx.newPromise();
+        queue(FRAME_OVERHEAD_BYTES, written);
+        http2.resetStream(ctx, id, Http2Error.REFUSED_STREAM.code(), written);
+        return;
+      }
       // grpc-java would start a second call for a client's trailers, and never end the first.
       if (requests == null) {
         requests = new GrpcStream(GrpcConnection.this, stream);

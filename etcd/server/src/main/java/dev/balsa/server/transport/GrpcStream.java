@@ -51,7 +51,7 @@ final class GrpcStream {
   private long callBytes;
   private long unreadBytes;
   private Wait wait = Wait.NOTHING;
-  private boolean denied;
+  private boolean rejected;
   private boolean wanted;
   private boolean reading;
   private boolean ended;
@@ -72,12 +72,13 @@ final class GrpcStream {
       return true;
     }
     callBytes = CALL_BYTES + (long) headerBytes;
-    denied = !connection.client.state().tryAdd(callBytes);
-    if (denied) {
-      // The stream lasts only until its error is sent. As state, it would displace others' calls.
+    rejected = !connection.client.state().tryAdd(callBytes);
+    if (rejected) {
+      // The stream lasts until its error is sent, and must not take the state of other clients.
       connection.client.queued(callBytes);
+      connection.rejectedStreams++;
     }
-    return !denied;
+    return !rejected;
   }
 
   boolean hasCall() {
@@ -132,8 +133,9 @@ final class GrpcStream {
 
   void onClosed() {
     finish();
-    if (denied) {
+    if (rejected) {
       connection.client.queued(-callBytes);
+      connection.rejectedStreams--;
     } else {
       connection.client.state().add(-callBytes);
     }

@@ -12,18 +12,23 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** A set of listening addresses that share event loops and connection limits. */
@@ -34,6 +39,12 @@ public final class HttpPort implements AutoCloseable {
 
   /** A connection gets one read of at most this size per turn, which bounds the turn's work. */
   private static final int READ_BYTES_MAX = 32 << 10;
+
+  /**
+   * How long an event loop runs tasks before it polls its sockets. Netty's default is a second,
+   * which a steady flow of new connections would use up.
+   */
+  private static final int TASKS_MILLIS = 5;
 
   private final String name;
   private final EventLoopGroup acceptors;
@@ -98,7 +109,13 @@ public final class HttpPort implements AutoCloseable {
     return new MultiThreadIoEventLoopGroup(
         threads,
         new DefaultThreadFactory(name, true),
-        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+      @Override
+      protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {
+        return new SingleThreadIoEventLoop(
+            this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS);
+      }
+    };
   }
 
   /** Returns the most connections that fit in a memory budget. */
