@@ -90,7 +90,6 @@ public final class Counts {
       default ->
           EXPECTED_REJECTIONS.stream().anyMatch(reason::contains)
               || ClientThreads.isExpectedRejection(reason)
-              || failure instanceof ClientException.ResponseLost
               || (failure instanceof ClientException e && e.isTransient());
     };
   }

@@ -69,7 +69,7 @@ public final class ClientThreads implements AutoCloseable {
     return clients.get(Math.toIntExact(2 * (id - 1)));
   }
 
-  /** Accepts the errors of an overloaded member in all workloads, because one of them exceeds limits. */
+  /** Accepts {@code RESOURCE_EXHAUSTED} in all workloads, because one of them exceeds limits. */
   public void expectOverload() {
     expectsOverload = true;
   }
@@ -118,10 +118,8 @@ public final class ClientThreads implements AutoCloseable {
   }
 
   boolean isExpected(ClientException failure) {
-    boolean isOverload =
-        failure.code() == Status.Code.RESOURCE_EXHAUSTED
-            || failure instanceof ClientException.ResponseLost;
-    return isCausedByFault(failure) || (expectsOverload && isOverload);
+    return isCausedByFault(failure)
+        || (expectsOverload && failure.code() == Status.Code.RESOURCE_EXHAUSTED);
   }
 
   /** Returns whether a lost member, an expired lease or a demotion explains a failure. */
