@@ -27,6 +27,16 @@ record FairShare(long capacity) {
     return all.of(Use.STATE) + 2 * headroom();
   }
 
+  /** State is never returned voluntarily, so it must leave room for requests and responses. */
+  private long stateFree(Usage all) {
+    return capacity / 2 - all.of(Use.STATE);
+  }
+
+  /** Returns whether a client's state would remain within its share if it grew. */
+  boolean hasRoomForState(Usage client, long delta, Usage all) {
+    return client.of(Use.STATE) + delta <= stateFree(all) - delta;
+  }
+
   /**
    * Returns whether a reservation may grow.
    *
@@ -37,13 +47,10 @@ record FairShare(long capacity) {
     Usage client = reservation.account.client.usage;
     long free = limit - all.total() - delta;
     if (reservation.use == Use.STATE) {
-      // State is never returned voluntarily, so it must leave room for requests and responses.
-      long stateFree = capacity / 2 - all.of(Use.STATE) - delta;
-      boolean isSmall = account.of(Use.STATE) + delta <= SMALL_BYTES;
-      // A call cannot wait for state, and others' buffers may exceed a limit that was just lowered.
-      boolean isExempt = isSmall && client.of(Use.STATE) + delta <= headroom();
-      return (free >= 0 || (isExempt && all.total() + delta <= capacity))
-          && (client.of(Use.STATE) + delta <= stateFree || (isSmall && stateFree >= headroom()));
+      boolean light = account.of(Use.STATE) + delta <= SMALL_BYTES;
+      return free >= 0
+          && (hasRoomForState(client, delta, all)
+              || (light && stateFree(all) - delta >= headroom()));
     }
     boolean withinShare = client.buffers() + delta <= free;
     if (reservation.bytes + delta <= SMALL_BYTES) {

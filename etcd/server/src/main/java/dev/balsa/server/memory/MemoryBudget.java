@@ -49,9 +49,6 @@ public final class MemoryBudget {
   private int waitingAccounts;
   private long limit;
 
-  /** The least state that a client was denied since the last tick, including what it holds. */
-  private long deniedState = Long.MAX_VALUE;
-
   /** Creates an unused budget of the given number of bytes. */
   public MemoryBudget(long capacity, LimitTracker tracker, LongSupplier nanoClock) {
     this.share = new FairShare(capacity);
@@ -99,6 +96,9 @@ public final class MemoryBudget {
       }
       dequeue(reservation);
       long delta = bytes - reservation.bytes;
+      if (delta > 0 && reservation.use == Use.STATE) {
+        makeRoomForState(account.client, delta);
+      }
       boolean overtakes =
           reservation.bytes == 0 && bytes > FairShare.SMALL_BYTES && !account.waiting.isEmpty();
       done = delta <= 0 || (!overtakes && share.allows(reservation, delta, all, limit));
@@ -116,10 +116,6 @@ public final class MemoryBudget {
 
   private void deny(Reservation reservation, long bytes, @Nullable Runnable granted) {
     MemoryAccount account = reservation.account;
-    if (reservation.use == Use.STATE) {
-      long wanted = account.client.usage.of(Use.STATE) + bytes - reservation.bytes;
-      deniedState = Math.min(deniedState, wanted);
-    }
     if (granted != null) {
       reservation.pending = new Reservation.Pending(bytes, granted, nanoClock.getAsLong());
       account.waiting.add(reservation);
@@ -159,7 +155,7 @@ public final class MemoryBudget {
     });
   }
 
-  /** Reclaims memory from stalled and oversized holders. Call it about ten times per second. */
+  /** Reclaims memory from stalled connections. Call it about ten times per second. */
   public void tick() {
     update(() -> {
       long now = nanoClock.getAsLong();
@@ -173,7 +169,6 @@ public final class MemoryBudget {
       }
       grant();
       shedStalled(now);
-      shedState();
     });
   }
 
@@ -340,19 +335,20 @@ public final class MemoryBudget {
             || age >= AWAIT_NANOS_MAX + transferNanos);
   }
 
-  /** Makes room for a client that was denied state although another holds twice as much. */
-  private void shedState() {
-    if (deniedState < Long.MAX_VALUE && !clients.isEmpty()) {
+  /** Closes connections of clients that hold twice as much state, until this client has room. */
+  private void makeRoomForState(ClientMemory needy, long delta) {
+    long wanted = needy.usage.of(Use.STATE) + delta;
+    while (!share.hasRoomForState(needy.usage, delta, all)) {
       ClientMemory client =
           Collections.max(clients.values(), comparingLong(each -> each.usage.of(Use.STATE)));
-      if (client.usage.of(Use.STATE) / 2 > deniedState) {
-        shed(
-            Collections.max(client.accounts, comparingLong(each -> each.usage.of(Use.STATE))),
-            Limit.MEMORY,
-            "its calls and watchers left no memory for other clients");
+      if (client.usage.of(Use.STATE) / 2 <= wanted) {
+        return;
       }
+      shed(
+          Collections.max(client.accounts, comparingLong(each -> each.usage.of(Use.STATE))),
+          Limit.MEMORY,
+          "its calls and watchers left no memory for other clients");
     }
-    deniedState = Long.MAX_VALUE;
   }
 
   /** Frees memory of the largest clients: their oldest views, or else their largest connections. */

@@ -100,23 +100,19 @@ class MemoryBudgetTest {
 
   @Test
   void aClientWithoutRoomForStateDisplacesTheLargestHolder() {
-    for (char client = 'a'; client < 'z'; client++) {
-      fill(connect(client + ""), Use.STATE, 1024);
+    for (int i = 0; i < 40; i++) {
+      connect("a" + i).newReservation(Use.STATE).forceResize(MIB);
     }
-    Reservation watcher = connect("z").newReservation(Use.STATE);
-    assertThat(watcher.tryResize(4096)).isFalse();
 
-    pass(1);
+    assertThat(connect("z").newReservation(Use.STATE).tryResize(4096)).isTrue();
 
-    assertThat(events).containsExactly("closed a");
-    assertThat(watcher.tryResize(4096)).isTrue();
+    assertThat(events).hasSize(9).allMatch(event -> event.startsWith("closed a"));
   }
 
   @Test
-  void aClientAtItsShareOfStateDisplacesNoOne() {
+  void aClientAtItsShareOfStateIsNotDisplacedBeforeThePoolIsFull() {
     fill(connect("a"), Use.STATE, 1024);
-
-    pass(1);
+    fill(connect("b"), Use.STATE, 1024);
 
     assertThat(events).isEmpty();
   }
