@@ -90,19 +90,29 @@ final class HostileCheck {
   private static String progress(String server, AttackResult result) {
     List<String> parts = new ArrayList<>();
     result.counts().forEach((count, value) -> parts.add(value + " " + count));
-    result.limits().forEach((limit, times) -> parts.add(limit + " limit reached " + times + " times"));
+    result
+        .limits()
+        .forEach((limit, times) -> parts.add(limit + " limit reached " + times + " times"));
     if (result.residentBytesMax() > 0) {
       parts.add((result.residentBytesMax() >> 20) + " MiB resident");
     }
     String verdict = result.violations().isEmpty() ? "ok" : "FAILED";
     return "%s, %s: %s after %d s; %s"
         .formatted(
-            server, result.attack(), verdict, result.duration().toSeconds(), String.join(", ", parts));
+            server,
+            result.attack(),
+            verdict,
+            result.duration().toSeconds(),
+            String.join(", ", parts));
   }
 
   static String text(List<AttackResult> results, Map<Attack, AttackResult> reference) {
     List<Operation> columns =
-        results.stream().flatMap(each -> each.operations().keySet().stream()).distinct().sorted().toList();
+        results.stream()
+            .flatMap(each -> each.operations().keySet().stream())
+            .distinct()
+            .sorted()
+            .toList();
     String cell = reference.isEmpty() ? "%10s" : "%14s";
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -130,7 +140,9 @@ final class HostileCheck {
 
   private static String latency(@Nullable AttackResult result, Operation operation) {
     Service service = result == null ? null : result.operations().get(operation);
-    return service == null ? "" : service.worst().toMillis() + (service.errors().isEmpty() ? "" : "*");
+    return service == null
+        ? ""
+        : service.worst().toMillis() + (service.errors().isEmpty() ? "" : "*");
   }
 
   private static String json(
@@ -144,18 +156,22 @@ final class HostileCheck {
 
   private static String json(AttackResult result) {
     JsonWriter counts = new JsonWriter();
-    result.counts().forEach((count, value) -> counts.number(count.toString().replace(' ', '_'), value));
+    result
+        .counts()
+        .forEach((count, value) -> counts.number(count.toString().replace(' ', '_'), value));
     JsonWriter limits = new JsonWriter();
     result.limits().forEach(limits::number);
     JsonWriter operations = new JsonWriter();
-    result.operations().forEach((operation, service) ->
-        operations.json(
-            operation.toString(),
-            new JsonWriter()
-                .number("served", service.served())
-                .number("failed", service.errors().size())
-                .number("worst_millis", service.worst().toMillis())
-                .end()));
+    result
+        .operations()
+        .forEach((operation, service) ->
+            operations.json(
+                operation.toString(),
+                new JsonWriter()
+                    .number("served", service.served())
+                    .number("failed", service.errors().size())
+                    .number("worst_millis", service.worst().toMillis())
+                    .end()));
     return new JsonWriter()
         .text("attack", result.attack().toString())
         .number("millis", result.duration().toMillis())

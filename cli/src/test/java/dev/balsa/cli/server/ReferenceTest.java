@@ -45,8 +45,8 @@ final class ReferenceTest {
     for (Limit limit : Limit.values()) {
       assertThat(page.lines())
           .as("the row of %s in docs/server/limits.md", limit)
-          .anyMatch(row ->
-              row.startsWith("| `" + limit.label() + "` |") && row.contains(limit.flag()));
+          .anyMatch(
+              row -> row.startsWith("| `" + limit.label() + "` |") && row.contains(limit.flag()));
       if (limit.flag().startsWith("--")) {
         assertThat(Stream.of(Flag.values()).map(Flag::toString)).contains(limit.flag());
       }

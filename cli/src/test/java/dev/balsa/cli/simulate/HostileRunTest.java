@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class HostileRunTest {
   private final List<String> program =
-      Launch.java(Main.class, "-Xmx128m", "-XX:+UseZGC", "-XX:+ExitOnOutOfMemoryError").with("etcd");
+      Launch.java(Main.class, "-Xmx128m", "-XX:+UseZGC", "-XX:+ExitOnOutOfMemoryError")
+          .with("etcd");
 
   @TempDir Path directory;
 
@@ -51,7 +52,8 @@ class HostileRunTest {
             (process, _) ->
                 process
                     .command()
-                    .replaceAll(word -> word.startsWith("--data-dir") ? word + UUID.randomUUID() : word));
+                    .replaceAll(
+                        word -> word.startsWith("--data-dir") ? word + UUID.randomUUID() : word));
 
     assertThat(HostileCheck.text(run(forgetful, "unread-acks"), Map.of()))
         .containsPattern("FAILED unread-acks +\\d+")

@@ -99,8 +99,8 @@ public sealed interface Event {
   record Persisted(long sequence) implements Event {}
 
   /**
-   * Reports that the disk is nearly full: there is no space for the next segment or snapshot.
-   * The event is repeated when the remaining space changes.
+   * Reports that the disk is nearly full: there is no space for the next segment or snapshot. The
+   * event is repeated when the remaining space changes.
    *
    * @param spareBytes the total {@link Entry#sizeBytes()} that can still be appended; terms and
    *     votes do not count toward it

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * have different limits. The last four affect how a command is applied, so they are included in the
  * command.
  *
- * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the default
- *     is 64 KiB
+ * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the
+ *     default is 64 KiB
  * @param valueBytesMax the maximum length of a value. 0 to 64 MiB; the default is 1.5 MiB
  * @param commandBytesMax the maximum size of an encoded command, which should not exceed the core's
  *     {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB

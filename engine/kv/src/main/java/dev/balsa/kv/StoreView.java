@@ -107,7 +107,8 @@ public final class StoreView implements FrozenState {
   }
 
   StoreView withControl(ControlState changed) {
-    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, changed, discarded);
+    return new StoreView(
+        tree, revision, appliedIndex, pairBytes, hash, history, changed, discarded);
   }
 
   /** Returns this view as the successor of one with which it shares no memory. */

@@ -253,14 +253,7 @@ public final class ApiServer implements AutoCloseable {
     return opened.listen(
         address,
         new HttpPipeline(
-            small,
-            connections,
-            pages,
-            clientLimits,
-            hosts,
-            certificates(security),
-            memory,
-            null));
+            small, connections, pages, clientLimits, hosts, certificates(security), memory, null));
   }
 
   /** Returns the address that the first client port is bound to. */

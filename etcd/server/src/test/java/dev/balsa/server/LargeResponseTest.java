@@ -115,8 +115,7 @@ class LargeResponseTest {
     assertThat(port.range(RANGE).getKvsList())
         .hasSize(KEYS)
         .allMatch(pair -> pair.getValue().size() == VALUE_BYTES);
-    assertThat(new RawHttp.Reply(200, Map.of(), slow.chunks()).json().get("kvs"))
-        .hasSize(KEYS);
+    assertThat(new RawHttp.Reply(200, Map.of(), slow.chunks()).json().get("kvs")).hasSize(KEYS);
     assertThat(slow.post("/v3/kv/range", "{\"key\":\"eA==\"}").status()).isEqualTo(200);
   }
 

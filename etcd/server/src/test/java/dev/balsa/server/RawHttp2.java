@@ -76,7 +76,11 @@ final class RawHttp2 implements AutoCloseable {
   /** Returns a message with its gRPC prefix. */
   static byte[] prefixed(Message message) {
     int size = message.getSerializedSize();
-    return ByteBuffer.allocate(5 + size).put((byte) 0).putInt(size).put(message.toByteArray()).array();
+    return ByteBuffer.allocate(5 + size)
+        .put((byte) 0)
+        .putInt(size)
+        .put(message.toByteArray())
+        .array();
   }
 
   void data(int stream, Message message) throws IOException {

@@ -85,7 +85,8 @@ class RequestMemoryTest {
 
       for (int i = 0; i < 6; i++) {
         Frame update = client.await(frame -> opensWindow(frame) && frame.number() > WINDOW_BYTES);
-        assertThat(WINDOW_BYTES + update.number()).isBetween(put.length, put.length + 2 * WINDOW_BYTES);
+        assertThat(WINDOW_BYTES + update.number())
+            .isBetween(put.length, put.length + 2 * WINDOW_BYTES);
         client.data(update.stream(), put, WINDOW_BYTES, put.length);
         client.await(DATA, update.stream());
       }
@@ -154,7 +155,8 @@ class RequestMemoryTest {
     }
     try (RawHttp2 client = connect()) {
       client.socket.getOutputStream().write(burst.toByteArray());
-      assertThat(client.sync()).anyMatch(frame -> frame.type() == RST_STREAM && frame.number() == 7);
+      assertThat(client.sync())
+          .anyMatch(frame -> frame.type() == RST_STREAM && frame.number() == 7);
       assertThat(usedBytes()).isLessThan(BUDGET_BYTES / 2);
     }
   }

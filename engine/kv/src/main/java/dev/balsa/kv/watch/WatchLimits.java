@@ -24,8 +24,7 @@ public record WatchLimits(
    * The default limits: batches of 256 KiB or 1,000 changes, etcd's 10-minute progress interval,
    * and compacted changes only until they have been dispatched.
    */
-  public static final WatchLimits DEFAULT =
-      new WatchLimits(256 << 10, 1000, 600_000, 0, 64 << 20);
+  public static final WatchLimits DEFAULT = new WatchLimits(256 << 10, 1000, 600_000, 0, 64 << 20);
 
   /**
    * Validates the limits.

@@ -103,8 +103,7 @@ class LeaderDutiesTest {
       }
       queued.addAll(duties.poll(log.store.view(), true, nowMillis * MILLI));
       long commitMillis = 2 * syncMillis;
-      assertThat(nowMillis - grantedMillis)
-          .isLessThan(1000 * ttlSeconds + 1000 + 3 * commitMillis);
+      assertThat(nowMillis - grantedMillis).isLessThan(1000 * ttlSeconds + 1000 + 3 * commitMillis);
     }
     assertThat(nowMillis - grantedMillis).isGreaterThan(1000 * ttlSeconds);
   }

@@ -94,9 +94,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Moves a member's own files to a subdirectory named {@code lost-1}, {@code lost-2},
-   * and so on. The next member to open the directory is a replacement; see {@link MemberId}. If
-   * this call is interrupted, the directory cannot be opened until it is repeated.
+   * Moves a member's own files to a subdirectory named {@code lost-1}, {@code lost-2}, and so on.
+   * The next member to open the directory is a replacement; see {@link MemberId}. If this call is
+   * interrupted, the directory cannot be opened until it is repeated.
    *
    * @return the subdirectory
    * @throws DataDirectoryException if the directory is in use

@@ -12,8 +12,7 @@ class UncachedHostsTest {
   @Test
   void spellingDoesNotRecurWhileTheJvmCachesIt() {
     assertThat(
-            LongStream.range(-8, 8)
-                .mapToObj(i -> UncachedHosts.spelling("Etcd-0", 2 * i * SECOND)))
+            LongStream.range(-8, 8).mapToObj(i -> UncachedHosts.spelling("Etcd-0", 2 * i * SECOND)))
         .doesNotHaveDuplicates()
         .allMatch("etcd-0"::equalsIgnoreCase);
   }

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster;
 
-import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.requests.MemberAttributes;

@@ -139,8 +139,7 @@ public record ServerSettings(
 
   /** Returns a copy with the given maximum number of connections. */
   public ServerSettings withConnectionsMax(int max) {
-    return new ServerSettings(
-        threads, memoryBytes, requests, max, timeouts, rates, grpc, services);
+    return new ServerSettings(threads, memoryBytes, requests, max, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given rate limits. */
@@ -193,6 +192,7 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(threads, memoryBytes, larger, connectionsMax, longer, rates, grpc, services);
+    return new ServerSettings(
+        threads, memoryBytes, larger, connectionsMax, longer, rates, grpc, services);
   }
 }

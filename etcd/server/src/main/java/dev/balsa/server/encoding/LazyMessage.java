@@ -93,7 +93,9 @@ public final class LazyMessage {
     return new LazyMessage(others.build(), field(others, number), elements, ownBytes, sourceBytes);
   }
 
-  /** Creates a message whose given field holds lazy messages: exactly one, unless it is repeated. */
+  /**
+   * Creates a message whose given field holds lazy messages: exactly one, unless it is repeated.
+   */
   public static LazyMessage nesting(Message.Builder others, int number, List<LazyMessage> nested) {
     long ownBytes = OBJECT_BYTES;
     long sourceBytes = 0;

@@ -36,7 +36,9 @@ public final class MessageEncoder {
   private final Deque<Cursor> path = new ArrayDeque<>();
   private ByteString unwritten = ByteString.EMPTY;
 
-  /** Creates an encoder, which takes the next message only after it has written the previous one. */
+  /**
+   * Creates an encoder, which takes the next message only after it has written the previous one.
+   */
   public MessageEncoder(Iterator<LazyMessage> messages, Format format) {
     this.messages = messages;
     this.format =

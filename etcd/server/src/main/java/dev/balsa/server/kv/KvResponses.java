@@ -87,8 +87,6 @@ final class KvResponses {
     long revision = response instanceof TxnResponse ? 0 : response.revision();
     ResponseHeader header = ResponseHeader.newBuilder().setRevision(revision).build();
     return LazyMessage.nesting(
-        dev.balsa.etcd.rpc.ResponseOp.newBuilder(),
-        field,
-        List.of(message(response, header)));
+        dev.balsa.etcd.rpc.ResponseOp.newBuilder(), field, List.of(message(response, header)));
   }
 }

@@ -314,7 +314,9 @@ public final class MemoryBudget {
     for (ClientMemory client : clients.values()) {
       if (client.usage.buffers() >= leastHeld) {
         client.accounts.forEach(account ->
-            account.reclaimable.stream().filter(each -> isStalled(each, now)).forEach(stalled::add));
+            account.reclaimable.stream()
+                .filter(each -> isStalled(each, now))
+                .forEach(stalled::add));
       }
     }
     stalled.sort(comparingLong(each -> -each.account.usage.buffers()));

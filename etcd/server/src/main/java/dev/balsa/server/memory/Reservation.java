@@ -43,7 +43,10 @@ public final class Reservation {
   public boolean resize(long newBytes, Runnable granted) {
     if (newBytes > account.reservationBytesMax()) {
       throw new IllegalArgumentException(
-          "cannot wait for " + newBytes + " bytes; the maximum is " + account.reservationBytesMax());
+          "cannot wait for "
+              + newBytes
+              + " bytes; the maximum is "
+              + account.reservationBytesMax());
     }
     return account.budget.resize(this, newBytes, granted);
   }

@@ -136,8 +136,8 @@ public final class MetricsService {
     }
     Map<Limit, LimitTracker.Gauge> gauges = tracker.gauges();
     out.family("balsa_limit_usage", "gauge", "The usage of a limit, in the unit of its flag.");
-    gauges.forEach((limit, gauge) ->
-        out.sample("balsa_limit_usage", label(limit), gauge.usage().getAsLong()));
+    gauges.forEach(
+        (limit, gauge) -> out.sample("balsa_limit_usage", label(limit), gauge.usage().getAsLong()));
     out.family("balsa_limit_max", "gauge", "The value of a limit, in the unit of its flag.");
     gauges.forEach((limit, gauge) -> out.sample("balsa_limit_max", label(limit), gauge.max()));
   }

@@ -85,8 +85,8 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       install(channel.pipeline(), connection);
     } else {
       // Auto-read is off, so no data arrives before the handlers are installed.
-      certificates.refresh(current ->
-          connection.execute(() -> connection.later(() -> secure(connection, current))));
+      certificates.refresh(
+          current -> connection.execute(() -> connection.later(() -> secure(connection, current))));
     }
   }
 

@@ -113,7 +113,12 @@ public final class HttpPort implements AutoCloseable {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {
         return new SingleThreadIoEventLoop(
-            this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS);
+            this,
+            executor,
+            io,
+            Integer.MAX_VALUE,
+            RejectedExecutionHandlers.reject(),
+            TASKS_MILLIS);
       }
     };
   }

@@ -21,9 +21,9 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Converts etcd API messages from the JSON of etcd's gateway: field names as in the protobuf
- * files, 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in
- * etcd, camel case names are also accepted, and unknown fields are ignored. Thread-safe.
+ * Converts etcd API messages from the JSON of etcd's gateway: field names as in the protobuf files,
+ * 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in etcd,
+ * camel case names are also accepted, and unknown fields are ignored. Thread-safe.
  */
 public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();

@@ -313,7 +313,8 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   /** Returns an exchange for a response that does not depend on the request. */
   private HttpExchange blank(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
     Request nothing = new Request("", "", Map.of(), Bytes.EMPTY);
-    return new HttpExchange(ctx, nothing, client, connection.memory(), HttpVersion.HTTP_1_1, keepAlive, onSent);
+    return new HttpExchange(
+        ctx, nothing, client, connection.memory(), HttpVersion.HTTP_1_1, keepAlive, onSent);
   }
 
   private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
@@ -321,9 +322,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     Map<String, String> query = new LinkedHashMap<>();
     uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
-    Request parsed =
-        new Request(request.method().name(), uri.rawPath(), query, body.take(request));
-    return new HttpExchange(ctx, parsed, client, connection.memory(), request.protocolVersion(), keepAlive, onSent);
+    Request parsed = new Request(request.method().name(), uri.rawPath(), query, body.take(request));
+    return new HttpExchange(
+        ctx, parsed, client, connection.memory(), request.protocolVersion(), keepAlive, onSent);
   }
 
   private HttpRequest head() {

@@ -89,7 +89,8 @@ class ConnectionsTest {
 
   @Test
   void addressCannotEvictAnotherThatHasNoMoreConnections() {
-    List<From> all = List.of("1", "2", "3", "4").stream().map(n -> open("10.0.0." + n, true)).toList();
+    List<From> all =
+        List.of("1", "2", "3", "4").stream().map(n -> open("10.0.0." + n, true)).toList();
     for (int i = 0; i < 4; i++) {
       open("10.0.0.3", true);
     }

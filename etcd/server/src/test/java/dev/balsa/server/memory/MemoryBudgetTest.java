@@ -226,7 +226,9 @@ class MemoryBudgetTest {
       MemoryAccount account = accounts.get(Math.max(0, accounts.size() - 1 - random.nextInt(30)));
       Use use = Use.values()[random.nextInt(4)];
       reservations.add(
-          random.nextBoolean() ? account.newReservation(use) : account.newReservation(use, _ -> {}));
+          random.nextBoolean()
+              ? account.newReservation(use)
+              : account.newReservation(use, _ -> {}));
       Reservation any = reservations.get(Math.max(0, step - random.nextInt(200)));
       long bytes = random.nextLong(1L << random.nextInt(25));
       switch (random.nextInt(20)) {

@@ -102,12 +102,16 @@ public final class Attack {
 
   /** Returns whether the attack has done its work, given its counts and the limits reached. */
   boolean isEffective(Map<Count, Long> counts, Map<String, Long> reached) {
-    return counts.getOrDefault(measure, 0L) >= goal || limits.stream().anyMatch(reached::containsKey);
+    return counts.getOrDefault(measure, 0L) >= goal
+        || limits.stream().anyMatch(reached::containsKey);
   }
 
   /** Returns the condition of {@link #isEffective} in words. */
   String goal() {
-    return goal + " " + measure + (limits.isEmpty() ? "" : " or a limit in " + new TreeSet<>(limits));
+    return goal
+        + " "
+        + measure
+        + (limits.isEmpty() ? "" : " or a limit in " + new TreeSet<>(limits));
   }
 
   /** Returns the name, such as {@code unread-ranges}. */

@@ -42,7 +42,8 @@ public record AttackResult(
       if (failed > 0) {
         all.add(
             "%s failed %d of %d times, first with: %s"
-                .formatted(operation, failed, failed + service.served(), service.errors().getFirst()));
+                .formatted(
+                    operation, failed, failed + service.served(), service.errors().getFirst()));
       }
     });
     if (all.isEmpty() && !attack.isEffective(counts, limits)) {

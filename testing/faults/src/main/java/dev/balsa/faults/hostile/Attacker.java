@@ -90,27 +90,33 @@ final class Attacker implements AutoCloseable {
   /** Runs a step on each of several connections without a pause, and reconnects after a failure. */
   @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   void flood(int connections, Reading reading, ConnectionStep step) {
-    repeat(connections, 0, () -> {
-      try (Http2Connection connection = grpc(reading)) {
-        while (!threads.isShutdown()) {
-          step.run(connection);
-          Thread.yield();
-        }
-      } catch (IOException e) {
-        count(Count.DISCONNECTS, reading == Reading.NEVER && !threads.isShutdown() ? 1 : 0);
-        throw e;
-      }
-    });
+    repeat(
+        connections,
+        0,
+        () -> {
+          try (Http2Connection connection = grpc(reading)) {
+            while (!threads.isShutdown()) {
+              step.run(connection);
+              Thread.yield();
+            }
+          } catch (IOException e) {
+            count(Count.DISCONNECTS, reading == Reading.NEVER && !threads.isShutdown() ? 1 : 0);
+            throw e;
+          }
+        });
   }
 
   /** Runs a step that opens a connection: without a pause up to the maximum, and then slowly. */
   void openConnections(Step step) {
-    repeat(4, 0, () -> {
-      step.run();
-      if (count(Count.CONNECTIONS) >= CONNECTIONS_MAX) {
-        Thread.sleep(20);
-      }
-    });
+    repeat(
+        4,
+        0,
+        () -> {
+          step.run();
+          if (count(Count.CONNECTIONS) >= CONNECTIONS_MAX) {
+            Thread.sleep(20);
+          }
+        });
   }
 
   private boolean attempt(Step step) {

@@ -68,87 +68,164 @@ final class Attacks {
             Http2Connection.PREFACE,
             "GET /health HTTP/1.1\r\nCookie: " + "x".repeat(8000));
     return List.of(
-        new Attack("idle-connections", CONNECTIONS, max, a ->
-            a.openConnections(() -> a.grpc(NEVER))),
-        new Attack("busy-connections", CONNECTIONS, max, a ->
-            a.openConnections(() -> a.grpc(NEVER).stream(1, Rpc.WATCH, 1, () -> watch(ATTACKER, 0)))),
+        new Attack(
+            "idle-connections", CONNECTIONS, max, a -> a.openConnections(() -> a.grpc(NEVER))),
+        new Attack(
+            "busy-connections",
+            CONNECTIONS,
+            max,
+            a ->
+                a.openConnections(
+                    () -> a.grpc(NEVER).stream(1, Rpc.WATCH, 1, () -> watch(ATTACKER, 0)))),
         // The smallest heap holds 910. Beyond that, an address loses its own connections.
-        new Attack("connections", RESPONSES, 850, a ->
-                a.flood(850, ALL, c -> watchers(c, 1, 1, 0).awaitOpenCalls(0)))
+        new Attack(
+                "connections",
+                RESPONSES,
+                850,
+                a -> a.flood(850, ALL, c -> watchers(c, 1, 1, 0).awaitOpenCalls(0)))
             .shared(),
-        new Attack("slow-handshakes", CONNECTIONS, max, a ->
-            a.openConnections(() -> a.send(NEVER, beginnings.get((int) (a.next() % 4))))),
-        new Attack("streams", REQUESTS, 50_000, a ->
-            a.flood(4, ALL, c -> watchers(c, 100, 0, 0))),
-        new Attack("reset-streams", REQUESTS, 20_000, a ->
-            a.flood(2, ALL, c -> c.call(1, Rpc.RANGE, () -> range(LARGE)).cancel())));
+        new Attack(
+            "slow-handshakes",
+            CONNECTIONS,
+            max,
+            a -> a.openConnections(() -> a.send(NEVER, beginnings.get((int) (a.next() % 4))))),
+        new Attack("streams", REQUESTS, 50_000, a -> a.flood(4, ALL, c -> watchers(c, 100, 0, 0))),
+        new Attack(
+            "reset-streams",
+            REQUESTS,
+            20_000,
+            a -> a.flood(2, ALL, c -> c.call(1, Rpc.RANGE, () -> range(LARGE)).cancel())));
   }
 
   private static List<Attack> requests() {
     return List.of(
-        new Attack("unread-errors", REQUESTS, 20_000, a ->
-            a.flood(2, NEVER, c -> c.emptyCall("no/Method"))),
-        new Attack("unread-acks", REQUESTS, 100_000, a -> {
-          a.flood(2, NEVER, c -> c.control(true));
-          a.flood(2, NEVER, c -> c.control(false));
-        }),
-        new Attack("unread-http", STALLS, 20, a -> {
-          String requests = "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1000);
-          a.repeat(1, 50, () -> a.send(BRIEFLY, requests));
-        }),
-        new Attack("unfinished-requests", BYTES_SENT, 200 * MB, a -> {
-          byte[] whole = Http2Connection.encode(put(ATTACKER, MB));
-          offer(a, Rpc.PUT.toString(), Arrays.copyOf(whole, whole.length - 1));
-        }),
-        new Attack("unfinished-http", BYTES_SENT, 200 * MB, a -> {
-          String whole = post("/v3/kv/put", " ".repeat(MB));
-          String most = whole.substring(0, whole.length() - 1);
-          a.repeat(100, 500, () -> a.send(NEVER, most));
-        }),
+        new Attack(
+            "unread-errors",
+            REQUESTS,
+            20_000,
+            a -> a.flood(2, NEVER, c -> c.emptyCall("no/Method"))),
+        new Attack(
+            "unread-acks",
+            REQUESTS,
+            100_000,
+            a -> {
+              a.flood(2, NEVER, c -> c.control(true));
+              a.flood(2, NEVER, c -> c.control(false));
+            }),
+        new Attack(
+            "unread-http",
+            STALLS,
+            20,
+            a -> {
+              String requests = "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1000);
+              a.repeat(1, 50, () -> a.send(BRIEFLY, requests));
+            }),
+        new Attack(
+            "unfinished-requests",
+            BYTES_SENT,
+            200 * MB,
+            a -> {
+              byte[] whole = Http2Connection.encode(put(ATTACKER, MB));
+              offer(a, Rpc.PUT.toString(), Arrays.copyOf(whole, whole.length - 1));
+            }),
+        new Attack(
+            "unfinished-http",
+            BYTES_SENT,
+            200 * MB,
+            a -> {
+              String whole = post("/v3/kv/put", " ".repeat(MB));
+              String most = whole.substring(0, whole.length() - 1);
+              a.repeat(100, 500, () -> a.send(NEVER, most));
+            }),
         // Zeros are a sequence of empty messages, of which the method expects one.
-        new Attack("trailing-data", BYTES_SENT, 200 * MB, a ->
-            offer(a, "grpc.health.v1.Health/Watch", new byte[MB])));
+        new Attack(
+            "trailing-data",
+            BYTES_SENT,
+            200 * MB,
+            a -> offer(a, "grpc.health.v1.Health/Watch", new byte[MB])));
   }
 
   private static List<Attack> responses() {
     return List.of(
-        new Attack("unread-ranges", STALLS, 40, a -> {
-          a.repeat(1, 80, () -> a.grpc(BRIEFLY).call(4, Rpc.RANGE, () -> range(LARGE)));
-          a.repeat(1, 80, () -> a.grpc(NO_WINDOW).call(4, Rpc.RANGE, () -> range(LARGE)));
-        }),
-        new Attack("unread-ranges", STALLS, 2, a ->
-                a.repeat(1, 1000, () -> a.grpc(BRIEFLY).call(64, Rpc.RANGE, () -> range(LARGE))))
+        new Attack(
+            "unread-ranges",
+            STALLS,
+            40,
+            a -> {
+              a.repeat(1, 80, () -> a.grpc(BRIEFLY).call(4, Rpc.RANGE, () -> range(LARGE)));
+              a.repeat(1, 80, () -> a.grpc(NO_WINDOW).call(4, Rpc.RANGE, () -> range(LARGE)));
+            }),
+        new Attack(
+                "unread-ranges",
+                STALLS,
+                2,
+                a ->
+                    a.repeat(
+                        1, 1000, () -> a.grpc(BRIEFLY).call(64, Rpc.RANGE, () -> range(LARGE))))
             .shared(),
-        new Attack("unread-json", STALLS, 40, a ->
-            a.repeat(1, 50, () -> a.send(BRIEFLY, post("/v3/kv/range", "{" + json(LARGE) + "}")))),
-        new Attack("slow-readers", RESPONSES, 40, a ->
-            a.flood(50, SLOWLY, c -> c.call(2, Rpc.RANGE, () -> range(LARGE)).awaitOpenCalls(0))),
-        new Attack("pinned-ranges", STALLS, 35, a ->
-            pin(a, Rpc.RANGE_STREAM, () -> range(ATTACKER))),
-        new Attack("pinned-snapshots", STALLS, 35, a ->
-            pin(a, Rpc.SNAPSHOT, SnapshotRequest::getDefaultInstance)));
+        new Attack(
+            "unread-json",
+            STALLS,
+            40,
+            a ->
+                a.repeat(
+                    1, 50, () -> a.send(BRIEFLY, post("/v3/kv/range", "{" + json(LARGE) + "}")))),
+        new Attack(
+            "slow-readers",
+            RESPONSES,
+            40,
+            a ->
+                a.flood(
+                    50, SLOWLY, c -> c.call(2, Rpc.RANGE, () -> range(LARGE)).awaitOpenCalls(0))),
+        new Attack(
+            "pinned-ranges", STALLS, 35, a -> pin(a, Rpc.RANGE_STREAM, () -> range(ATTACKER))),
+        new Attack(
+            "pinned-snapshots",
+            STALLS,
+            35,
+            a -> pin(a, Rpc.SNAPSHOT, SnapshotRequest::getDefaultInstance)));
   }
 
   private static List<Attack> watchers() {
     return List.of(
-        new Attack("watchers", RESPONSES, 100_000, a ->
-            a.flood(4, ALL, c -> c.stream(1, Rpc.WATCH, 1000, () -> watch(ATTACKER + a.next(), 0))))
+        new Attack(
+                "watchers",
+                RESPONSES,
+                100_000,
+                a ->
+                    a.flood(
+                        4,
+                        ALL,
+                        c -> c.stream(1, Rpc.WATCH, 1000, () -> watch(ATTACKER + a.next(), 0))))
             .orLimit("memory"),
-        new Attack("unread-watchers", STALLS, 100, a -> {
-          a.repeat(1, 40, () -> watchers(a.grpc(BRIEFLY), 10, 2, 0));
-          a.repeat(1, 40, () -> watchers(a.grpc(NO_WINDOW), 10, 2, 0));
-          a.flood(1, ALL, c -> rewrite(a, c, 10, 100_000, 50));
-        }).orLimit("memory"),
-        new Attack("historical-watchers", BYTES_RECEIVED, 20 * MB, a ->
-            a.start(() -> {
-              long first = a.operator.revision() + 1;
-              a.grpc(ALL).call(2000, Rpc.PUT, () -> put(ATTACKER, 1000)).awaitOpenCalls(0);
-              a.repeat(4, 0, () -> disconnectAfter(a, 500, c -> watchers(c, 10, 50, first)));
-            })),
-        new Attack("watch-fan-out", BYTES_RECEIVED, 200 * MB, a -> {
-          a.flood(10, ALL, c -> watchers(c, 10, 10, 0).awaitOpenCalls(0));
-          a.flood(1, ALL, c -> rewrite(a, c, 1, MB, 100));
-        }),
+        new Attack(
+                "unread-watchers",
+                STALLS,
+                100,
+                a -> {
+                  a.repeat(1, 40, () -> watchers(a.grpc(BRIEFLY), 10, 2, 0));
+                  a.repeat(1, 40, () -> watchers(a.grpc(NO_WINDOW), 10, 2, 0));
+                  a.flood(1, ALL, c -> rewrite(a, c, 10, 100_000, 50));
+                })
+            .orLimit("memory"),
+        new Attack(
+            "historical-watchers",
+            BYTES_RECEIVED,
+            20 * MB,
+            a ->
+                a.start(() -> {
+                  long first = a.operator.revision() + 1;
+                  a.grpc(ALL).call(2000, Rpc.PUT, () -> put(ATTACKER, 1000)).awaitOpenCalls(0);
+                  a.repeat(4, 0, () -> disconnectAfter(a, 500, c -> watchers(c, 10, 50, first)));
+                })),
+        new Attack(
+            "watch-fan-out",
+            BYTES_RECEIVED,
+            200 * MB,
+            a -> {
+              a.flood(10, ALL, c -> watchers(c, 10, 10, 0).awaitOpenCalls(0));
+              a.flood(1, ALL, c -> rewrite(a, c, 1, MB, 100));
+            }),
         new Attack("huge-revision", BYTES_RECEIVED, 8 * MB, a -> a.start(() -> deleteWatched(a)))
             .with(Trait.MANY_KEYS));
   }
@@ -156,20 +233,34 @@ final class Attacks {
   private static List<Attack> work() {
     Attack largeWrites = new Attack("large-writes", RESPONSES, 30, a -> write(a, 3, 16, MB));
     Attack wrongPasswords =
-        new Attack("wrong-passwords", ERRORS, 10, a ->
-                a.flood(4, ALL, c ->
-                    c.call(10, Rpc.AUTHENTICATE, () -> Messages.login("guess" + a.next()))
-                        .awaitOpenCalls(150)))
+        new Attack(
+                "wrong-passwords",
+                ERRORS,
+                10,
+                a ->
+                    a.flood(
+                        4,
+                        ALL,
+                        c ->
+                            c.call(10, Rpc.AUTHENTICATE, () -> Messages.login("guess" + a.next()))
+                                .awaitOpenCalls(150)))
             .orLimit("password_threads")
             .with(Trait.AUTHENTICATION);
     return List.of(
-        new Attack("expensive-reads", RESPONSES, 2, a -> {
-              abandon(a, Rpc.TXN, Messages.sortedReads(SMALL, 16));
-              abandon(a, Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
-            })
+        new Attack(
+                "expensive-reads",
+                RESPONSES,
+                2,
+                a -> {
+                  abandon(a, Rpc.TXN, Messages.sortedReads(SMALL, 16));
+                  abandon(a, Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
+                })
             .with(Trait.MANY_KEYS),
-        new Attack("expensive-writes", RESPONSES, 1, a ->
-                abandon(a, Rpc.TXN, Messages.comparisons(SMALL, 16, put(ATTACKER, 1))))
+        new Attack(
+                "expensive-writes",
+                RESPONSES,
+                1,
+                a -> abandon(a, Rpc.TXN, Messages.comparisons(SMALL, 16, put(ATTACKER, 1))))
             .with(Trait.MANY_KEYS),
         largeWrites,
         largeWrites.shared(),
@@ -181,27 +272,51 @@ final class Attacks {
 
   private static List<Attack> state() {
     return List.of(
-        new Attack("lock-waiters", RESPONSES, 2000, a ->
-            a.flood(20, ALL, c -> waitForLock(a, c)))
+        new Attack("lock-waiters", RESPONSES, 2000, a -> a.flood(20, ALL, c -> waitForLock(a, c)))
             .orLimit("memory"),
-        new Attack("sessions", ERRORS, 1, a ->
-                a.flood(2, ALL, c ->
-                    c.call(100, SessionRpc.OPEN, OpenSessionRequest::getDefaultInstance)
-                        .awaitOpenCalls(100)))
+        new Attack(
+                "sessions",
+                ERRORS,
+                1,
+                a ->
+                    a.flood(
+                        2,
+                        ALL,
+                        c ->
+                            c.call(100, SessionRpc.OPEN, OpenSessionRequest::getDefaultInstance)
+                                .awaitOpenCalls(100)))
             .with(Trait.SESSIONS),
         // Half of the leases expire during the attack.
-        new Attack("leases", RESPONSES, 10_000, a ->
-                a.flood(2, ALL, c ->
-                    c.call(100, Rpc.LEASE_GRANT, () -> lease(0, a.next() % 2 == 0 ? 1 : HOUR_SECONDS))
-                        .awaitOpenCalls(100)))
+        new Attack(
+                "leases",
+                RESPONSES,
+                10_000,
+                a ->
+                    a.flood(
+                        2,
+                        ALL,
+                        c ->
+                            c.call(
+                                    100,
+                                    Rpc.LEASE_GRANT,
+                                    () -> lease(0, a.next() % 2 == 0 ? 1 : HOUR_SECONDS))
+                                .awaitOpenCalls(100)))
             .with(Trait.FILLS_STORE),
         // With a small heap, ZGC uses 2 MiB for an array of the larger size.
-        new Attack("keys", ERRORS, 1000, a -> {
-              for (int bytes : List.of(1, 270_000)) {
-                a.flood(1, ALL, c ->
-                    c.call(10, Rpc.PUT, () -> put(ATTACKER + a.next(), bytes)).awaitOpenCalls(10));
-              }
-            })
+        new Attack(
+                "keys",
+                ERRORS,
+                1000,
+                a -> {
+                  for (int bytes : List.of(1, 270_000)) {
+                    a.flood(
+                        1,
+                        ALL,
+                        c ->
+                            c.call(10, Rpc.PUT, () -> put(ATTACKER + a.next(), bytes))
+                                .awaitOpenCalls(10));
+                  }
+                })
             .orLimit("quota")
             .with(Trait.FILLS_STORE));
   }
@@ -214,10 +329,13 @@ final class Attacks {
 
   /** Sends a body on up to 200 new streams per second, and ends none of them. */
   private static void offer(Attacker a, String method, byte[] body) {
-    a.flood(50, ALL, connection -> {
-      connection.offer(method, body);
-      Thread.sleep(250);
-    });
+    a.flood(
+        50,
+        ALL,
+        connection -> {
+          connection.offer(method, body);
+          Thread.sleep(250);
+        });
   }
 
   /** Replaces the attacker's values, and compacts so that the store does not fill up. */
@@ -233,10 +351,13 @@ final class Attacks {
 
   /** Leaves one stream unread for each version of 4 MB of values. */
   private static <Q extends Message> void pin(Attacker a, Rpc<Q, ?> rpc, Supplier<Q> request) {
-    a.flood(1, ALL, connection -> {
-      rewrite(a, connection, 20, 200_000, 0);
-      a.grpc(NO_WINDOW).call(1, rpc, request);
-    });
+    a.flood(
+        1,
+        ALL,
+        connection -> {
+          rewrite(a, connection, 20, 200_000, 0);
+          a.grpc(NO_WINDOW).call(1, rpc, request);
+        });
   }
 
   /** Deletes all small keys in one revision, which JSON and gRPC clients watch. */

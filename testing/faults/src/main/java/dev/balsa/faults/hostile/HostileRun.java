@@ -226,7 +226,8 @@ public final class HostileRun implements AutoCloseable {
     for (LocalMember member : cluster.members()) {
       Set<String> lost = new HashSet<>(acknowledged);
       try (EtcdClient client = new EtcdClient(member.clientAddress(), Operator.SETTINGS)) {
-        retry(cluster, () -> lost.removeAll(Requests.readAll(client, SecondClient.PREFIX).keySet()));
+        retry(
+            cluster, () -> lost.removeAll(Requests.readAll(client, SecondClient.PREFIX).keySet()));
       }
       if (!lost.isEmpty()) {
         incidents.add("member " + member.id() + " lost " + lost.size() + " acknowledged writes");

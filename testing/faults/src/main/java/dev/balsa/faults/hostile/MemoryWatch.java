@@ -18,7 +18,8 @@ final class MemoryWatch implements AutoCloseable {
   private final Thread thread;
 
   MemoryWatch(LocalCluster cluster, long bytesMax) {
-    thread = Thread.ofPlatform().daemon().name("memory watch").start(() -> watch(cluster, bytesMax));
+    thread =
+        Thread.ofPlatform().daemon().name("memory watch").start(() -> watch(cluster, bytesMax));
   }
 
   /** Returns the largest sample, or 0 if the operating system provides none. */

@@ -92,7 +92,9 @@ final class Messages {
   }
 
   static String post(String path, String body) {
-    return "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+    return "POST "
+        + path
+        + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
         + ("Content-Length: " + body.length() + "\r\n\r\n" + body);
   }
 

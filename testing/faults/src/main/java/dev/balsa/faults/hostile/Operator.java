@@ -109,7 +109,8 @@ final class Operator implements AutoCloseable {
         .gather(Gatherers.windowFixed(REVOCATIONS_PER_BATCH))
         .forEach(this::revoke);
     compact(revision());
-    for (AlarmMember alarm : client.call(ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList()) {
+    for (AlarmMember alarm :
+        client.call(ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList()) {
       client.call(
           ALARM,
           AlarmRequest.newBuilder()
@@ -152,7 +153,8 @@ final class Operator implements AutoCloseable {
       InputStream in = isOk ? connection.getInputStream() : connection.getErrorStream();
       String body = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
       if (!isOk) {
-        throw new IOException(path + " returned " + connection.getResponseCode() + " " + body.strip());
+        throw new IOException(
+            path + " returned " + connection.getResponseCode() + " " + body.strip());
       }
       return body;
     } finally {
@@ -161,7 +163,8 @@ final class Operator implements AutoCloseable {
   }
 
   private void load(String prefix, int keys, int keysPerTxn, int valueBytes) {
-    long stored = client.call(Rpc.RANGE, Requests.prefix(prefix).setCountOnly(true).build()).getCount();
+    long stored =
+        client.call(Rpc.RANGE, Requests.prefix(prefix).setCountOnly(true).build()).getCount();
     for (long first = stored; first < keys; first += keysPerTxn) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (long key = first; key < first + keysPerTxn; key++) {

@@ -79,7 +79,11 @@ final class SecondClient implements AutoCloseable {
     }
     operations.addAll(
         List.of(
-            Operation.PUT, Operation.READ, Operation.WATCH, Operation.CONNECT, Operation.KEEPALIVE));
+            Operation.PUT,
+            Operation.READ,
+            Operation.WATCH,
+            Operation.CONNECT,
+            Operation.KEEPALIVE));
     for (Operation operation : operations) {
       perform(operation);
     }

@@ -1,4 +1,6 @@
-/** A hostile client, and a second client that must still be served. Start with {@link HostileRun}. */
+/**
+ * A hostile client, and a second client that must still be served. Start with {@link HostileRun}.
+ */
 @NullMarked
 package dev.balsa.faults.hostile;
 

@@ -82,7 +82,8 @@ final class JsonClient {
           if (line == null) {
             throw new IOException("the stream ended");
           } else if (!line.startsWith(RESULT_PREFIX)) {
-            throw error(parse(line, Struct.newBuilder()).getFieldsOrThrow("error").getStructValue());
+            throw error(
+                parse(line, Struct.newBuilder()).getFieldsOrThrow("error").getStructValue());
           }
           String result = line.substring(RESULT_PREFIX.length(), line.length() - 1);
           receiver.accept(parse(result, WatchResponse.newBuilder()).build());

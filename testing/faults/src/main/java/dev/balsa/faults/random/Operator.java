@@ -43,7 +43,8 @@ final class Operator {
       }
     }
     member.call(DEFRAGMENT, DefragmentRequest.getDefaultInstance());
-    for (AlarmMember alarm : member.call(ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList()) {
+    for (AlarmMember alarm :
+        member.call(ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList()) {
       if (alarm.getAlarm() != AlarmType.NOSPACE) {
         throw new IllegalStateException("a member raised the alarm " + alarm.getAlarm());
       }

@@ -46,7 +46,9 @@ record Phase(
   private static final int MAX_KEY_BYTES = 1 << 20;
   private static final Duration MAX_FILL_TIME = Duration.ofSeconds(40);
 
-  /** Returns a phase. The first of a run fills the store quickly, so that short runs do that too. */
+  /**
+   * Returns a phase. The first of a run fills the store quickly, so that short runs do that too.
+   */
   static Phase random(RandomGenerator random, boolean first) {
     boolean fills = first || random.nextInt(4) == 0;
     int keyBytes =
@@ -72,7 +74,9 @@ record Phase(
         keyBytes,
         valueBytes,
         random.nextInt(4) == 0,
-        fills ? random.nextInt(4, MAX_REQUEST_CLIENTS + 1) : logUniform(random, MAX_REQUEST_CLIENTS),
+        fills
+            ? random.nextInt(4, MAX_REQUEST_CLIENTS + 1)
+            : logUniform(random, MAX_REQUEST_CLIENTS),
         logUniform(random, MAX_STREAM_CLIENTS),
         List.of(0, 0, 30, 100).get(random.nextInt(4)),
         requests,
@@ -98,7 +102,9 @@ record Phase(
     };
   }
 
-  /** Returns a number from 1 to {@code max}, in which every order of magnitude is equally likely. */
+  /**
+   * Returns a number from 1 to {@code max}, in which every order of magnitude is equally likely.
+   */
   static int logUniform(RandomGenerator random, int max) {
     return Math.clamp((long) Math.pow(max + 1.0, random.nextDouble()), 1, max);
   }
@@ -127,6 +133,9 @@ record Phase(
   }
 
   private static String labels(List<Kind> kinds) {
-    return kinds.stream().distinct().map(kind -> kind.label(false)).collect(Collectors.joining(", "));
+    return kinds.stream()
+        .distinct()
+        .map(kind -> kind.label(false))
+        .collect(Collectors.joining(", "));
   }
 }

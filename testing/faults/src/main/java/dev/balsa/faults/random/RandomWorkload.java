@@ -174,7 +174,8 @@ public final class RandomWorkload implements Workload {
     boolean connects = Kind.STREAMS.contains(kind) || random.nextInt(50) == 0;
     try (EtcdClient own = connects ? Step.connect(member) : null) {
       EtcdClient grpc = own != null ? own : threads.client(member.id());
-      attempt(kind.label(json), () -> new Step(shared, random, current, member, grpc, json).run(kind));
+      attempt(
+          kind.label(json), () -> new Step(shared, random, current, member, grpc, json).run(kind));
     }
   }
 
@@ -216,13 +217,15 @@ public final class RandomWorkload implements Workload {
     }
   }
 
-  private static CheckResult writes(String name, History history, EtcdClient member, String prefix) {
+  private static CheckResult writes(
+      String name, History history, EtcdClient member, String prefix) {
     CheckResult result = Checkers.uniqueWrites(history, prefix, Requests.readAll(member, prefix));
     return new CheckResult(name, result.checked(), result.unit(), result.violations());
   }
 
   /** The members have the same data, and none ran out of direct memory, which it would survive. */
-  private static CheckResult members(LocalCluster cluster) throws IOException, InterruptedException {
+  private static CheckResult members(LocalCluster cluster)
+      throws IOException, InterruptedException {
     List<String> violations = new ArrayList<>();
     // A write of unknown outcome or an automatic compaction may still be applied between the calls.
     Set<Integer> hashes = new HashSet<>();
@@ -232,7 +235,8 @@ public final class RandomWorkload implements Workload {
           Set<List<Long>> revisions = new HashSet<>();
           hashes.clear();
           for (long id : cluster.ids()) {
-            HashKVResponse hash = cluster.client(id).call(Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
+            HashKVResponse hash =
+                cluster.client(id).call(Rpc.HASH_KV, HashKVRequest.getDefaultInstance());
             revisions.add(List.of(hash.getHeader().getRevision(), hash.getCompactRevision()));
             hashes.add(hash.getHash());
           }

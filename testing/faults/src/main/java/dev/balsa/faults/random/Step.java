@@ -84,7 +84,8 @@ final class Step {
     this.grpc = grpc;
     this.json = useJson ? new JsonClient(member) : null;
     this.readPause = Duration.ofMillis(random.nextBoolean() ? 0 : Phase.logUniform(random, 20_000));
-    this.holdTime = Duration.ofMillis(random.nextInt(1_000, random.nextInt(5) == 0 ? 20_000 : 5_000));
+    this.holdTime =
+        Duration.ofMillis(random.nextInt(1_000, random.nextInt(5) == 0 ? 20_000 : 5_000));
   }
 
   /** Returns a client that opens a new connection. */
@@ -149,7 +150,8 @@ final class Step {
     response.getKvsList().forEach(Generator::verify);
     long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
     require(
-        response.getKvsCount() == (request.getCountOnly() ? 0 : Math.min(limit, response.getCount())),
+        response.getKvsCount()
+            == (request.getCountOnly() ? 0 : Math.min(limit, response.getCount())),
         "a range has the wrong number of keys");
   }
 
@@ -178,7 +180,9 @@ final class Step {
   private void burst() {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     long bytes = 0;
-    for (int count = Phase.logUniform(random, 1_000); count > 0 && bytes < MAX_BURST_BYTES; count--) {
+    for (int count = Phase.logUniform(random, 1_000);
+        count > 0 && bytes < MAX_BURST_BYTES;
+        count--) {
       PutRequest put = generator.put();
       bytes += put.getSerializedSize();
       calls.add(
@@ -201,13 +205,17 @@ final class Step {
   }
 
   private List<Long> grant(int count) {
-    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(random.nextInt(3, 10)).build();
-    var calls = Stream.generate(() -> grpc.callAsync(Rpc.LEASE_GRANT, request)).limit(count).toList();
+    LeaseGrantRequest request =
+        LeaseGrantRequest.newBuilder().setTTL(random.nextInt(3, 10)).build();
+    var calls =
+        Stream.generate(() -> grpc.callAsync(Rpc.LEASE_GRANT, request)).limit(count).toList();
     join(calls);
     return calls.stream().map(call -> call.resultNow().getID()).toList();
   }
 
-  /** Each holder releases its lock immediately. The calls that still wait at the end are canceled. */
+  /**
+   * Each holder releases its lock immediately. The calls that still wait at the end are canceled.
+   */
   private void locks() {
     int names = Phase.logUniform(random, 8);
     List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -232,7 +240,9 @@ final class Step {
     }
   }
 
-  /** Reads a stream to its end. A slow reader catches up once it has held the stream long enough. */
+  /**
+   * Reads a stream to its end. A slow reader catches up once it has held the stream long enough.
+   */
   private <R extends Message> void download(BlockingStream<?, R> stream, Consumer<R> receiver) {
     long end = System.nanoTime() + holdTime.toNanos();
     try (stream) {

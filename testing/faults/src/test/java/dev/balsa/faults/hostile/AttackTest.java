@@ -17,7 +17,9 @@ class AttackTest {
 
   @Test
   void namesSelectAttacks() {
-    assertThat(Attack.parse("keys, streams")).map(Attack::toString).containsExactly("keys", "streams");
+    assertThat(Attack.parse("keys, streams"))
+        .map(Attack::toString)
+        .containsExactly("keys", "streams");
     assertThatThrownBy(() -> Attack.parse("keys,stream"))
         .hasMessageContainingAll("unknown attack 'stream'", "reset-streams");
   }
