@@ -48,7 +48,9 @@ record FairShare(long capacity) {
     long free = limit - all.total() - delta;
     if (reservation.use == Use.STATE) {
       boolean light = account.of(Use.STATE) + delta <= SMALL_BYTES;
-      return free >= 0
+      // A call cannot wait for state, and others' buffers may exceed a limit that was just lowered.
+      boolean exempt = light && client.of(Use.STATE) + delta <= headroom();
+      return (free >= 0 || (exempt && all.total() + delta <= capacity))
           && (hasRoomForState(client, delta, all)
               || (light && stateFree(all) - delta >= headroom()));
     }
