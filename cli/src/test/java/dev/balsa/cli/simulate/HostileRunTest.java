@@ -1,7 +1,6 @@
 package dev.balsa.cli.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.cli.Main;
 import dev.balsa.faults.Launch;
@@ -9,6 +8,7 @@ import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.hostile.Attack;
 import dev.balsa.faults.hostile.AttackResult;
 import dev.balsa.faults.hostile.HostileRun;
+import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class HostileRunTest {
 
   @Test
   void secondClientIsServedDuringEachAttack() throws Exception {
-    assumeTrue(HostileRun.hasOwnAddress(), "the attacker needs the address 127.0.0.2");
+    Prerequisites.require(HostileRun.hasOwnAddress(), "the attacker needs the address 127.0.0.2");
 
     List<AttackResult> results =
         run(

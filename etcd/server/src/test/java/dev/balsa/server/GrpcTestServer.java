@@ -15,48 +15,49 @@ import dev.balsa.testing.Await;
 import java.time.Duration;
 
 /** A server with a gRPC client. */
-final class GrpcTestServer implements AutoCloseable {
-  static final Duration WAIT = Await.TIMEOUT;
-  static final RangeRequest ALL =
+public final class GrpcTestServer implements AutoCloseable {
+  public static final Duration WAIT = Await.TIMEOUT;
+  public static final RangeRequest ALL =
       RangeRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8("\0"))
           .setRangeEnd(ByteString.copyFromUtf8("\0"))
           .build();
 
-  final TestServer served;
-  final SteppedMember local;
-  final EtcdClient client;
+  public final TestServer served;
+  public final SteppedMember local;
+  public final EtcdClient client;
 
-  GrpcTestServer() {
+  public GrpcTestServer() {
     this(TestSettings.SERVER);
   }
 
-  GrpcTestServer(ServerSettings settings) {
+  public GrpcTestServer(ServerSettings settings) {
     this(new TestServer(settings));
   }
 
-  GrpcTestServer(TestServer served) {
+  public GrpcTestServer(TestServer served) {
     this.served = served;
     local = served.local;
     client = new EtcdClient(served.address(), TestSettings.CLIENT);
   }
 
-  static PutRequest putRequest(String key, int bytes) {
+  public static PutRequest putRequest(String key, int bytes) {
     return PutRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8(key))
         .setValue(ByteString.copyFrom(new byte[bytes]))
         .build();
   }
 
-  PutResponse put(String key, int bytes) {
+  public PutResponse put(String key, int bytes) {
     return client.call(Rpc.PUT, putRequest(key, bytes), WAIT);
   }
 
-  RangeResponse range(RangeRequest request) {
+  public RangeResponse range(RangeRequest request) {
     return client.call(Rpc.RANGE, request, WAIT);
   }
 
-  <A extends Message> BlockingStream<Message, A> open(String method, Message request, A response) {
+  public <A extends Message> BlockingStream<Message, A> open(
+      String method, Message request, A response) {
     return client.stream(Rpc.stream(method, response), request);
   }
 

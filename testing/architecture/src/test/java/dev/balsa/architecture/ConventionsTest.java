@@ -61,7 +61,8 @@ final class ConventionsTest {
     classes()
         .that(in("engine", "library/balsa", "etcd/server"))
         .and()
-        .haveNameNotMatching(".*\\.AsyncLogger(\\$.*)?")
+        // JulRecords creates the tasks that the thread of AsyncLogger runs.
+        .haveNameNotMatching(".*\\.(AsyncLogger|JulRecords)(\\$.*)?")
         .and()
         // Its shutdown hook flushes the console after the member has stopped.
         .doNotHaveFullyQualifiedName("dev.balsa.server.Server")

@@ -54,7 +54,7 @@ class BoundedTurnsTest {
     putMany();
     for (int i = 0; i < MANY; i++) {
       KeyRange range = new KeyRange(Bytes.EMPTY, Bytes.utf8("z" + i));
-      greedy.watch(range, i % 2 * 1_000_000, Option.NO_DELETE);
+      greedy.watch(range, i % 2 * 1_000_000L, Option.NO_DELETE);
     }
     other.watch(key("a"), 0);
     deleteAll();

@@ -46,11 +46,11 @@ class WatchModelTest {
 
     Run(int seed) {
       random = new Random(seed);
-      long batchBytes = 1 << random.nextInt(6, 13);
+      long batchBytes = 1L << random.nextInt(6, 13);
       int batchChanges = random.nextInt(1, 4);
       member =
           new WatchedStore(
-              new WatchLimits(batchBytes, batchChanges, 1000, seed % 2 * 500, seed % 3 * 500));
+              new WatchLimits(batchBytes, batchChanges, 1000, seed % 2 * 500L, seed % 3 * 500L));
       clients = List.of(new Client(false), new Client(true), new Client(true));
     }
 

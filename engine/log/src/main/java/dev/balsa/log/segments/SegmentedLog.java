@@ -394,7 +394,7 @@ public final class SegmentedLog implements AutoCloseable {
       throw failed(e);
     }
     durable.publish(written);
-    long bytes = written.getLast().end() - written.getFirst().offset();
+    long bytes = (long) written.getLast().end() - written.getFirst().offset();
     for (Batch batch : written) {
       appendBuffer.recycle(batch.buffer());
     }

@@ -56,7 +56,7 @@ public final class LazyMessage {
 
   /** Wraps a message that is already built. */
   public static LazyMessage of(Message message) {
-    long ownBytes = OBJECT_BYTES + message.getSerializedSize();
+    long ownBytes = (long) OBJECT_BYTES + message.getSerializedSize();
     if (message.getSerializedSize() > Part.WHOLE_BYTES_MAX) {
       for (Object value : message.getAllFields().values()) {
         ownBytes += value instanceof List<?> list ? (long) ELEMENT_BYTES * list.size() : 0;

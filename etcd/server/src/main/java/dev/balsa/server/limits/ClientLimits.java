@@ -41,8 +41,7 @@ public final class ClientLimits {
     long now = nanoClock.getAsLong();
     this.overflow = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
-        new ClientAccount(
-            "of exempt paths", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
+        new ClientAccount("(this member)", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
   }
 
   private ClientAccount account(String name, long now) {

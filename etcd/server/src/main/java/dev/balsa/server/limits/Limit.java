@@ -20,7 +20,7 @@ public enum Limit {
   PASSWORD_THREADS("--bcrypt-cost"),
 
   /** The size of a protobuf message, which must hold a whole revision of a watcher. */
-  WATCH_MESSAGE("the watch's fragment option"),
+  WATCH_MESSAGE("fragment"),
 
   /** The connections of the client ports, or of a metrics port. */
   CONNECTIONS("--max-connections"),
@@ -58,7 +58,7 @@ public enum Limit {
     this.flag = flag;
   }
 
-  /** Returns the flag that changes this limit. */
+  /** Returns the flag or option with which an operator or client can avoid this limit. */
   public String flag() {
     return flag;
   }

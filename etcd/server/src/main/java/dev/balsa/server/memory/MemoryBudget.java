@@ -16,6 +16,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A reservation that exceeds its client's {@link FairShare} waits. Waiting clients, and the
  * connections of each, are served round-robin. Memory is reclaimed from a connection that stalls
  * while others wait, and from the largest holders when the budget or the JVM runs out.
+ *
+ * <p>This class is long because granting and reclaiming change the same queues under one lock.
  */
 public final class MemoryBudget {
   /** How long a connection may stall, and another may wait, before memory is reclaimed. */
@@ -337,20 +340,30 @@ public final class MemoryBudget {
             || age >= AWAIT_NANOS_MAX + transferNanos);
   }
 
-  /** Closes connections of clients that hold twice as much state, until this client has room. */
+  /** A call cannot wait for state, so others may lose connections to make room for it. */
   private void makeRoomForState(ClientMemory needy, long delta) {
-    long wanted = needy.usage.of(Use.STATE) + delta;
-    while (!share.hasRoomForState(needy.usage, delta, all)) {
-      ClientMemory client =
-          Collections.max(clients.values(), comparingLong(each -> each.usage.of(Use.STATE)));
-      if (client.usage.of(Use.STATE) / 2 <= wanted) {
-        return;
-      }
-      shed(
-          Collections.max(client.accounts, comparingLong(each -> each.usage.of(Use.STATE))),
-          Limit.MEMORY,
-          "its calls and watchers left no memory for other clients");
+    boolean displaced = true;
+    while (displaced && !share.hasRoomForState(needy.usage, delta, all)) {
+      displaced = displace(needy, delta, usage -> usage.of(Use.STATE));
     }
+    // Forced charges, such as partial requests, can fill the budget beyond their client's share.
+    while (displaced && all.total() + delta > share.capacity()) {
+      displaced = displace(needy, delta, Usage::total);
+    }
+  }
+
+  /** Closes the largest connection of the largest client, if that holds twice as much. */
+  private boolean displace(ClientMemory needy, long delta, ToLongFunction<Usage> size) {
+    ClientMemory client =
+        Collections.max(clients.values(), comparingLong(each -> size.applyAsLong(each.usage)));
+    if (size.applyAsLong(client.usage) / 2 <= size.applyAsLong(needy.usage) + delta) {
+      return false;
+    }
+    shedPart(
+        Collections.max(client.accounts, comparingLong(each -> size.applyAsLong(each.usage))),
+        Limit.MEMORY,
+        "it left no memory for the calls of other clients");
+    return true;
   }
 
   /** Frees memory of the largest clients: their oldest views, or else their largest connections. */
@@ -364,14 +377,18 @@ public final class MemoryBudget {
       if (account.usage.total() <= accountBytesMin) {
         return;
       }
-      String reason = "the member is short of memory, and this client holds the most";
-      if (account.usage.of(Use.VIEW) > account.usage.total() / 2) {
-        Reservation oldest =
-            account.reclaimable.stream().filter(each -> each.use == Use.VIEW).findFirst().get();
-        shed(oldest, reached, reason);
-      } else {
-        shed(account, reached, reason);
-      }
+      shedPart(account, reached, "the member is short of memory, and this client holds the most");
+    }
+  }
+
+  /** Cancels the oldest reader of a connection that mostly holds views, or else closes it. */
+  private void shedPart(MemoryAccount account, Limit reached, String reason) {
+    if (account.usage.of(Use.VIEW) > account.usage.total() / 2) {
+      Reservation oldest =
+          account.reclaimable.stream().filter(each -> each.use == Use.VIEW).findFirst().get();
+      shed(oldest, reached, reason);
+    } else {
+      shed(account, reached, reason);
     }
   }
 

@@ -38,10 +38,10 @@ public final class ApplyCost {
   private static final int CHANGE_VISITS = 16;
 
   /** The keys that a range or a lease is assumed to gain before the write is applied. */
-  private static final int ADDED_KEYS = 256;
+  private static final long ADDED_KEYS = 256;
 
   /** The minimum for copying, hashing or comparing one stored value. */
-  private static final int VALUE_VISITS_MIN = 64;
+  private static final long VALUE_VISITS_MIN = 64;
 
   private static final int VALUE_BYTES_PER_VISIT = 128;
   private static final int AUTH_BYTES_PER_VISIT = 16;

@@ -110,6 +110,16 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void forcedChargesCannotLockOutTheCallsOfAnotherClient() {
+    connect("a1").newReservation(Use.REQUEST).forceResize(CAPACITY / 4);
+    connect("a2").newReservation(Use.REQUEST).forceResize(CAPACITY / 4 * 3);
+
+    assertThat(connect("z").newReservation(Use.STATE).tryResize(4096)).isTrue();
+
+    assertThat(events).containsExactly("closed a2");
+  }
+
+  @Test
   void aClientAtItsShareOfStateIsNotDisplacedBeforeThePoolIsFull() {
     fill(connect("a"), Use.STATE, 1024);
     fill(connect("b"), Use.STATE, 1024);
@@ -224,7 +234,7 @@ class MemoryBudgetTest {
         accounts.add(connect((char) ('a' + random.nextInt(4)) + "" + step));
       }
       MemoryAccount account = accounts.get(Math.max(0, accounts.size() - 1 - random.nextInt(30)));
-      Use use = Use.values()[random.nextInt(4)];
+      Use use = List.of(Use.values()).get(random.nextInt(4));
       reservations.add(
           random.nextBoolean()
               ? account.newReservation(use)

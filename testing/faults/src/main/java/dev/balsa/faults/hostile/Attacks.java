@@ -42,7 +42,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The attacks. docs/internals/faults.md describes them. */
+/**
+ * The attacks. docs/internals/faults.md describes them.
+ *
+ * <p>This class is long because it is one list, whose entries share their steps.
+ */
 final class Attacks {
   private static final int MB = 1_000_000;
   private static final int HOUR_SECONDS = 3600;
@@ -363,9 +367,11 @@ final class Attacks {
   /** Deletes all small keys in one revision, which JSON and gRPC clients watch. */
   private static void deleteWatched(Attacker a) throws IOException, InterruptedException {
     long revision = a.operator.revision() + 1;
-    String create = "{\"create_request\":{%s,\"prev_kv\":true,\"start_revision\":%d}}";
+    String create =
+        "{\"create_request\":{%s,\"prev_kv\":true,\"start_revision\":%d}}"
+            .formatted(json(SMALL), revision);
     for (Reading reading : List.of(ALL, BRIEFLY, BRIEFLY, BRIEFLY)) {
-      a.send(reading, post("/v3/watch", create.formatted(json(SMALL), revision)));
+      a.send(reading, post("/v3/watch", create));
       a.grpc(reading).stream(1, Rpc.WATCH, 1, () -> watch(SMALL, revision));
     }
     a.grpc(ALL).call(1, Rpc.DELETE_RANGE, () -> delete(SMALL));

@@ -1,8 +1,10 @@
-package dev.balsa.server;
+package dev.balsa.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
 import java.io.IOException;
 import java.util.List;

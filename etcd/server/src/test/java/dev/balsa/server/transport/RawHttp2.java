@@ -1,8 +1,10 @@
-package dev.balsa.server;
+package dev.balsa.server.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.Message;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.TestSettings;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

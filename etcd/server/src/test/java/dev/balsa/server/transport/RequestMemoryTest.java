@@ -1,4 +1,4 @@
-package dev.balsa.server;
+package dev.balsa.server.transport;
 
 import static dev.balsa.server.RawHttp2.DATA;
 import static dev.balsa.server.RawHttp2.END_HEADERS;
@@ -11,7 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.server.GrpcTestServer;
+import dev.balsa.server.RawHttp;
 import dev.balsa.server.RawHttp2.Frame;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.TestSettings;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
