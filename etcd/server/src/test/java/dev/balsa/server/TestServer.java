@@ -18,6 +18,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
@@ -212,6 +213,10 @@ public final class TestServer implements AutoCloseable {
         TestSettings.SERVER.rates(),
         TestSettings.SERVER.grpc(),
         TestSettings.SERVER.services());
+  }
+
+  public List<RpcMethod> methods() {
+    return server.methods();
   }
 
   ApiServer server() {

@@ -1,21 +1,21 @@
 package dev.balsa.server.transport;
 
-import static dev.balsa.server.RawHttp2.DATA;
-import static dev.balsa.server.RawHttp2.END_HEADERS;
-import static dev.balsa.server.RawHttp2.END_STREAM;
-import static dev.balsa.server.RawHttp2.HEADERS;
-import static dev.balsa.server.RawHttp2.RST_STREAM;
-import static dev.balsa.server.RawHttp2.SETTINGS;
-import static dev.balsa.server.RawHttp2.WINDOW_UPDATE;
+import static dev.balsa.server.transport.RawHttp2.DATA;
+import static dev.balsa.server.transport.RawHttp2.END_HEADERS;
+import static dev.balsa.server.transport.RawHttp2.END_STREAM;
+import static dev.balsa.server.transport.RawHttp2.HEADERS;
+import static dev.balsa.server.transport.RawHttp2.RST_STREAM;
+import static dev.balsa.server.transport.RawHttp2.SETTINGS;
+import static dev.balsa.server.transport.RawHttp2.WINDOW_UPDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
-import dev.balsa.server.RawHttp2.Frame;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
+import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -179,7 +179,7 @@ class RequestMemoryTest {
       client.open(1, "KV/Compact");
       client.send(HEADERS, END_HEADERS | END_STREAM, 1, RawHttp2.headers("KV/Compact", "h"));
       client.await(frame -> frame.isTrailers() || frame.type() == RST_STREAM);
-      assertThat(SERVED.server().methods())
+      assertThat(SERVED.methods())
           .filteredOn(method -> method.name().equals("KV/Compact"))
           .singleElement()
           .satisfies(method -> assertThat(method.started()).isEqualTo(1));
