@@ -221,10 +221,7 @@ final class Changes {
         budget);
   }
 
-  /**
-   * Deleted keys do not count as visited, because a deletion must always be possible, and it costs
-   * no more than the puts that created the keys.
-   */
+  /** Deleted keys do not count as visited, because a deletion must always be possible. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     Tree tree = draft.tree();
     PairList.Builder previous = new PairList.Builder();

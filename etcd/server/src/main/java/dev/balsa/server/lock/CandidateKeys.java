@@ -3,6 +3,7 @@ package dev.balsa.server.lock;
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
@@ -36,6 +37,22 @@ final class CandidateKeys {
   Bytes keyOf(long lease) {
     return Protos.bytes(
         Protos.bytes(prefix).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
+  }
+
+  /** Returns the condition that no key of a candidate's lock or election is older than its key. */
+  static Compare isOldest(Candidate own) {
+    int length = own.key().length();
+    while (own.key().at(length - 1) != '/') {
+      length--;
+    }
+    Bytes prefix = Bytes.wrap(own.key().toArray(), 0, length);
+    return new Compare(
+        prefix,
+        KeyRange.prefixEnd(prefix),
+        Compare.Relation.GREATER,
+        Compare.Target.CREATE,
+        own.createRevision() - 1,
+        Bytes.EMPTY);
   }
 
   long count(StoreView view) {

@@ -46,18 +46,37 @@ final class CandidateWrites implements AutoCloseable {
     }
   }
 
+  /**
+   * A version to delete.
+   *
+   * @param shared whether a call that may still be waiting wrote an earlier version
+   */
+  private record Withdrawal(Candidate own, boolean shared) {
+    TxnRequest request() {
+      TxnRequest deletion =
+          new TxnRequest(
+              List.of(Compare.unchanged(own.key(), own.modRevision())),
+              List.of(DeleteRangeRequest.of(own.key())),
+              List.of());
+      // The other call may win before this request is applied.
+      return shared
+          ? new TxnRequest(List.of(CandidateKeys.isOldest(own)), List.of(), List.of(deletion))
+          : deletion;
+    }
+  }
+
   private final Store store;
   private final Function<Request, CompletableFuture<Response>> propose;
   private final BiConsumer<Request, Response> listener = this::applied;
 
-  /** Negative, like the numbers of the writes, so that it differs from every version. */
+  /** Negative, like the numbers of the writes, so that every version is greater. */
   private volatile long instance;
 
   // Guarded by this.
   private final Map<Long, Write> open = new HashMap<>();
 
-  /** The versions to delete. There is at most one for each key in the store. */
-  private final Map<Bytes, Candidate> withdrawn = new HashMap<>();
+  /** There is at most one for each key in the store. */
+  private final Map<Bytes, Withdrawal> withdrawn = new HashMap<>();
 
   private final SequencedSet<Bytes> queued = new LinkedHashSet<>();
   private long lastNumber;
@@ -106,7 +125,7 @@ final class CandidateWrites implements AutoCloseable {
   /**
    * Deletes the key of a write, now or when the write is applied, unless {@link #keep} was called
    * or another call with the same lease may hold the lock. That is a later call that rewrote the
-   * key or, if this call never had to wait, an earlier one.
+   * key, or an earlier one if this call never had to wait or the key has become the oldest.
    */
   synchronized void end(Write write, boolean waited) {
     if (open.remove(write.number) != null && write.applied != null) {
@@ -145,14 +164,15 @@ final class CandidateWrites implements AutoCloseable {
   }
 
   private void withdraw(Candidate own, boolean waited) {
-    Candidate earlier = withdrawn.get(own.key());
+    Withdrawal earlier = withdrawn.get(own.key());
     boolean rewroteWithdrawn =
         earlier != null
-            && earlier.createRevision() == own.createRevision()
-            && earlier.version() == own.version() - 1;
-    boolean isOutdated = earlier != null && earlier.modRevision() > own.modRevision();
+            && earlier.own.createRevision() == own.createRevision()
+            && earlier.own.version() == own.version() - 1;
+    boolean isOutdated = earlier != null && earlier.own.modRevision() > own.modRevision();
     if ((waited || own.version() == 1 || rewroteWithdrawn) && !isOutdated) {
-      withdrawn.put(own.key(), own);
+      boolean shared = earlier != null && rewroteWithdrawn ? earlier.shared : own.version() > 1;
+      withdrawn.put(own.key(), new Withdrawal(own, shared));
       queued.add(own.key());
       proposeQueued();
     }
@@ -161,34 +181,29 @@ final class CandidateWrites implements AutoCloseable {
   /** Proposes on another thread, because the caller may be the applier. */
   private void proposeQueued() {
     while (!closed && inFlight < DELETIONS_IN_FLIGHT_MAX && !queued.isEmpty()) {
-      Candidate own = withdrawn.get(queued.removeFirst());
-      if (own != null) {
+      Withdrawal next = withdrawn.get(queued.removeFirst());
+      if (next != null) {
         inFlight++;
-        delete(own, 0);
+        delete(next, 0);
       }
     }
   }
 
-  private void delete(Candidate own, int delayMillis) {
-    Request deletion =
-        new TxnRequest(
-            List.of(Compare.unchanged(own.key(), own.modRevision())),
-            List.of(DeleteRangeRequest.of(own.key())),
-            List.of());
+  private void delete(Withdrawal withdrawal, int delayMillis) {
     Executor later = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
     var _ =
-        CompletableFuture.completedFuture(deletion)
+        CompletableFuture.completedFuture(withdrawal.request())
             .thenComposeAsync(propose, later)
-            .whenComplete((_, failure) -> deleted(own, failure == null));
+            .whenComplete((_, failure) -> deleted(withdrawal, failure == null));
   }
 
-  private synchronized void deleted(Candidate own, boolean hasResponse) {
+  private synchronized void deleted(Withdrawal withdrawal, boolean hasResponse) {
     if (hasResponse || closed) {
       inFlight--;
-      withdrawn.remove(own.key(), own);
+      withdrawn.remove(withdrawal.own.key(), withdrawal);
       proposeQueued();
     } else {
-      delete(own, RETRY_MILLIS);
+      delete(withdrawal, RETRY_MILLIS);
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What the calls of the lock and election services share. Thread-safe. */
+/** The state that the lock and election services share. Thread-safe. */
 public final class LockContext implements AutoCloseable {
   /** Searches of more keys than this run on the worker pool. */
   private static final int INLINE_KEYS_MAX = 128;

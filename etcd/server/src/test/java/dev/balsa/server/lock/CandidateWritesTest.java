@@ -8,6 +8,8 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.DeleteRangeRequest;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Applies writes and deletions in the orders that unknown outcomes permit. */
 class CandidateWritesTest {
   private static final Bytes KEY = Bytes.utf8("lock/1");
+  private static final Bytes HOLDER = Bytes.utf8("lock/2");
 
   private record Proposal(Request request, CompletableFuture<Response> response) {}
 
@@ -99,6 +102,31 @@ class CandidateWritesTest {
     store.restore(new ByteArrayInputStream(empty.toByteArray()));
     apply(won);
     assertThat(writes.pendingDeletions()).isZero();
+  }
+
+  @Test
+  void deletesKeyThatTwoCallsShareWhileNeitherCanHoldTheLock() {
+    cancelSecondOfTwoWaitingCalls();
+    applyDeletion();
+    assertThat(store.view().get(KEY)).isNull();
+  }
+
+  @Test
+  void keepsKeyWithWhichAnEarlierCallWonBeforeTheDeletionWasApplied() {
+    cancelSecondOfTwoWaitingCalls();
+    apply(abandoned());
+    apply(DeleteRangeRequest.of(HOLDER));
+    applyDeletion();
+    applyDeletion();
+    assertThat(store.view().get(KEY)).isNotNull();
+  }
+
+  private void cancelSecondOfTwoWaitingCalls() {
+    apply(PutRequest.of(HOLDER, Bytes.EMPTY));
+    apply(otherMember.request(otherMember.begin(), KEY, Bytes.EMPTY, 0));
+    Write second = writes.begin();
+    apply(writes.request(second, KEY, Bytes.EMPTY, 0));
+    writes.end(second, true);
   }
 
   private TxnRequest abandoned() {
