@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -123,7 +124,13 @@ public final class FileDisk implements Disk {
   @Override
   public long freeBytes() throws IOException {
     CachedFreeSpace shared = volume;
-    return shared != null ? shared.freeBytes() : Files.getFileStore(directory).getUsableSpace();
+    if (shared != null) {
+      return shared.freeBytes();
+    }
+    FileStore store = Files.getFileStore(directory);
+    long usableBytes = store.getUsableSpace();
+    // Some file systems, such as ramfs, report no size at all.
+    return usableBytes == 0 && store.getTotalSpace() == 0 ? Long.MAX_VALUE : usableBytes;
   }
 
   /** Creates an empty file unless it exists. */

@@ -60,6 +60,15 @@ class FileDiskTest {
         .isBetween(1L, Files.getFileStore(directory).getTotalSpace());
   }
 
+  /** Like /proc, ramfs and some FUSE file systems report that nothing is free out of nothing. */
+  @Test
+  @SystemTest
+  void volumeWithoutSizeHasNoKnownLimit() throws IOException {
+    Path proc = Path.of("/proc");
+    Prerequisites.require(Files.isDirectory(proc), "/proc does not exist");
+    assertThat(FileDisk.at(proc).freeBytes()).isEqualTo(Long.MAX_VALUE);
+  }
+
   @Test
   @SystemTest
   void fullDiskThrowsDiskFullException() {
