@@ -128,10 +128,16 @@ public class CrashPointsTest {
     for (int i = 0; i < workload.operations.size(); i++) {
       Operation operation = workload.operations.get(i);
       disk.redo(operation);
-      if (operation instanceof Operation.Write && disk.list().contains("reserve")) {
-        for (CrashOutcome torn : List.of(CrashOutcome.END_LOST, CrashOutcome.STRIPES)) {
+      if (operation instanceof Operation.Write write && disk.list().contains("reserve")) {
+        for (CrashOutcome torn :
+            List.of(CrashOutcome.END_LOST, CrashOutcome.STRIPES, CrashOutcome.HEAD_LOST)) {
           crashesDuringRecoveryOnFullDisk(workload, disk.afterPowerFailure(torn), i + 1);
         }
+        // After a kill or a failed sync, recovery reads bytes that are not on the disk.
+        crashesDuringRecoveryOnFullDisk(workload, disk.copy(), i + 1);
+        MemoryDisk failedSync = disk.copy();
+        failedSync.forgetUnsynced(write.file());
+        crashesDuringRecoveryOnFullDisk(workload, failedSync, i + 1);
       }
     }
   }
@@ -147,20 +153,31 @@ public class CrashPointsTest {
         operations.add(operation);
       }
     });
-    State state;
     try (SegmentedLog log = SegmentedLog.open(disk, Workload.SETTINGS)) {
-      state = State.of(log);
+      State state = State.of(log);
       assertThat(workload.allowed(state, at)).isTrue();
-    }
-    try (SegmentedLog log =
-        SegmentedLog.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST), Workload.SETTINGS)) {
-      assertThat(State.of(log)).isEqualTo(state);
+      assertSurvivesPowerFailure(disk, state);
+      // Nothing that was erased may reappear after a later batch.
+      disk.listen(operation -> {});
+      HardState next = new HardState(state.hardState().term() + 1, HardState.NONE);
+      log.append(next, List.of());
+      log.sync();
+      assertSurvivesPowerFailure(disk, state.with(next));
     }
     for (Operation operation : operations) {
       replayed.redo(operation);
+      String when = "power failure in recovery, after " + operation;
       for (MemoryDisk cut : cuts(replayed)) {
-        recovers(workload, cut, at, "power failure in recovery, after " + operation);
+        recovers(workload, cut, at, when);
       }
+      recovers(workload, replayed.afterPowerFailure(CrashOutcome.random(crashPoints)), at, when);
+    }
+  }
+
+  private static void assertSurvivesPowerFailure(MemoryDisk disk, State state) throws IOException {
+    try (SegmentedLog log =
+        SegmentedLog.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST), Workload.SETTINGS)) {
+      assertThat(State.of(log)).isEqualTo(state);
     }
   }
 
