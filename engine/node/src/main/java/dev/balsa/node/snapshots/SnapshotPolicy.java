@@ -69,13 +69,17 @@ public final class SnapshotPolicy {
   /**
    * Checks the free space if a check is due, and returns true if that check found low space.
    *
-   * @param logIsFull whether the log lacks space, which counts as low space on any volume
+   * @param logIsFull whether the log lacks space, which counts as low space on any volume, even if
+   *     the checks are disabled: only a snapshot lets a full log accept writes again
    */
   public boolean checkLowSpace(boolean logIsFull, long nowNanos) {
-    if (nowNanos < nextCheckNanos) {
+    if (nextCheckNanos == Long.MAX_VALUE ? !logIsFull : nowNanos < nextCheckNanos) {
       return false;
     }
-    nextCheckNanos = nowNanos + limits.space().freeCheckMillis() * 1_000_000L;
+    nextCheckNanos =
+        logIsFull || limits.space().freeBytesMin() > 0
+            ? nowNanos + limits.space().freeCheckMillis() * 1_000_000L
+            : Long.MAX_VALUE;
     fullChecks = logIsFull ? fullChecks + 1 : 0;
     mayFreeSpace = logIsFull && (mayFreeSpace || fullChecks % FULL_CHECKS_PER_SNAPSHOT == 1);
     try {

@@ -103,6 +103,21 @@ class SnapshotPolicyTest {
     assertThat(looks).isZero();
   }
 
+  /** The log rejects writes until a snapshot frees it, so the byte count would never be reached. */
+  @Test
+  void fullLogIsSnapshottedEvenIfChecksAreDisabled() {
+    policy = new SnapshotPolicy(LIMITS.withFree(0, 1024, 1), this::look, () -> snapshotBytes, 0);
+    policy.applied(1);
+    assertThat(policy.checkLowSpace(true, 0)).isTrue();
+    assertThat(policy.isDue()).isTrue();
+    assertThat(policy.keptBytes()).isZero();
+    policy.begin();
+
+    assertThat(policy.checkLowSpace(false, SECOND)).isFalse();
+    assertThat(policy.keptBytes()).isEqualTo(4096);
+    assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
+  }
+
   @Test
   void failedCheckIsNotLowSpace() {
     free = -1;
