@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Checks client requests against the node's limits and passes them to the first agent. Thread-safe.
  */
 public final class RequestIntake {
+  /** Requests to reclaim space stay pending for as long as a snapshot takes, so few may wait. */
+  private static final int RECLAIMS_MAX = 16;
+
   private final NodeSettings settings;
   private final StateMachine stateMachine;
   private final Mailboxes mailboxes;
@@ -40,6 +43,7 @@ public final class RequestIntake {
   private final Lifecycle lifecycle;
   private final Quota proposalBytes;
   private final Quota readsOpen;
+  private final Quota reclaimsOpen = new Quota(RECLAIMS_MAX);
 
   public RequestIntake(NodeSettings settings, StateMachine stateMachine, NodeContext context) {
     this.settings = settings;
@@ -159,11 +163,11 @@ public final class RequestIntake {
 
   /** Implements {@link RaftNode#takeSnapshot} and {@link RaftNode#reclaimSpace}. */
   public CompletableFuture<Long> takeSnapshot(boolean reclaimsSpace) {
-    if (!readsOpen.tryAcquire(1)) {
+    Quota quota = reclaimsSpace ? reclaimsOpen : readsOpen;
+    if (!quota.tryAcquire(1)) {
       return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
-    Request.TakeSnapshot request =
-        new Request.TakeSnapshot(reclaimsSpace, deadlineNanos(), readsOpen);
+    Request.TakeSnapshot request = new Request.TakeSnapshot(reclaimsSpace, deadlineNanos(), quota);
     submit(mailboxes.applier(), request);
     return request;
   }
