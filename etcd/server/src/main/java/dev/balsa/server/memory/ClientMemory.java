@@ -12,6 +12,9 @@ final class ClientMemory {
   /** The accounts that have waiting reservations, in round-robin order. */
   final SequencedSet<MemoryAccount> waiting = new LinkedHashSet<>();
 
+  /** The memory that its waiting reservations already hold. */
+  final Usage heldByWaiting = new Usage();
+
   ClientMemory(String name) {
     this.name = name;
   }

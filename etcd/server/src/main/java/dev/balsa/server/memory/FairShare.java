@@ -54,13 +54,29 @@ record FairShare(long capacity) {
           && (hasRoomForState(client, delta, all)
               || (light && stateFree(all) - delta >= headroom()));
     }
+    if (reservation.use == Use.REQUEST && free >= headroom() / 2 && endsDeadlock(reservation)) {
+      return true;
+    }
     boolean withinShare = client.buffers() + delta <= free;
     if (reservation.bytes + delta <= SMALL_BYTES) {
       return withinShare
           || (account.of(reservation.use) + delta <= 4 * SMALL_BYTES && free >= headroom() / 2);
     }
     // Only the same use counts here, or a client's requests could block their own responses.
-    boolean first = client.of(reservation.use) - reservation.bytes <= headroom();
+    boolean first =
+        client.of(reservation.use) - reservation.bytes <= headroom()
+            && reservation.bytes + delta <= reservationBytesMax();
     return free >= headroom() && (withinShare || first);
+  }
+
+  /**
+   * Returns whether a request holds memory and nearly all others of its client wait. Parsing needs
+   * more memory than receiving, so requests that have arrived could otherwise wait for each other.
+   */
+  private boolean endsDeadlock(Reservation request) {
+    ClientMemory client = request.account.client;
+    long running = client.usage.of(Use.REQUEST) - client.heldByWaiting.of(Use.REQUEST);
+    long others = running - (request.pending == null ? request.bytes : 0);
+    return request.bytes > 0 && others <= headroom();
   }
 }

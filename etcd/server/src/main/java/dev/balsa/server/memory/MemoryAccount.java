@@ -1,6 +1,9 @@
 package dev.balsa.server.memory;
 
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -14,7 +17,12 @@ public final class MemoryAccount {
 
   // The remaining fields are guarded by the budget.
   final Usage usage = new Usage();
-  final SequencedSet<Reservation> waiting = new LinkedHashSet<>();
+
+  /**
+   * The nonempty queues of waiting reservations. Each use has a separate one, because a request may
+   * wait for memory that only a response can free.
+   */
+  final Map<Use, SequencedSet<Reservation>> waiting = new EnumMap<>(Use.class);
 
   /** The nonempty reservations that pin a view or depend on the client, oldest first. */
   final SequencedSet<Reservation> reclaimable = new LinkedHashSet<>();
@@ -30,6 +38,11 @@ public final class MemoryAccount {
     this.client = client;
     this.closeConnection = closeConnection;
     this.progressNanos = nowNanos;
+  }
+
+  /** Returns the first reservation of each queue. */
+  List<Reservation> firstWaiting() {
+    return waiting.values().stream().map(SequencedSet::getFirst).toList();
   }
 
   /** Returns an empty reservation, which the budget reclaims by closing the connection. */

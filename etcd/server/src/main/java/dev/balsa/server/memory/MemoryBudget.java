@@ -103,7 +103,9 @@ public final class MemoryBudget {
         makeRoomForState(account.client, delta);
       }
       boolean overtakes =
-          reservation.bytes == 0 && bytes > FairShare.SMALL_BYTES && !account.waiting.isEmpty();
+          reservation.bytes == 0
+              && bytes > FairShare.SMALL_BYTES
+              && account.waiting.containsKey(reservation.use);
       done = delta <= 0 || (!overtakes && share.allows(reservation, delta, all, limit));
       if (done) {
         set(reservation, bytes);
@@ -121,7 +123,15 @@ public final class MemoryBudget {
     MemoryAccount account = reservation.account;
     if (granted != null) {
       reservation.pending = new Reservation.Pending(bytes, granted, nanoClock.getAsLong());
-      account.waiting.add(reservation);
+      SequencedSet<Reservation> queue =
+          account.waiting.computeIfAbsent(reservation.use, _ -> new LinkedHashSet<>());
+      if (reservation.bytes > 0) {
+        // The others may be waiting for the memory that it holds.
+        queue.addFirst(reservation);
+      } else {
+        queue.addLast(reservation);
+      }
+      account.client.heldByWaiting.add(reservation.use, reservation.bytes);
       waitingAccounts += account.client.waiting.add(account) ? 1 : 0;
       waiting.add(account.client);
     }
@@ -238,7 +248,9 @@ public final class MemoryBudget {
     }
     reservation.pending = null;
     MemoryAccount account = reservation.account;
-    account.waiting.remove(reservation);
+    account.client.heldByWaiting.add(reservation.use, -reservation.bytes);
+    account.waiting.computeIfPresent(
+        reservation.use, (_, queue) -> queue.remove(reservation) && queue.isEmpty() ? null : queue);
     if (account.waiting.isEmpty()) {
       account.client.waiting.remove(account);
       waitingAccounts--;
@@ -253,7 +265,7 @@ public final class MemoryBudget {
       return;
     }
     account.closed = true;
-    List.copyOf(account.waiting).forEach(this::dequeue);
+    account.waiting.values().stream().flatMap(SequencedSet::stream).toList().forEach(this::dequeue);
     account.reclaimable.clear();
     for (Use use : Use.values()) {
       charge(account, use, -account.usage.of(use));
@@ -283,15 +295,16 @@ public final class MemoryBudget {
 
   private boolean grantOne(ClientMemory client) {
     for (MemoryAccount account : client.waiting) {
-      Reservation next = account.waiting.getFirst();
-      Reservation.Pending pending = Objects.requireNonNull(next.pending);
-      if (share.allows(next, pending.bytes() - next.bytes, all, limit)) {
-        client.waiting.addLast(account);
-        waiting.addLast(client);
-        dequeue(next);
-        set(next, pending.bytes());
-        callbacks.add(pending.granted());
-        return true;
+      for (Reservation next : account.firstWaiting()) {
+        Reservation.Pending pending = Objects.requireNonNull(next.pending);
+        if (share.allows(next, pending.bytes() - next.bytes, all, limit)) {
+          client.waiting.addLast(account);
+          waiting.addLast(client);
+          dequeue(next);
+          set(next, pending.bytes());
+          callbacks.add(pending.granted());
+          return true;
+        }
       }
     }
     return false;
@@ -306,10 +319,12 @@ public final class MemoryBudget {
     long leastHeld = Long.MAX_VALUE;
     for (ClientMemory client : waiting) {
       for (MemoryAccount account : client.waiting) {
-        Reservation.Pending pending = Objects.requireNonNull(account.waiting.getFirst().pending);
-        if (now - pending.sinceNanos() >= STALL_NANOS) {
-          wanted += pending.bytes();
-          leastHeld = Math.min(leastHeld, client.usage.buffers());
+        for (Reservation next : account.firstWaiting()) {
+          Reservation.Pending pending = Objects.requireNonNull(next.pending);
+          if (now - pending.sinceNanos() >= STALL_NANOS) {
+            wanted += pending.bytes();
+            leastHeld = Math.min(leastHeld, client.usage.buffers());
+          }
         }
       }
     }

@@ -138,6 +138,11 @@ public abstract class Call extends Exchange {
     }
   }
 
+  /** Returns whether the connection has memory for a small response, which must then be sent. */
+  protected boolean tryReserveWhole(long bytes) {
+    return true;
+  }
+
   /** Completes a unary call with a small response. Called from any thread. */
   protected abstract void respondWhole(Message response);
 

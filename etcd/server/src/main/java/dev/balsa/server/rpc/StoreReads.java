@@ -76,20 +76,21 @@ public final class StoreReads {
             if (rejected.error() != KvError.TOO_MANY_KEYS) {
               throw rejected;
             }
-            new Unary(call, read).queue();
+            new Unary(call, read, Call.WHOLE_BYTES_MAX).queue();
             return;
           }
-          if (response.sizeBytes() <= Call.WHOLE_BYTES_MAX) {
+          long bytes = response.sizeBytes();
+          if (bytes <= Call.WHOLE_BYTES_MAX && call.tryReserveWhole(bytes)) {
             call.respond(response.build());
           } else {
-            new Unary(call, read).deliver(view, response);
+            new Unary(call, read, 0).deliver(view, response);
           }
         });
   }
 
   /** Like {@link #respond}, for a read that must never run on the event loop. */
   public void respondFromWorker(Call call, boolean serializable, Read<LazyMessage> read) {
-    store.view(call, serializable, _ -> new Unary(call, read).queue());
+    store.view(call, serializable, _ -> new Unary(call, read, Call.WHOLE_BYTES_MAX).queue());
   }
 
   /**
@@ -194,13 +195,16 @@ public final class StoreReads {
   }
 
   private final class Unary extends Reader<LazyMessage> {
-    Unary(Call call, Read<LazyMessage> read) {
+    private final int wholeBytesMax;
+
+    Unary(Call call, Read<LazyMessage> read, int wholeBytesMax) {
       super(call, read);
+      this.wholeBytesMax = wholeBytesMax;
     }
 
     @Override
     void deliver(StoreView view, LazyMessage response) {
-      if (response.sizeBytes() <= Call.WHOLE_BYTES_MAX) {
+      if (response.sizeBytes() <= wholeBytesMax) {
         call.respond(response.build());
       } else {
         Iterator<LazyMessage> only = ResponseTransfer.only(response);

@@ -139,6 +139,11 @@ final class ClientConnection extends ChannelDuplexHandler {
     queuedBytes += delta;
   }
 
+  /** Charges output until the next flush counts it, and returns whether the share allows it. */
+  boolean tryReserveOutput(long bytes) {
+    return charges.output().tryAdd(bytes);
+  }
+
   boolean hasQueuedOutput() {
     return queuedBytes > 0;
   }

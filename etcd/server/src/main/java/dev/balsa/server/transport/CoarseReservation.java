@@ -17,7 +17,7 @@ final class CoarseReservation {
     this.reservation = reservation;
   }
 
-  /** Grows by the given number of bytes if the client's share allows it, and returns whether. */
+  /** Grows by the given number of bytes, or returns false if the client's share is too small. */
   boolean tryAdd(long added) {
     long needed = bytes + added - INCLUDED_BYTES;
     if (added > 0 && needed > reservation.bytes() && !reservation.tryResize(withSlack(needed))) {

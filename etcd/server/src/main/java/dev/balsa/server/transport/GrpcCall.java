@@ -218,6 +218,12 @@ final class GrpcCall extends Call {
     return trailers;
   }
 
+  /** grpc-java flushes in a later task, and a batch of reads must not exceed the budget first. */
+  @Override
+  protected boolean tryReserveWhole(long bytes) {
+    return bytes <= GrpcStream.CALL_BYTES || connection.client.tryReserveOutput(bytes);
+  }
+
   @Override
   protected void respondWhole(Message response) {
     ByteString encoded = response.toByteString();

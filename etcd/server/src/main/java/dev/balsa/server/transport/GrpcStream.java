@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class GrpcStream {
   private @Nullable ByteBuf unread;
 
   private byte @Nullable [] message;
+  private int messageLength;
   private int messageBytes;
   private long callBytes;
   private long unreadBytes;
@@ -232,15 +234,19 @@ final class GrpcStream {
     if (bytes == null) {
       return false;
     }
-    int count = Math.min(in.readableBytes(), bytes.length - messageBytes);
+    int count = Math.min(in.readableBytes(), messageLength - messageBytes);
+    if (messageBytes + count > bytes.length) {
+      bytes = Arrays.copyOf(bytes, messageLength);
+      message = bytes;
+    }
     if (count > 0) {
       in.readBytes(bytes, messageBytes, count);
       messageBytes += count;
     }
-    if (messageBytes < bytes.length) {
-      if (wait == Wait.NOTHING && COPIES * (long) bytes.length > RequestMemory.SMALL_BYTES) {
+    if (messageBytes < messageLength) {
+      if (wait == Wait.NOTHING && COPIES * (long) messageLength > RequestMemory.SMALL_BYTES) {
         waitFor(Wait.CLIENT);
-        connection.allow(stream, bytes.length);
+        connection.allow(stream, messageLength);
       }
       return false;
     }
@@ -271,7 +277,9 @@ final class GrpcStream {
                   .formatted(length, receiver.messageBytesMax())));
     } else if (reserve(COPIES * length)) {
       in.skipBytes(PREFIX_BYTES);
-      message = new byte[(int) length];
+      messageLength = (int) length;
+      // Otherwise a few bytes of input could make the event loop allocate megabytes.
+      message = new byte[Math.min(messageLength, GrpcConnection.STREAM_WINDOW_BYTES)];
       messageBytes = 0;
     }
     return message;

@@ -42,7 +42,7 @@ final class ReadScheduler {
     return scheduler;
   }
 
-  /** Runs a task if the current slice has time left and no task is queued, and returns whether. */
+  /** Runs a task and returns true, unless the current slice is used up or a task is queued. */
   boolean tryRun(Runnable task) {
     if (scheduled) {
       return false;

@@ -88,6 +88,44 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void responsesDoNotQueueBehindTheRequestsThatWaitForThem() {
+    MemoryAccount account = connect("a");
+    fill(account, Use.REQUEST, MIB);
+    account.newReservation(Use.REQUEST).resize(MIB, () -> events.add("granted request"));
+    Reservation first = account.newReservation(Use.RESPONSE);
+    assertThat(first.tryResize(8 * MIB)).isTrue();
+    assertThat(ask(account, 2 * MIB, "second")).isFalse();
+
+    first.release();
+
+    assertThat(events).containsExactly("granted second");
+  }
+
+  @Test
+  void requestsThatAllNeedMoreAfterArrivingDoNotDeadlock() {
+    for (long bytes : new long[] {16 << 10, MIB / 2}) {
+      MemoryAccount account = connect("a");
+      List<Reservation> arrived = fill(account, Use.REQUEST, bytes);
+      List<Reservation> granted = new ArrayList<>();
+      account.newReservation(Use.REQUEST).resize(MIB, () -> {});
+      for (Reservation each : arrived) {
+        if (each.resize(3 * bytes, () -> granted.add(each))) {
+          granted.add(each);
+        }
+      }
+      pass(1);
+      assertThat(budget.usedBytes()).isLessThan(CAPACITY * 3 / 4);
+
+      for (int i = 0; i < granted.size(); i++) {
+        granted.get(i).release();
+      }
+
+      assertThat(granted).hasSameSizeAs(arrived);
+      account.close();
+    }
+  }
+
+  @Test
   void stateLeavesRoomForTheLargestResponse() {
     for (char client = 'a'; client < 'z'; client++) {
       fill(connect(client + ""), Use.STATE, 1024);

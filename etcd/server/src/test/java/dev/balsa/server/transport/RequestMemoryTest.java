@@ -10,7 +10,10 @@ import static dev.balsa.server.transport.RawHttp2.WINDOW_UPDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
@@ -19,11 +22,15 @@ import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,8 +40,27 @@ class RequestMemoryTest {
   private static final int BUDGET_BYTES = 4 << 20;
   private static final int WINDOW_BYTES = 16 << 10;
   private static final AtomicLong NANOS = new AtomicLong();
+  private static final RecordingClock CLOCK =
+      new RecordingClock(NANOS, ConcurrentHashMap.newKeySet());
   private static final TestServer SERVED =
-      new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), NANOS::get);
+      new TestServer(TestSettings.SERVER.withMemoryBytes(BUDGET_BYTES), CLOCK);
+
+  /** A clock that records the threads that read it, which identifies those of this server. */
+  private record RecordingClock(AtomicLong nanos, Set<Long> threads) implements LongSupplier {
+    @Override
+    public long getAsLong() {
+      threads.add(Thread.currentThread().threadId());
+      return nanos.get();
+    }
+  }
+
+  private static long allocatedBytes() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return CLOCK.threads().stream()
+        .filter(id -> id != Thread.currentThread().threadId())
+        .mapToLong(threads::getThreadAllocatedBytes)
+        .sum();
+  }
 
   @AfterEach
   void nothingIsLeft() {
@@ -134,6 +160,50 @@ class RequestMemoryTest {
         client.data(stream, GrpcTestServer.ALL.toBuilder().setCountOnly(true).build());
       }
       Await.until("50 calls and responses are charged", () -> usedBytes() > before + 50 * 4400);
+    }
+  }
+
+  @Test
+  void burstOfReadsThatExceedsTheBudgetIsServed() throws IOException {
+    String value = Base64.getEncoder().encodeToString(new byte[60_000]);
+    try (RawHttp http = SERVED.connect()) {
+      http.send(
+          RawHttp.request("POST", "/v3/kv/put", "{\"key\":\"Yg==\",\"value\":\"" + value + "\"}"));
+      assertThat(http.receive().status()).isEqualTo(200);
+    }
+    byte[] range =
+        RawHttp2.prefixed(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build());
+    int calls = 100;
+    ByteArrayOutputStream burst = new ByteArrayOutputStream();
+    try (RawHttp2 client = connect()) {
+      for (int stream = 1; stream < 2 * calls; stream += 2) {
+        client.open(stream, "KV/Range");
+        burst.writeBytes(RawHttp2.frame(DATA, END_STREAM, stream, range));
+      }
+      client.socket.getOutputStream().write(burst.toByteArray());
+      client.await(DATA, 1);
+      client.sync();
+
+      client.send(WINDOW_UPDATE, 0, 0, new byte[] {1, 0, 0, 0});
+      for (int i = 0; i < calls; i++) {
+        assertThat(client.await(Frame::isTrailers).payload()).doesNotContain("balsa");
+      }
+    }
+  }
+
+  @Test
+  void announcingALargeMessageDoesNotAllocateIt() throws IOException {
+    byte[] put = RawHttp2.prefixed(GrpcTestServer.putRequest("a", 700_000));
+    int calls = 200;
+    try (RawHttp2 client = connect()) {
+      long before = allocatedBytes();
+      for (int stream = 1; stream < 2 * calls; stream += 2) {
+        client.open(stream, "KV/Put");
+        client.data(stream, put, 0, 10);
+        client.send(RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
+      }
+      client.sync();
+      assertThat(allocatedBytes() - before).isLessThan((long) calls * put.length / 2);
     }
   }
 
