@@ -62,9 +62,6 @@ class ConsistencyTest {
   /** Fits no level, because it needs the member's applier but no leader. It has its own test. */
   private static final String TAKE_SNAPSHOT = "Admin/TakeSnapshot";
 
-  /** Needs the applier too, and has no response to compare. */
-  private static final String DEFRAGMENT = "Maintenance/Defragment";
-
   private static final Set<String> FINITE_STREAMS =
       Set.of("KV/RangeStream", "Maintenance/Snapshot");
   private static final Set<String> WITHOUT_LOGIN =
@@ -98,7 +95,7 @@ class ConsistencyTest {
   void everyMethodHasRow() throws IOException {
     try (StaleMember stale = new StaleMember(true)) {
       assertThat(stale.methods().stream().map(RpcMethod::name))
-          .filteredOn(name -> !name.equals(TAKE_SNAPSHOT) && !name.equals(DEFRAGMENT))
+          .filteredOn(name -> !name.equals(TAKE_SNAPSHOT))
           .as("the methods of the server; each needs a row in consistency.txt")
           .hasSameElementsAs(rows().stream().map(Row::method).toList());
     }

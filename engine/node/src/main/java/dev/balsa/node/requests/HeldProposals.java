@@ -14,8 +14,8 @@ import java.util.Queue;
 /**
  * The batches of commands, local or forwarded, that wait on the leader until its log has room for
  * them. The core would reject a batch that exceeds its limit on uncommitted bytes, although the
- * next commit usually frees enough. Batches leave in order of arrival, so that neither a member nor
- * a large batch starves. Confined to the consensus thread.
+ * next commit usually frees enough. Held batches leave in order of arrival, so that neither a
+ * member nor a large batch starves. Confined to the consensus thread.
  */
 final class HeldProposals {
   private record Held(Event.Propose event, long bytes, long untilNanos) {}

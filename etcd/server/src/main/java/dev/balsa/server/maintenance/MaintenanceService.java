@@ -1,5 +1,6 @@
 package dev.balsa.server.maintenance;
 
+import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.etcd.rpc.AlarmMember;
@@ -67,10 +68,16 @@ public final class MaintenanceService {
         (call, request) -> defragment(call));
   }
 
-  /** Replaces the log and the previous snapshot with a snapshot of the current state. */
+  /**
+   * Replaces the log and the previous snapshot with a snapshot of the current state, if this member
+   * or one of its followers has a full disk. Otherwise it does nothing, because operators schedule
+   * this call, and a follower that lags would need a snapshot instead of the discarded log.
+   */
   private void defragment(Call call) {
     NodeStatus status = member.node().status();
-    if (status.witness() || status.appliedIndex() == 0) {
+    boolean full =
+        status.diskFull() || status.followers().stream().anyMatch(FollowerStatus::diskFull);
+    if (!full || status.witness() || status.appliedIndex() == 0) {
       call.respond(DefragmentResponse.getDefaultInstance());
     } else {
       call.when(
