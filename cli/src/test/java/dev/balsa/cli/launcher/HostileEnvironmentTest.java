@@ -81,7 +81,7 @@ class HostileEnvironmentTest {
       }
 
       cluster.awaitLeader();
-      assertThat(member.output()).content().contains("connections instead of ", "ulimit -n");
+      assertThat(member.output()).content().contains("by the open file limit", "ulimit -n");
     } finally {
       for (Socket socket : idle) {
         socket.close();
