@@ -171,7 +171,7 @@ final class CandidateWrites implements AutoCloseable {
             && earlier.own.version() == own.version() - 1;
     boolean isOutdated = earlier != null && earlier.own.modRevision() > own.modRevision();
     if ((waited || own.version() == 1 || rewroteWithdrawn) && !isOutdated) {
-      boolean shared = earlier != null && rewroteWithdrawn ? earlier.shared : own.version() > 1;
+      boolean shared = (earlier != null && rewroteWithdrawn) ? earlier.shared : own.version() > 1;
       withdrawn.put(own.key(), new Withdrawal(own, shared));
       queued.add(own.key());
       proposeQueued();
