@@ -160,6 +160,12 @@ enum Flag {
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
+  MAX_SCANNED_KEYS(
+      TUNING,
+      "N",
+      "0",
+      "Maximum number of keys that one request reads or compares; 0 for as many as fit in the "
+          + "quota, at least 1000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,
@@ -173,6 +179,23 @@ enum Flag {
       "0",
       "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small "
           + "heap. The cluster uses the smallest quota of any member."),
+  MEMORY_BUDGET_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum memory for all client connections, requests, responses and watchers; 0 for a "
+          + "quarter of the heap."),
+  WORKER_THREADS(
+      TUNING,
+      "N",
+      "3",
+      "Threads for large requests and expensive reads, 2 to 64. One client may use all but one."),
+  WRITE_WINDOW_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Size of the writes in flight beyond which further writes wait; 0 for 1/256 of the heap, at "
+          + "most 4MiB. A larger window adds throughput on slow links, and latency under load."),
   AUTO_COMPACTION_MODE(
       TUNING, "MODE", "periodic", "How to interpret the retention: periodic or revision."),
   AUTO_COMPACTION_RETENTION(
@@ -228,6 +251,12 @@ enum Flag {
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
       TUNING, "BYTES", "1572864", "Maximum size of a write; must be the same on each member."),
+  MAX_CONNECTIONS(
+      TUNING,
+      "N",
+      "0",
+      "Maximum number of client connections; 0 for as many as the open file limit and the "
+          + "memory budget allow."),
   MAX_CONCURRENT_STREAMS(
       TUNING, "N", "4294967295", "Maximum number of concurrent calls on one connection."),
   GRPC_KEEPALIVE_MIN_TIME(

@@ -1,9 +1,11 @@
 package dev.balsa.cli.server;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.core.Configuration;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
@@ -11,7 +13,7 @@ import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.config.WatchSettings;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
 
@@ -25,8 +27,12 @@ final class FlagSettings {
   static MemberSettings member(Flags flags) {
     int election = electionMillis(flags);
     int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
+    if (!flags.isLab()) {
+      new HeapPlan(configuredHeapBytes(), requestBytes(flags)).check();
+    }
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(requestBytes(flags));
     StoreLimits store = base.store();
+    long quotaBytes = quotaBytes(flags, Runtime.getRuntime().maxMemory());
     boolean unlimitedHistory =
         FormDefault.UNLIMITED_HISTORY.of(flags)
             || flags.has(Flag.AUTO_COMPACTION_RETENTION)
@@ -45,10 +51,26 @@ final class FlagSettings {
                 store.commandBytesMax(),
                 flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
                 store.txnDepthMax(),
-                quotaBytes(flags, Runtime.getRuntime().maxMemory()),
+                quotaBytes,
                 store.responseBytesMax(),
-                store.visitedKeysMax(),
+                scannedKeys(flags, quotaBytes),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
+  }
+
+  /** By default, a request may scan the whole store once, however small its keys are. */
+  static long scannedKeys(Flags flags, long quotaBytes) {
+    long most = 1L << 31;
+    long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, most);
+    long fitting = quotaBytes / KeyValue.OVERHEAD_BYTES;
+    return asked > 0 ? asked : Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), most);
+  }
+
+  /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */
+  private static long configuredHeapBytes() {
+    return Long.parseLong(
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption("MaxHeapSize")
+            .getValue());
   }
 
   private static SnapshotLimits snapshots(Flags flags) {
@@ -122,19 +144,28 @@ final class FlagSettings {
                   Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
     }
     if (asked == 0) {
-      return FormDefault.LARGEST_QUOTA.of(flags)
-          ? Math.min(StoreLimits.DEFAULT.storeBytesMax(), most)
-          : MemberSettings.DEFAULT.store().storeBytesMax();
+      return flags.isLab()
+          ? MemberSettings.DEFAULT.store().storeBytesMax()
+          : Math.min(
+              StoreLimits.DEFAULT.storeBytesMax(),
+              new HeapPlan(heapBytes, requestBytes(flags)).quotaBytes());
     }
     return asked < 0 ? most : asked;
   }
 
   static ServerSettings server(Flags flags) {
     return ServerSettings.DEFAULT
+        .withMemoryBytes(memoryBytes(flags))
+        .withConnectionsMax(flags.integer(Flag.MAX_CONNECTIONS, 0, 1_000_000))
         .with(rates(flags))
         .withCapacityFor(requestBytes(flags), requestMillis(flags))
         .with(services(flags))
         .with(grpc(flags));
+  }
+
+  private static long memoryBytes(Flags flags) {
+    long bytes = flags.bytes(Flag.MEMORY_BUDGET_BYTES, 0, Runtime.getRuntime().maxMemory());
+    return bytes == 0 ? ServerSettings.DEFAULT.memoryBytes() : bytes;
   }
 
   private static RateLimits rates(Flags flags) {
@@ -150,13 +181,13 @@ final class FlagSettings {
   }
 
   /**
-   * Returns the watch settings. As in etcd, 0 selects the default interval and the minimum is 100
-   * ms.
+   * Returns the progress interval of watches. As in etcd, 0 selects the default and the minimum is
+   * 100 ms.
    */
-  private static WatchSettings watches(Flags flags) {
-    WatchSettings standard = ServerSettings.DEFAULT.services().watches();
+  private static long watchProgressMillis(Flags flags) {
+    long standard = ServerSettings.DEFAULT.services().watchProgressMillis();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
-    return millis == 0 ? standard : standard.withProgressIntervalMillis(Math.max(100, millis));
+    return millis == 0 ? standard : Math.max(100, millis);
   }
 
   private static GrpcSettings grpc(Flags flags) {
@@ -165,8 +196,7 @@ final class FlagSettings {
             Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),
         flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
         flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
-        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis(),
-        GrpcSettings.DEFAULT.callsMax());
+        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis());
   }
 
   private static ServiceSettings services(Flags flags) {
@@ -175,13 +205,20 @@ final class FlagSettings {
         flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
         Set.copyOf(flags.list(Flag.CORS)),
         flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
-        watches(flags),
+        watchProgressMillis(flags),
         AuthFlags.settings(flags),
         Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
         flags.isOn(Flag.ENABLE_EVENTS)
             ? ServiceSettings.Events.ENABLED
             : ServiceSettings.Events.DISABLED,
-        sessions(flags));
+        sessions(flags),
+        writeWindowBytes(flags),
+        flags.integer(Flag.WORKER_THREADS, 2, 64));
+  }
+
+  private static long writeWindowBytes(Flags flags) {
+    long bytes = size(flags, Flag.WRITE_WINDOW_BYTES);
+    return bytes == 0 ? ServerSettings.DEFAULT.services().writeWindowBytes() : bytes;
   }
 
   private static SessionLimits sessions(Flags flags) {

@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
@@ -21,12 +22,14 @@ import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.PutSequentialResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,9 +43,14 @@ final class Changes {
   /** The length of Long.MIN_VALUE in decimal, including the sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
+  /** The values that one command copies may exceed the quota by the quota divided by this. */
+  private static final int COPIES_DIVISOR = 8;
+
   private final StoreView before;
   private final RequestBudget budget;
   private final Draft draft;
+  private long quotaBytes = QuotaRequest.NONE;
+  private long copiedBytes;
 
   Changes(StoreView before, RequestBudget budget) {
     this.before = before;
@@ -52,6 +60,7 @@ final class Changes {
 
   /** Applies the command of an entry, or rejects it if it would exceed the quota. */
   StoreView.Trial apply(Command command, long index) {
+    quotaBytes = StoreQuota.quotaBytes(command, before.control());
     Response response = run(command.request(), command.caller());
     if (response instanceof ErrorResponse) {
       return new StoreView.Trial(response, before.unchangedAt(index));
@@ -72,13 +81,15 @@ final class Changes {
       return new ErrorResponse(error);
     }
     try {
-      new Access(before, caller).check(request);
+      Access access = new Access(before, caller);
+      access.check(request);
       return switch (request) {
         case PutSequentialRequest put -> putSequential(put);
         case TakeRequest take -> take(take);
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
-        case ControlRequest control -> new ControlChanges(before, draft).run(control);
+        case ControlRequest control ->
+            new ControlChanges(before, draft).run(control, access, quotaBytes);
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
             Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
@@ -117,12 +128,27 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.addToResponse(old);
     }
+    if (request.ignoreValue() && old != null) {
+      checkCopy(old);
+    }
     draft.put(
         old,
         request.key(),
         request.ignoreValue() && old != null ? old.value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
     return new PutResponse(draft.revision(), request.prevKv() ? old : null);
+  }
+
+  /**
+   * A small transaction could otherwise duplicate the whole store before the quota is checked. The
+   * first copy is like any other put.
+   */
+  private void checkCopy(KeyValue pair) {
+    if (copiedBytes > 0
+        && copiedBytes + before.liveBytes() - quotaBytes / COPIES_DIVISOR > quotaBytes) {
+      throw new KvException(KvError.NO_SPACE);
+    }
+    copiedBytes += pair.valueLength();
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
@@ -195,22 +221,22 @@ final class Changes {
         budget);
   }
 
+  /** Deleted keys do not count as visited, because a deletion must always be possible. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-    List<KeyValue> gone = new ArrayList<>();
-    draft
-        .tree()
-        .scan(
-            request.keys(),
-            pair -> {
-              budget.visit();
-              return gone.add(pair);
-            });
-    if (request.prevKv()) {
-      gone.forEach(budget::addToResponse);
-    }
-    gone.forEach(draft::delete);
+    Tree tree = draft.tree();
+    PairList.Builder previous = new PairList.Builder();
+    tree.scan(
+        request.keys(),
+        pair -> {
+          if (request.prevKv()) {
+            budget.addToResponse(pair);
+            previous.add(pair);
+          }
+          draft.delete(pair);
+          return true;
+        });
     return new DeleteRangeResponse(
-        draft.revision(), gone.size(), request.prevKv() ? gone : List.of());
+        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */

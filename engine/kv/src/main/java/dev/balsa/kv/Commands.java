@@ -8,11 +8,22 @@ import dev.balsa.kv.codec.AuthCodec;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.codec.RequestCodec;
 import dev.balsa.kv.codec.ResponseCodec;
+import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.RequestOp;
+import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.node.CommandClass;
 
 /**
  * Encodes and decodes requests as log commands, and responses as results of {@link Store#apply}.
@@ -24,7 +35,7 @@ public final class Commands {
    * whenever the previous version would decode a command differently or not at all, so that members
    * with the same format reject the same bytes.
    */
-  static final int FORMAT = 3;
+  static final int FORMAT = 4;
 
   private Commands() {}
 
@@ -43,11 +54,21 @@ public final class Commands {
    * are checked when the command is applied.
    */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
+    return encode(request, limits, caller, 0);
+  }
+
+  /**
+   * Encodes a request like {@link #encode(Request, StoreLimits, Caller)}, with a response of
+   * unlimited size.
+   *
+   * @param waiterId the ID of a waiter registered with {@link Store#waiters}, or 0 for none
+   */
+  public static Bytes encode(Request request, StoreLimits limits, Caller caller, long waiterId) {
     KvError error = limits.check(request);
     if (error != null) {
       throw new KvException(error);
     }
-    Bytes encoded = encode(command(request, limits, caller));
+    Bytes encoded = encode(command(request, limits, caller, waiterId));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -61,6 +82,7 @@ public final class Commands {
     out.varint(command.responseBytesMax());
     out.varint(command.visitedKeysMax());
     out.varint(command.historyBytesMax());
+    out.varint(command.waiterId());
     AuthCodec.writeCaller(command.caller(), out);
     RequestCodec.write(command.request(), out);
     return out.written();
@@ -79,6 +101,7 @@ public final class Commands {
             in.varint("responseBytesMax"),
             in.varint("visitedKeysMax"),
             in.varint("historyBytesMax"),
+            in.varint("waiterId"),
             AuthCodec.readCaller(in),
             RequestCodec.read(in));
     in.end();
@@ -106,6 +129,30 @@ public final class Commands {
     Request request = RequestCodec.read(in);
     in.end();
     return request;
+  }
+
+  /** Returns the class of the command for a request. */
+  public static CommandClass classify(Request request) {
+    return switch (request) {
+      case TickRequest tick -> CommandClass.PERIODIC;
+      case LeaseRenewRequest renewal -> CommandClass.PERIODIC;
+      case AuthRequest.TokenRenew renewal -> CommandClass.PERIODIC;
+      case AuthRequest.Authenticate login -> CommandClass.CONTROL;
+      case QuotaRequest quota -> CommandClass.CONTROL;
+      case AlarmRequest alarm when alarm.action() == AlarmRequest.Action.DEACTIVATE ->
+          CommandClass.CLEANUP;
+      case LeaseRevokeRequest revocation -> CommandClass.CLEANUP;
+      case CompactionRequest compaction -> CommandClass.CLEANUP;
+      case RequestOp op when !hasPut(op) -> CommandClass.CLEANUP;
+      default -> CommandClass.ORDINARY;
+    };
+  }
+
+  private static boolean hasPut(RequestOp op) {
+    return op instanceof PutRequest
+        || (op instanceof TxnRequest txn
+            && (txn.success().stream().anyMatch(Commands::hasPut)
+                || txn.failure().stream().anyMatch(Commands::hasPut)));
   }
 
   /** Returns whether the first byte is a different format version. */
@@ -143,12 +190,13 @@ public final class Commands {
     return in;
   }
 
-  static Command command(Request request, StoreLimits limits, Caller caller) {
+  static Command command(Request request, StoreLimits limits, Caller caller, long waiterId) {
     return new Command(
         limits.storeBytesMax(),
         limits.responseBytesMax(),
         limits.visitedKeysMax(),
         limits.historyBytesMax(),
+        waiterId,
         caller,
         request);
   }

@@ -8,15 +8,20 @@ import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.ResponseWaiters;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.CommandClass;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
+  private final List<BiConsumer<Request, Response>> resultListeners = new CopyOnWriteArrayList<>();
+  private final ResponseWaiters waiters = new ResponseWaiters();
   private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
 
@@ -52,12 +59,18 @@ public final class Store implements StateMachine {
     return capacity.quotaBytesMax();
   }
 
+  /** Returns the callers on this member that wait for responses of unlimited size. */
+  public ResponseWaiters waiters() {
+    return waiters;
+  }
+
   /**
    * Applies a command created by {@link Commands#encode}. A malformed command in this format yields
    * {@link KvError#MALFORMED}.
    *
    * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
-   *     {@link StoreLimits#responseBytesMax()}
+   *     {@link StoreLimits#responseBytesMax()}. If the command has a {@linkplain #waiters waiter},
+   *     a large response goes there, and the result omits its pairs
    * @throws MalformedBytesException if the command has a different format; members that support
    *     that format apply it, so this member must not skip it
    */
@@ -70,14 +83,22 @@ public final class Store implements StateMachine {
     Response response;
     try {
       Command command = Commands.decode(entry.payload());
-      StoreView.Trial done =
-          new Changes(view, RequestBudget.of(command)).apply(command, entry.index());
+      RequestBudget budget = RequestBudget.of(command);
+      StoreView.Trial done = new Changes(view, budget).apply(command, entry.index());
       StoreView after = done.after();
       if (after.sizeBytes() > Math.max(view.sizeBytes(), capacityBytes())) {
         capacity.check(after.sizeBytes(), StoreQuota.quotaBytes(command, after.control()));
       }
       response = done.response();
+      if (command.waiterId() != 0
+          && budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX
+          && response instanceof ResponseOp large) {
+        response = waiters.deliver(command.waiterId(), large);
+      }
       view = after;
+      for (BiConsumer<Request, Response> listener : resultListeners) {
+        listener.accept(command.request(), response);
+      }
     } catch (MalformedBytesException malformed) {
       if (Commands.isOfAnotherFormat(entry.payload())) {
         malformed.initCause(
@@ -118,6 +139,11 @@ public final class Store implements StateMachine {
     }
   }
 
+  @Override
+  public CommandClass classify(Bytes command) {
+    return Commands.classify(Commands.decode(command).request());
+  }
+
   /** Returns {@link #view}, in constant time. */
   @Override
   public StoreView freeze() {
@@ -134,7 +160,7 @@ public final class Store implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    view = Snapshot.read(snapshot, capacity);
+    view = Snapshot.read(snapshot, capacity).replacing(view);
     notifyListeners();
   }
 
@@ -149,6 +175,19 @@ public final class Store implements StateMachine {
   /** Removes a listener. A call may still be in progress when this method returns. */
   public void removeListener(Consumer<StoreView> listener) {
     listeners.remove(listener);
+  }
+
+  /**
+   * Adds a listener that is called with each applied request and its response, like those of {@link
+   * #addListener}. It learns of a request even if the proposer has stopped waiting for it.
+   */
+  public void addResultListener(BiConsumer<Request, Response> listener) {
+    resultListeners.add(listener);
+  }
+
+  /** Removes a result listener. A call may still be in progress when this method returns. */
+  public void removeResultListener(BiConsumer<Request, Response> listener) {
+    resultListeners.remove(listener);
   }
 
   private void notifyListeners() {

@@ -78,7 +78,10 @@ class HistoryModelTest {
     assertThat(view.history().from(0)).isEqualTo(kept);
     assertThat(view.history().from(revision))
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
-    assertThat(view.at(revision).range(EVERYTHING, RequestBudget.unlimited()).kvs())
+    assertThat(
+            view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())
+                .range(EVERYTHING, RequestBudget.unlimited())
+                .kvs())
         .containsExactlyElementsOf(model.revisions.get(revision).values());
     assertThat(view.leases().all()).containsExactlyInAnyOrderElementsOf(model.leases.values());
     model
@@ -96,7 +99,8 @@ class HistoryModelTest {
     assertThat(restored.history().from(0))
         .hasSize(3000)
         .allMatch(change -> change.before() == null && change.key().length() == 5);
-    assertThat(log.store.sizeBytes()).isEqualTo(3000L * (Change.OVERHEAD_BYTES + 5));
+    assertThat(log.store.sizeBytes())
+        .isEqualTo(3000L * (Change.OVERHEAD_BYTES + Change.KEY_OVERHEAD_BYTES + 5));
   }
 
   @Test

@@ -50,7 +50,7 @@ class OneWriteInFlightTest {
   void commandsWaitForWriteButReadsDoNot() {
     lead(requests);
     requests.add(proposal("own", 5000 * MILLIS), events);
-    requests.add(2, new ForwardedProposal(77, commands("passed on")), events);
+    requests.add(0, 2, new ForwardedProposal(77, commands("passed on")), events);
     requests.add(query("r", 5000 * MILLIS), events);
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(2));
@@ -77,12 +77,27 @@ class OneWriteInFlightTest {
   }
 
   @Test
+  void batchThatNeverFitsReachesCoreBeforeItsClientTimesOut() {
+    Settings small = new Settings(400, 80, 4000, 1024, 4096, 4096, 4096, 10);
+    requests = Requests.table(settings.withConsensus(small), transport, toApplier);
+    lead(requests);
+    requests.writeInFlight(false);
+    events.clear();
+    requests.add(0, 2, new ForwardedProposal(1, commands("x".repeat(3000))), events);
+    requests.add(0, 3, new ForwardedProposal(1, commands("y".repeat(3000))), events);
+    dispatch(2499);
+    assertThat(events).hasSize(1);
+    dispatch(2500);
+    assertThat(events).hasSize(2);
+  }
+
+  @Test
   void limitsForwardedBytesWhileDiskHangs() {
     Settings small = new Settings(400, 80, 4000, 1024, 4096, 65536, 4096, 10);
     requests = Requests.table(settings.withConsensus(small), transport, toApplier);
     lead(requests);
     for (int i = 0; i < 100; i++) {
-      requests.add(2, new ForwardedProposal(i, commands("x".repeat(1000))), events);
+      requests.add(0, 2, new ForwardedProposal(i, commands("x".repeat(1000))), events);
     }
     // The rest go to the core, which rejects those beyond its limits.
     assertThat(events).hasSizeBetween(30, 50);

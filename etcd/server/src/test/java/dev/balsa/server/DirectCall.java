@@ -8,10 +8,15 @@ import com.google.protobuf.TextFormat;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.limits.LimitTracker;
+import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -24,13 +29,19 @@ final class DirectCall extends Call {
   private final @Nullable String token;
   private final Queue<Message> unread = new ArrayDeque<>();
   private final List<String> responses = new CopyOnWriteArrayList<>();
+  private final ByteBuf pieces = Unpooled.buffer();
   private boolean readsRequest;
   private volatile @Nullable Outcome failure;
   private volatile boolean closed;
 
   DirectCall(RpcMethod method, @Nullable String token, ClientAccount client, EventExecutor loop) {
-    super(method, client, loop);
+    super(method, client, budget().open(client, reason -> {}), loop);
     this.token = token;
+  }
+
+  private static MemoryBudget budget() {
+    return new MemoryBudget(
+        TestSettings.SERVER.memoryBytes(), new LimitTracker(() -> 0, line -> {}), () -> 0);
   }
 
   /** Starts the call with its only request or, for a bidirectional stream, its first requests. */
@@ -94,11 +105,25 @@ final class DirectCall extends Call {
   }
 
   @Override
-  public void respond(Message response) {
+  protected void respondWhole(Message response) {
     if (lifecycle.answer()) {
       record(response);
       close();
     }
+  }
+
+  @Override
+  protected void startPieces() {}
+
+  @Override
+  public Future<Void> sendPiece(ByteBuf piece) {
+    pieces.writeBytes(piece);
+    piece.release();
+    while (pieces.isReadable(5) && pieces.isReadable(5 + pieces.getInt(pieces.readerIndex() + 1))) {
+      int length = pieces.skipBytes(1).readInt();
+      sendEncoded(ByteString.copyFrom(pieces.readSlice(length).nioBuffer()));
+    }
+    return executor().newSucceededFuture(null);
   }
 
   @Override

@@ -15,11 +15,10 @@ import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.timing.DurationHistogram;
 import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.config.ServerSettings.ConnectionLimits;
-import dev.balsa.server.config.ServerSettings.ReplyLimits;
 import dev.balsa.server.config.ServerSettings.RequestLimits;
 import dev.balsa.server.config.ServerSettings.Timeouts;
 import dev.balsa.server.events.EventHub;
+import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
@@ -179,26 +178,9 @@ public final class TestServer implements AutoCloseable {
     local.inject(Fault.ISOLATED, Fault.INSTANT_TIMEOUTS);
   }
 
-  /** Returns test settings with the given request body limits. */
-  public static ServerSettings bodies(int bodyBytesMax, long bodiesBytesMax) {
-    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, bodiesBytesMax, 16 << 10, 100));
-  }
-
-  /** Returns test settings with the given response limits. */
-  public static ServerSettings replies(long replyBytesMax, long repliesBytesMax) {
-    return settings(
-        new ReplyLimits(replyBytesMax, repliesBytesMax),
-        TestSettings.SERVER.connections(),
-        TestSettings.SERVER.timeouts());
-  }
-
-  /** Returns test settings with the given connection limits. */
-  public static ServerSettings connections(
-      int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
-    return settings(
-        TestSettings.SERVER.replies(),
-        new ConnectionLimits(connectionsMax, connectionsPerAddressMax, eventStreamsMax),
-        TestSettings.SERVER.timeouts());
+  /** Returns test settings with the given request body limit. */
+  public static ServerSettings bodies(int bodyBytesMax) {
+    return TestSettings.SERVER.with(new RequestLimits(bodyBytesMax, 16 << 10, 100));
   }
 
   public static ServerSettings idleTimeout(int millis) {
@@ -222,20 +204,19 @@ public final class TestServer implements AutoCloseable {
   }
 
   private static ServerSettings timeouts(Timeouts timeouts) {
-    return settings(TestSettings.SERVER.replies(), TestSettings.SERVER.connections(), timeouts);
-  }
-
-  static ServerSettings settings(
-      ReplyLimits replies, ConnectionLimits connections, Timeouts timeouts) {
     return new ServerSettings(
         TestSettings.SERVER.threads(),
+        TestSettings.SERVER.memoryBytes(),
         TestSettings.SERVER.requests(),
-        replies,
-        connections,
+        TestSettings.SERVER.connectionsMax(),
         timeouts,
         TestSettings.SERVER.rates(),
         TestSettings.SERVER.grpc(),
         TestSettings.SERVER.services());
+  }
+
+  public List<RpcMethod> methods() {
+    return server.methods();
   }
 
   ApiServer server() {

@@ -5,7 +5,6 @@ import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
-import dev.balsa.server.config.WatchSettings;
 import dev.balsa.testing.Await;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
@@ -43,22 +42,15 @@ public final class TestSettings {
 
   private static ServerSettings server() {
     ServerSettings base = ServerSettings.forHeap(HEAP_BYTES);
-    WatchSettings watches = base.services().watches();
     return new ServerSettings(
             1,
+            base.memoryBytes(),
             base.requests(),
-            base.replies(),
-            base.connections(),
+            base.connectionsMax(),
             new ServerSettings.Timeouts(LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, LONG_MILLIS, 60_000),
             base.rates(),
-            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0, HEAP_BYTES / 8192),
+            new GrpcSettings(Integer.MAX_VALUE, 0, 0, 0),
             base.services())
-        .with(ServiceSettings.Events.ENABLED)
-        .with(
-            new WatchSettings(
-                watches.progressIntervalMillis(),
-                watches.watcherBytesMax(),
-                watches.unsentBytesMax(),
-                LONG_MILLIS));
+        .with(ServiceSettings.Events.ENABLED);
   }
 }

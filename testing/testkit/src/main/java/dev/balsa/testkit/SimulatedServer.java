@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** The client port of one process of a simulated member. */
 final class SimulatedServer {
   private static final WatchLimits WATCH_LIMITS =
-      new WatchLimits(256 << 10, 1000, Long.MAX_VALUE, 2000);
+      WatchLimits.DEFAULT.withProgressIntervalMillis(2000);
 
   private final SimulatedMember member;
   private final EmbeddedMember balsa;
@@ -108,7 +108,7 @@ final class SimulatedServer {
     SessionLimits limits = settings.sessions();
     Bytes secret = Bytes.utf8(Long.toHexString(member.threads().randomId()));
     var session = new Transport.Session(secret, limits.resultsMax(), limits.timeoutMillis());
-    return propose(sessions.open(id(session)))
+    return propose(sessions.open(id(session), ""))
         .thenApply(result -> {
           if (result instanceof SessionResult.Rejected) {
             throw new NotDone(NotDone.Reason.OVERLOADED, "too many sessions");

@@ -7,6 +7,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.DiskFullException;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
@@ -15,6 +16,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -115,6 +117,67 @@ public class CrashPointsTest {
         }
       }
       disk.redo(workload.operations.get(i));
+    }
+  }
+
+  /** The same holds if the disk is too full for a copy, so that recovery writes in place. */
+  @Test
+  void recoversFromCrashDuringRecoveryOnFullDisk() throws IOException {
+    Workload workload = Workload.run(9, 12, false);
+    MemoryDisk disk = new MemoryDisk();
+    for (int i = 0; i < workload.operations.size(); i++) {
+      Operation operation = workload.operations.get(i);
+      disk.redo(operation);
+      if (operation instanceof Operation.Write write && disk.list().contains("reserve")) {
+        for (CrashOutcome torn :
+            List.of(CrashOutcome.END_LOST, CrashOutcome.STRIPES, CrashOutcome.HEAD_LOST)) {
+          crashesDuringRecoveryOnFullDisk(workload, disk.afterPowerFailure(torn), i + 1);
+        }
+        // After a kill or a failed sync, recovery reads bytes that are not on the disk.
+        crashesDuringRecoveryOnFullDisk(workload, disk.copy(), i + 1);
+        MemoryDisk failedSync = disk.copy();
+        failedSync.forgetUnsynced(write.file());
+        crashesDuringRecoveryOnFullDisk(workload, failedSync, i + 1);
+      }
+    }
+  }
+
+  private void crashesDuringRecoveryOnFullDisk(Workload workload, MemoryDisk disk, int at)
+      throws IOException {
+    MemoryDisk replayed = disk.copy();
+    List<Operation> operations = new java.util.ArrayList<>();
+    disk.listen(operation -> {
+      if (operation instanceof Operation.Create) {
+        throw new DiskFullException("no space left on device");
+      } else if (operation.changes()) {
+        operations.add(operation);
+      }
+    });
+    try (SegmentedLog log = SegmentedLog.open(disk, Workload.SETTINGS)) {
+      State state = State.of(log);
+      assertThat(workload.allowed(state, at)).isTrue();
+      assertSurvivesPowerFailure(disk, state);
+      // Nothing that was erased may reappear after a later batch.
+      disk.listen(operation -> {});
+      HardState next = new HardState(state.hardState().term() + 1, HardState.NONE);
+      log.append(next, List.of());
+      log.sync();
+      assertSurvivesPowerFailure(disk, state.with(next));
+    }
+    for (Operation operation : operations) {
+      replayed.redo(operation);
+      String when = "power failure in recovery, after " + operation;
+      for (MemoryDisk cut : cuts(replayed)) {
+        recovers(workload, cut, at, when);
+      }
+      recovers(workload, replayed.afterPowerFailure(CrashOutcome.random(crashPoints)), at, when);
+    }
+  }
+
+  private static void assertSurvivesPowerFailure(MemoryDisk disk, State state) throws IOException {
+    try (SegmentedLog log =
+        SegmentedLog.open(disk.afterPowerFailure(CrashOutcome.ALL_LOST), Workload.SETTINGS)) {
+      assertThat(State.of(log)).isEqualTo(state);
     }
   }
 

@@ -356,7 +356,15 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    *     entry has been applied or the state machine does not support snapshots
    */
   public CompletableFuture<Long> takeSnapshot() {
-    return requests.takeSnapshot();
+    return requests.takeSnapshot(false);
+  }
+
+  /**
+   * Like {@link #takeSnapshot}, but may use the disk's reserve and discards all entries up to the
+   * snapshot. The future completes when the snapshot is durable, and fails if it does not fit.
+   */
+  public CompletableFuture<Long> reclaimSpace() {
+    return requests.takeSnapshot(true);
   }
 
   @Override
@@ -411,10 +419,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness);
   }
 
-  /**
-   * Returns the status of the core after its last turn. Unlike {@link #status}, this method does
-   * not allocate.
-   */
+  /** Returns the core's status after its last turn. Unlike {@link #status}, does not allocate. */
   public CoreStatus coreStatus() {
     return consensus.status();
   }

@@ -1,6 +1,7 @@
 package dev.balsa.server.config;
 
 import dev.balsa.core.Check;
+import dev.balsa.kv.watch.WatchLimits;
 import java.util.Set;
 
 /**
@@ -9,9 +10,11 @@ import java.util.Set;
  *
  * @param threads the number of event loops; 1 to 64; the default is half the number of processors,
  *     between 1 and 8
+ * @param memoryBytes the budget for all heap and direct memory that clients hold; 64 KiB to 1 TiB;
+ *     the default is a quarter of the heap
  * @param requests the limits on request sizes
- * @param replies the limits on response sizes
- * @param connections the limits on connections
+ * @param connectionsMax the maximum number of connections; 0 to 1,000,000; the default is 0, which
+ *     allows as many as the file descriptors and the memory budget do
  * @param timeouts how long the server waits for clients and for the member
  * @param rates the per-client rate limits
  * @param grpc the settings of gRPC connections
@@ -19,9 +22,9 @@ import java.util.Set;
  */
 public record ServerSettings(
     int threads,
+    long memoryBytes,
     RequestLimits requests,
-    ReplyLimits replies,
-    ConnectionLimits connections,
+    int connectionsMax,
     Timeouts timeouts,
     RateLimits rates,
     GrpcSettings grpc,
@@ -35,12 +38,6 @@ public record ServerSettings(
   private static final int BODY_BYTES_DEFAULT = 2 * MIB + 512 * KIB;
 
   /**
-   * Request bodies and large responses may each use the heap size divided by this. Both are copied
-   * up to three times.
-   */
-  private static final int HEAP_DIVISOR = 16;
-
-  /**
    * The defaults, which suit one member on a small machine and are scaled to this JVM's maximum
    * heap.
    */
@@ -48,6 +45,8 @@ public record ServerSettings(
 
   public ServerSettings {
     Check.range("threads", threads, 1, 64);
+    Check.range("memoryBytes", memoryBytes, 64 * KIB, 1024 * GIB);
+    Check.range("connectionsMax", connectionsMax, 0, 1_000_000);
   }
 
   /**
@@ -55,51 +54,15 @@ public record ServerSettings(
    *
    * @param bodyBytesMax the maximum size of a request body; a command is one third larger as JSON;
    *     1 KiB to 128 MiB; the default is 2.5 MiB
-   * @param bodiesBytesMax the maximum total size of the bodies of all requests in progress; {@code
-   *     bodyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 128 MiB
    * @param headerBytesMax the maximum size of the request line, and of all headers combined; 256 to
    *     1 MiB; the default is 16 KiB
    * @param jsonDepthMax the maximum JSON nesting depth; 1 to 1,000; the default is 100
    */
-  public record RequestLimits(
-      int bodyBytesMax, long bodiesBytesMax, int headerBytesMax, int jsonDepthMax) {
+  public record RequestLimits(int bodyBytesMax, int headerBytesMax, int jsonDepthMax) {
     public RequestLimits {
       Check.range("bodyBytesMax", bodyBytesMax, KIB, 128 * MIB);
-      Check.range("bodiesBytesMax", bodiesBytesMax, bodyBytesMax, 64 * GIB);
       Check.range("headerBytesMax", headerBytesMax, 256, MIB);
       Check.range("jsonDepthMax", jsonDepthMax, 1, 1000);
-    }
-  }
-
-  /**
-   * Limits on response sizes.
-   *
-   * @param replyBytesMax the maximum size of the keys and values in a read response; 1 KiB to 1
-   *     GiB; the default is 1/16 of the heap up to 64 MiB, then 1/32 up to 512 MiB
-   * @param repliesBytesMax the maximum total size of all unsent large responses; {@code
-   *     replyBytesMax} to 64 GiB; the default is 1/16 of the heap, at most 1 GiB
-   */
-  public record ReplyLimits(long replyBytesMax, long repliesBytesMax) {
-    public ReplyLimits {
-      Check.range("replyBytesMax", replyBytesMax, KIB, GIB);
-      Check.range("repliesBytesMax", repliesBytesMax, replyBytesMax, 64 * GIB);
-    }
-  }
-
-  /**
-   * Limits on connections.
-   *
-   * @param connectionsMax the maximum number of connections; 1 to 1,000,000; the default is 4,096
-   * @param connectionsPerAddressMax the maximum number of connections from one address; 1 to {@code
-   *     connectionsMax}; the default is 1,024
-   * @param eventStreamsMax the maximum number of event streams; 0 to 1,000; the default is 16
-   */
-  public record ConnectionLimits(
-      int connectionsMax, int connectionsPerAddressMax, int eventStreamsMax) {
-    public ConnectionLimits {
-      Check.range("connectionsMax", connectionsMax, 1, 1_000_000);
-      Check.range("connectionsPerAddressMax", connectionsPerAddressMax, 1, connectionsMax);
-      Check.range("eventStreamsMax", eventStreamsMax, 0, 1000);
     }
   }
 
@@ -110,8 +73,8 @@ public record ServerSettings(
    *     60,000
    * @param requestTimeoutMillis how long a request may take to arrive after its first byte; 10 to
    *     3,600,000; the default is 20,000
-   * @param writeTimeoutMillis how long a client may go without reading any of its response; 10 to
-   *     3,600,000; the default is 10,000
+   * @param writeTimeoutMillis how long an HTTP/1.1 client may go without reading any of its
+   *     response; 10 to 3,600,000; the default is 10,000
    * @param responseTimeoutMillis how long the member may take to respond; its own timeout is
    *     shorter, so this only guards against a stuck member; 10 to 3,600,000; the default is 15,000
    * @param healthTimeoutMillis how long the read of a health check may take; 10 to 60,000; the
@@ -134,13 +97,12 @@ public record ServerSettings(
 
   /** Returns the default settings for the given heap size. */
   public static ServerSettings forHeap(long heapBytes) {
-    long share = Math.max(heapBytes / HEAP_DIVISOR, BODY_BYTES_DEFAULT);
+    long sessionBytes = Math.clamp(heapBytes / 32, BODY_BYTES_DEFAULT / 2, 256 * MIB);
     return new ServerSettings(
         Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8),
-        new RequestLimits(BODY_BYTES_DEFAULT, Math.min(128 * MIB, share), 16 * KIB, 100),
-        new ReplyLimits(
-            Math.clamp(share / 2, Math.min(64 * MIB, share), GIB / 2), Math.min(GIB, share)),
-        new ConnectionLimits(4096, 1024, 16),
+        heapBytes / 4,
+        new RequestLimits(BODY_BYTES_DEFAULT, 16 * KIB, 100),
+        0,
         new Timeouts(60_000, 20_000, 10_000, 15_000, 2_000),
         RateLimits.DEFAULT,
         GrpcSettings.DEFAULT,
@@ -149,44 +111,57 @@ public record ServerSettings(
             true,
             Set.of(),
             false,
-            WatchSettings.forHeap(heapBytes),
+            WatchLimits.DEFAULT.progressIntervalMillis(),
             AuthSettings.DEFAULT,
             Set.of(),
             ServiceSettings.Events.DISABLED,
-            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, Math.min(256 * MIB, share / 2))));
+            ServiceSettings.sessionLimits(SESSIONS_DEFAULT, sessionBytes),
+            Math.clamp(heapBytes / 256, 64 * KIB, 4 * MIB),
+            3));
+  }
+
+  /** Returns a copy with the given memory budget. */
+  public ServerSettings withMemoryBytes(long bytes) {
+    return new ServerSettings(
+        threads, bytes, requests, connectionsMax, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given request limits. */
   public ServerSettings with(RequestLimits newRequests) {
     return new ServerSettings(
-        threads, newRequests, replies, connections, timeouts, rates, grpc, services);
+        threads, memoryBytes, newRequests, connectionsMax, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given authentication settings. */
   public ServerSettings with(AuthSettings newAuth) {
-    return with(services.with(services.watches(), newAuth, services.hosts()));
+    return with(services.with(services.watchProgressMillis(), newAuth, services.hosts()));
+  }
+
+  /** Returns a copy with the given maximum number of connections. */
+  public ServerSettings withConnectionsMax(int max) {
+    return new ServerSettings(threads, memoryBytes, requests, max, timeouts, rates, grpc, services);
   }
 
   /** Returns a copy with the given rate limits. */
   public ServerSettings with(RateLimits newRates) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, newRates, grpc, services);
+        threads, memoryBytes, requests, connectionsMax, timeouts, newRates, grpc, services);
   }
 
   /** Returns a copy with the given gRPC settings. */
   public ServerSettings with(GrpcSettings newGrpc) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, newGrpc, services);
+        threads, memoryBytes, requests, connectionsMax, timeouts, rates, newGrpc, services);
   }
 
-  /** Returns a copy with the given watch settings. */
-  public ServerSettings with(WatchSettings newWatches) {
-    return with(services.with(newWatches, services.auth(), services.hosts()));
+  /** Returns a copy with the given {@link ServiceSettings#watchProgressMillis}. */
+  public ServerSettings withWatchProgressMillis(long millis) {
+    return with(services.with(millis, services.auth(), services.hosts()));
   }
 
   /** Returns a copy with the given allowed host names. */
   public ServerSettings withHosts(Set<String> newHosts) {
-    return with(services.with(services.watches(), services.auth(), newHosts));
+    return with(services.with(services.watchProgressMillis(), services.auth(), newHosts));
   }
 
   /** Returns a copy with the given setting for {@code /events}. */
@@ -197,7 +172,7 @@ public record ServerSettings(
   /** Returns a copy with the given service settings. */
   public ServerSettings with(ServiceSettings newServices) {
     return new ServerSettings(
-        threads, requests, replies, connections, timeouts, rates, grpc, newServices);
+        threads, memoryBytes, requests, connectionsMax, timeouts, rates, grpc, newServices);
   }
 
   /**
@@ -209,11 +184,7 @@ public record ServerSettings(
   public ServerSettings withCapacityFor(int commandBytes, int requestMillis) {
     int bodyBytes = Math.max(requests.bodyBytesMax(), commandBytes / 3 * 4 + 512 * KIB);
     RequestLimits larger =
-        new RequestLimits(
-            bodyBytes,
-            Math.max(requests.bodiesBytesMax(), bodyBytes),
-            requests.headerBytesMax(),
-            requests.jsonDepthMax());
+        new RequestLimits(bodyBytes, requests.headerBytesMax(), requests.jsonDepthMax());
     Timeouts longer =
         new Timeouts(
             timeouts.idleTimeoutMillis(),
@@ -221,6 +192,7 @@ public record ServerSettings(
             timeouts.writeTimeoutMillis(),
             Math.max(timeouts.responseTimeoutMillis(), 2 * requestMillis),
             timeouts.healthTimeoutMillis());
-    return new ServerSettings(threads, larger, replies, connections, longer, rates, grpc, services);
+    return new ServerSettings(
+        threads, memoryBytes, larger, connectionsMax, longer, rates, grpc, services);
   }
 }

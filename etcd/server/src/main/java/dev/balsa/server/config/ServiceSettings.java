@@ -4,6 +4,7 @@ import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.node.sessions.SessionLimits;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The features that a server exposes to clients.
@@ -15,7 +16,8 @@ import java.util.Set;
  *     all; empty by default
  * @param latencyHistograms whether the metrics include a latency histogram for each method; the
  *     default is false
- * @param watches the memory limits and progress notifications of watches
+ * @param watchProgressMillis the time without events after which a watcher with {@code
+ *     progress_notify} is notified; 1 ms to one year; the default is 10 minutes
  * @param auth the client authentication settings
  * @param hosts the allowed host names in addition to {@code localhost} and IP addresses, or {@code
  *     *} for all. If empty, any name is allowed on a port that uses TLS or is reachable from other
@@ -23,17 +25,24 @@ import java.util.Set;
  * @param events whether {@code /events} is served; disabled by default
  * @param sessions the limits of the {@code balsa.Session} sessions that this member opens; by
  *     default, 10,000 sessions, whose results may use 1/32 of the heap, at most 256 MiB
+ * @param writeWindowBytes the total size of the writes that this member has proposed but not yet
+ *     applied, beyond which writes wait; 64 KiB to 1 GiB; the default is 1/256 of the heap, at most
+ *     4 MiB. The server uses at most half of the node's queue
+ * @param workerThreads the number of threads for large requests and expensive reads, and also for
+ *     encoding large responses; 2 to 64; the default is 3
  */
 public record ServiceSettings(
     int learnersMax,
     boolean gateway,
     Set<String> origins,
     boolean latencyHistograms,
-    WatchSettings watches,
+    long watchProgressMillis,
     AuthSettings auth,
     Set<String> hosts,
     Events events,
-    SessionLimits sessions) {
+    SessionLimits sessions,
+    long writeWindowBytes,
+    int workerThreads) {
 
   /**
    * Controls whether {@code GET /events}, which exposes log entries, is served to local clients.
@@ -53,6 +62,9 @@ public record ServiceSettings(
 
   public ServiceSettings {
     Check.range("learnersMax", learnersMax, 0, Configuration.LEARNERS_MAX);
+    Check.range("writeWindowBytes", writeWindowBytes, 64 << 10, 1 << 30);
+    Check.range("workerThreads", workerThreads, 2, 64);
+    Check.range("watchProgressMillis", watchProgressMillis, 1, TimeUnit.DAYS.toMillis(365));
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
   }
@@ -62,17 +74,19 @@ public record ServiceSettings(
     return origins.contains("*") || origins.contains(origin);
   }
 
-  ServiceSettings with(WatchSettings newWatches, AuthSettings newAuth, Set<String> newHosts) {
+  ServiceSettings with(long newProgressMillis, AuthSettings newAuth, Set<String> newHosts) {
     return new ServiceSettings(
         learnersMax,
         gateway,
         origins,
         latencyHistograms,
-        newWatches,
+        newProgressMillis,
         newAuth,
         newHosts,
         events,
-        sessions);
+        sessions,
+        writeWindowBytes,
+        workerThreads);
   }
 
   ServiceSettings with(Events newEvents) {
@@ -81,17 +95,29 @@ public record ServiceSettings(
         gateway,
         origins,
         latencyHistograms,
-        watches,
+        watchProgressMillis,
         auth,
         hosts,
         newEvents,
-        sessions);
+        sessions,
+        writeWindowBytes,
+        workerThreads);
   }
 
   /** Returns a copy with the given session limits. */
   public ServiceSettings with(SessionLimits newLimits) {
     return new ServiceSettings(
-        learnersMax, gateway, origins, latencyHistograms, watches, auth, hosts, events, newLimits);
+        learnersMax,
+        gateway,
+        origins,
+        latencyHistograms,
+        watchProgressMillis,
+        auth,
+        hosts,
+        events,
+        newLimits,
+        writeWindowBytes,
+        workerThreads);
   }
 
   /** Returns session limits with the given number of sessions and total size of their results. */

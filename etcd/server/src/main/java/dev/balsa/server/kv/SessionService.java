@@ -16,18 +16,19 @@ import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionResult;
+import dev.balsa.node.sessions.Sessions;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
-import dev.balsa.server.limits.Reservation;
-import dev.balsa.server.limits.ResponseBudget;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.Protos;
-import dev.balsa.server.rpc.ReplyBudget;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are
@@ -36,37 +37,34 @@ import java.security.SecureRandom;
 public final class SessionService {
   private final ServedMember member;
   private final StoreAccess store;
-  private final ReplyBudget replies;
-  private final long responseBytesMax;
+  private final LimitTracker tracker;
   private final SessionLimits limits;
   private final RemoteSessions entries;
   private final SecureRandom random = new SecureRandom();
 
   public SessionService(
-      ServedMember member, StoreAccess store, ServerSettings settings, ReplyBudget replies) {
+      ServedMember member, StoreAccess store, ServerSettings settings, LimitTracker tracker) {
+    this.tracker = tracker;
     this.member = member;
     this.store = store;
-    this.replies = replies;
-    this.responseBytesMax =
-        Math.min(member.limits().responseBytesMax(), settings.replies().replyBytesMax());
     this.limits = settings.services().sessions();
     this.entries = new RemoteSessions(member.sessions(), limits, member.limits(), System::nanoTime);
+    tracker.register(Limit.SESSIONS, () -> status().sessions(), limits.sessionsMax());
+    tracker.register(Limit.SESSION_BYTES, () -> status().resultBytes(), limits.bytesMax());
+  }
+
+  private Sessions.RemoteStatus status() {
+    return member.sessions().remoteStatus();
   }
 
   public void addTo(MethodTable methods) {
     methods.add("Session/Open", OpenSessionRequest.getDefaultInstance(), (call, _) -> open(call));
     methods.add("Session/Execute", ExecuteRequest.getDefaultInstance(), this::execute);
-    methods.add(
-        "Session/KeepAlive",
-        KeepSessionAliveRequest.getDefaultInstance(),
-        (call, alive) ->
-            propose(
-                call,
-                entries.keepAlive(id(call, alive.getSession()), alive.getAcknowledgedBelow())));
+    methods.add("Session/KeepAlive", KeepSessionAliveRequest.getDefaultInstance(), this::keepAlive);
     methods.add(
         "Session/Close",
         CloseSessionRequest.getDefaultInstance(),
-        (call, close) -> propose(call, entries.close(id(call, close.getSession()))));
+        (call, close) -> propose(call, entries.close(id(call, close.getSession())), null));
   }
 
   /**
@@ -96,9 +94,16 @@ public final class SessionService {
     byte[] bytes = new byte[RemoteSessions.ID_BYTES];
     random.nextBytes(bytes);
     ByteString secret = ByteString.copyFrom(bytes);
+    if (status().sessions() >= limits.sessionsMax()) {
+      tracker.reached(
+          Limit.SESSIONS,
+          call.client().name(),
+          "a new session replaces one of a client that has more, or is rejected");
+    }
     store.propose(
         call,
-        entries.open(id(call, secret)),
+        entries.open(id(call, secret), call.client().name()),
+        null,
         result -> {
           if (SessionResult.decode(result) instanceof SessionResult.Opened) {
             call.respond(
@@ -118,8 +123,21 @@ public final class SessionService {
         });
   }
 
+  private void keepAlive(Call call, KeepSessionAliveRequest request) {
+    store.keepAlive(
+        call,
+        entries.keepAlive(id(call, request.getSession()), request.getAcknowledgedBelow()),
+        result -> respond(call, result));
+  }
+
   private void execute(Call call, ExecuteRequest command) {
     RemoteSessions.Id id = id(call, command.getSession());
+    if (status().resultBytes() >= limits.bytesMax()) {
+      tracker.reached(
+          Limit.SESSION_BYTES,
+          call.client().name(),
+          "a write closes the sessions of a client that holds more, or is rejected");
+    }
     long number = command.getNumber();
     long below = command.getAcknowledgedBelow();
     if (command.hasMachine()) {
@@ -128,34 +146,20 @@ public final class SessionService {
               command.getMachine().getName(), Protos.bytes(command.getMachine().getCommand()));
       store.rejectIfCorrupt();
       Bytes entry = entries.apply(id, number, below, apply);
-      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry));
+      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry, null));
       return;
     }
     Request request = storeRequest(command);
     Bytes entry = entries.write(id, number, below, request, call.caller());
     store.rejectIfCorrupt();
-    Reservation reservation = replies.newReservation(call);
-    long bytes = ResponseBudget.needed(request, member.store().view(), responseBytesMax);
-    if (replies.reserve(call, reservation, bytes, () -> propose(call, entry, reservation))) {
-      propose(call, entry, reservation);
-    }
+    propose(call, entry, request);
   }
 
-  private void propose(Call call, Bytes entry) {
-    propose(call, entry, replies.newReservation(call));
+  private void propose(Call call, Bytes entry, @Nullable Request request) {
+    store.propose(call, entry, request, result -> respond(call, result));
   }
 
-  private void propose(Call call, Bytes entry, Reservation reservation) {
-    store.propose(call, entry, result -> respond(call, result, reservation));
-  }
-
-  /** If the call times out while it waits for memory, its outcome is unknown, and it is resent. */
-  private void respond(Call call, Bytes result, Reservation reservation) {
-    Runnable send =
-        () -> call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build());
-    if (result.length() <= ResponseBudget.LARGE_BYTES
-        || replies.reserve(call, reservation, Math.min(result.length(), responseBytesMax), send)) {
-      send.run();
-    }
+  private static void respond(Call call, Bytes result) {
+    call.respond(SessionResponse.newBuilder().setResult(Protos.bytes(result)).build());
   }
 }

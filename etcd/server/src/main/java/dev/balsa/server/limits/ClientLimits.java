@@ -1,6 +1,5 @@
 package dev.balsa.server.limits;
 
-import dev.balsa.log.LogRateLimiter;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
 import java.util.Iterator;
@@ -23,15 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClientLimits {
   private final RateLimits limits;
   private final LongSupplier nanoClock;
-  private final Consumer<String> log;
+  private final LimitTracker tracker;
   private final Map<String, ClientAccount> accounts = new LinkedHashMap<>(16, 0.75f, true);
   private final ClientAccount overflow;
   private final ClientAccount exempt;
   private final LongAdder requests = new LongAdder();
-  private final LongAdder overRequests = new LongAdder();
-  private final LongAdder overBytes = new LongAdder();
-  private final LongAdder overShare = new LongAdder();
-  private final LogRateLimiter lines = new LogRateLimiter();
 
   /**
    * Creates limits with no tracked clients.
@@ -42,12 +37,11 @@ public final class ClientLimits {
   public ClientLimits(RateLimits limits, LongSupplier nanoClock, Consumer<String> log) {
     this.limits = limits;
     this.nanoClock = nanoClock;
-    this.log = log;
+    this.tracker = new LimitTracker(nanoClock, log);
     long now = nanoClock.getAsLong();
     this.overflow = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
-        new ClientAccount(
-            "of exempt paths", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
+        new ClientAccount("(this member)", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
   }
 
   private ClientAccount account(String name, long now) {
@@ -55,6 +49,11 @@ public final class ClientLimits {
         name,
         new TokenBucket(limits.requestsPerSecond(), limits.requestsBurst(), now),
         new TokenBucket(limits.bytesPerSecond(), limits.bytesBurst(), now));
+  }
+
+  /** Returns the tracker of all limits of this server. */
+  public LimitTracker tracker() {
+    return tracker;
   }
 
   /** Returns the account of the given client, creating it if needed. */
@@ -99,20 +98,12 @@ public final class ClientLimits {
       return null;
     }
     String limit =
-        switch (wait.rate()) {
-          case REQUESTS -> {
-            overRequests.increment();
-            yield limits.requestsPerSecond()
-                + " requests per second (requestsPerSecond, --client-rate)";
-          }
-          case BYTES -> {
-            overBytes.increment();
-            yield limits.bytesPerSecond() + " bytes per second (bytesPerSecond, --client-bytes)";
-          }
-        };
+        wait.limit() == Limit.REQUEST_RATE
+            ? limits.requestsPerSecond() + " requests per second (requestsPerSecond, --client-rate)"
+            : limits.bytesPerSecond() + " bytes per second (bytesPerSecond, --client-bytes)";
     int seconds = seconds(wait.nanos());
     String over = "client " + client.name() + " is over its limit of " + limit;
-    logRateLimited(over + "; retry allowed in " + seconds + " s");
+    tracker.reached(wait.limit(), client.name(), "rejected its requests for " + seconds + " s");
     return ApiError.of(
             ApiError.RESOURCE_EXHAUSTED,
             "balsa: "
@@ -127,32 +118,6 @@ public final class ClientLimits {
     return (int) Math.min(86_400, Math.ceilDiv(nanos, TimeUnit.SECONDS.toNanos(1)));
   }
 
-  /** Returns the error for a quota result, or null if the quota was granted. */
-  public @Nullable ApiError rejection(ClientAccount client, FairQuota.Result result, String what) {
-    return switch (result) {
-      case ACQUIRED -> null;
-      case FULL -> ApiError.busy();
-      case OVER_SHARE -> {
-        overShare.increment();
-        String over = "client " + client.name() + " holds more than its fair share of " + what;
-        logRateLimited(over + "; request rejected");
-        yield ApiError.of(
-                ApiError.RESOURCE_EXHAUSTED,
-                "balsa: this member is busy, and "
-                    + over
-                    + "; retry in 1 s with fewer concurrent requests")
-            .retryAfter(1);
-      }
-    };
-  }
-
-  private void logRateLimited(String text) {
-    String line = lines.pass(text, nanoClock.getAsLong());
-    if (line != null) {
-      log.accept(line);
-    }
-  }
-
   /** Returns the number of individually tracked clients. */
   public int count() {
     synchronized (accounts) {
@@ -163,22 +128,5 @@ public final class ClientLimits {
   /** Returns the number of requests that were subject to rate limits. */
   public long requests() {
     return requests.sum();
-  }
-
-  /** Returns the number of requests rejected by the request rate limit. */
-  public long overRequests() {
-    return overRequests.sum();
-  }
-
-  /** Returns the number of requests rejected by the byte rate limit. */
-  public long overBytes() {
-    return overBytes.sum();
-  }
-
-  /**
-   * Returns the number of requests rejected because the client exceeded its fair share of a quota.
-   */
-  public long overShare() {
-    return overShare.sum();
   }
 }

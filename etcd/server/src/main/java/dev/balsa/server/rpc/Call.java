@@ -6,8 +6,12 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.limits.ClientAccount;
+import dev.balsa.server.memory.MemoryAccount;
+import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,9 @@ public abstract class Call extends Exchange {
   /** The number of unsent bytes at which a stream stops being ready. */
   public static final int UNSENT_BYTES_MAX = 64 << 10;
 
+  /** Responses up to this size are encoded in one step. */
+  public static final int WHOLE_BYTES_MAX = 64 << 10;
+
   /** The metadata key with which a gRPC client enables Balsa's extensions. */
   protected static final String EXTENSIONS = "x-balsa-extensions";
 
@@ -45,8 +52,9 @@ public abstract class Call extends Exchange {
   private boolean halfClosed;
   private boolean ended;
 
-  protected Call(RpcMethod method, ClientAccount client, EventExecutor executor) {
-    super(client, executor);
+  protected Call(
+      RpcMethod method, ClientAccount client, MemoryAccount memory, EventExecutor executor) {
+    super(client, memory, executor);
     this.method = method;
     method.started.increment();
   }
@@ -117,8 +125,37 @@ public abstract class Call extends Exchange {
   /** Sets the HTTP headers or gRPC trailers of a unary response. */
   public void responseMetadata(Map<String, String> metadata) {}
 
-  /** Completes a unary call with the given response. */
-  public abstract void respond(Message response);
+  /**
+   * Completes a unary call with the given response. A large one is charged to the memory budget,
+   * and is encoded off the event loop as the client reads it.
+   */
+  public final void respond(Message response) {
+    if (response.getSerializedSize() <= WHOLE_BYTES_MAX || method.isAdmin()) {
+      respondWhole(response);
+    } else {
+      LazyMessage lazy = LazyMessage.of(response);
+      new ResponseTransfer(this).start(() -> lazy, lazy.ownBytes());
+    }
+  }
+
+  /** Returns whether the connection has memory for a small response, which must then be sent. */
+  protected boolean tryReserveWhole(long bytes) {
+    return true;
+  }
+
+  /** Completes a unary call with a small response. Called from any thread. */
+  protected abstract void respondWhole(Message response);
+
+  /** Removes the timeout and prepares for {@link #sendPiece}, which a later task may then use. */
+  protected abstract void startPieces();
+
+  /**
+   * Sends and releases the next bytes of the response body, in the format of the transport. {@link
+   * #finish} follows the last piece, even for a unary call.
+   *
+   * @return a future that completes on the event loop once the socket has accepted the piece
+   */
+  public abstract Future<Void> sendPiece(ByteBuf piece);
 
   /**
    * Removes the timeout of a unary call, such as a lock call, that may wait indefinitely. Streams
@@ -224,6 +261,7 @@ public abstract class Call extends Exchange {
     if (!ended) {
       ended = true;
       lifecycle.giveUp();
+      dequeue();
       method.handled.incrementAndGet(code);
       endActions.forEach(Runnable::run);
     }

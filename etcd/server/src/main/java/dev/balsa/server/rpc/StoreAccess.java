@@ -6,24 +6,37 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.Limit;
+import dev.balsa.server.limits.LimitTracker;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The single path through which services read and write the store. Thread-safe. */
 public final class StoreAccess {
@@ -34,11 +47,17 @@ public final class StoreAccess {
   private final boolean witness;
   private final CompletableFuture<?> terminated;
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
+  private final WriteAdmission admission;
+  private final LimitTracker tracker;
+  private final DiskReserveGate reserve;
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
-  public StoreAccess(ServedMember member) {
+  public StoreAccess(ServedMember member, ServerSettings settings, LimitTracker tracker) {
     this.member = member;
+    this.tracker = tracker;
+    this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
+    this.reserve = new DiskReserveGate(member, tracker);
     this.witness = member.node().status().witness();
     this.terminated = member.node().terminated();
   }
@@ -46,7 +65,7 @@ public final class StoreAccess {
   /**
    * Proposes a request on behalf of a call and passes the response to {@code then}, as if by {@link
    * Call#when}. An {@link ErrorResponse} fails the call. A call may propose several requests in
-   * sequence.
+   * sequence. Under load the request first waits for its turn, and is dropped if the call ends.
    *
    * @return the encoded response, which is delivered even if the call has already completed
    * @throws KvException if the request is invalid or exceeds a limit
@@ -65,29 +84,95 @@ public final class StoreAccess {
     return propose(
         call,
         command,
-        encoded -> {
-          Response response = Commands.decodeResponse(encoded);
-          if (response instanceof ErrorResponse rejected) {
-            call.reject(ApiError.of(rejected.error()));
-          } else {
-            then.accept(type.cast(response));
-          }
-        });
+        request,
+        encoded -> complete(call, Commands.decodeResponse(encoded), type, then));
   }
 
-  /** Proposes a log entry on behalf of a call, and passes its result to {@code then}. */
-  public CompletableFuture<Bytes> propose(Call call, Bytes command, Consumer<Bytes> then) {
+  private <R extends Response> void complete(
+      Call call, Response response, Class<R> type, Consumer<R> then) {
+    if (response instanceof ErrorResponse rejected) {
+      reportLimit(call, rejected.error());
+      call.reject(ApiError.of(rejected.error()));
+    } else {
+      then.accept(type.cast(response));
+    }
+  }
+
+  /** Counts and logs an error of the store if it means that the call has reached a limit. */
+  void reportLimit(Call call, KvError error) {
+    Limit limit =
+        switch (error) {
+          case NO_SPACE -> Limit.QUOTA;
+          case TOO_MANY_LEASES -> Limit.USER_LEASES;
+          case AUTH_FULL -> Limit.USERS_AND_ROLES;
+          case TOO_MANY_KEYS -> Limit.SCANNED_KEYS;
+          default -> null;
+        };
+    if (limit != null) {
+      tracker.reached(limit, call.client().name(), "rejected a request");
+    }
+  }
+
+  /**
+   * Proposes a write like {@link #propose(Call, Request, Class, Consumer)}, without a limit on the
+   * size of its response. A large response refers to the store's pairs instead of copying them.
+   */
+  public void write(Call call, Request request, Consumer<ResponseOp> then) {
+    if (request instanceof PutRequest put && !put.prevKv()) {
+      var _ = propose(call, request, ResponseOp.class, then);
+      return;
+    }
+    long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    Bytes command = Commands.encode(request, member.limits(), call.caller(), id);
+    rejectIfCorrupt();
+    reserve.chargeWrite(call, command);
+    Waiter waiter = member.store().waiters().register(id);
+    Consumer<Bytes> respond =
+        result -> {
+          ResponseOp large = waiter.response();
+          Response response = large != null ? large : Commands.decodeResponse(result);
+          complete(call, response, ResponseOp.class, then);
+        };
+    var _ =
+        admission
+            .write(call, command, request, () -> start(call, command, respond))
+            .whenComplete((_, _) -> waiter.close());
+  }
+
+  /**
+   * Proposes a log entry on behalf of a call, and passes its result to {@code then}. The entries
+   * that one connection proposes on its event loop enter the log in order.
+   *
+   * @param request the store request in the entry, if it has one, which determines its cost
+   */
+  public CompletableFuture<Bytes> propose(
+      Call call, Bytes command, @Nullable Request request, Consumer<Bytes> then) {
+    reserve.chargeWrite(call, command);
+    return admission.write(call, command, request, () -> start(call, command, then));
+  }
+
+  /**
+   * Proposes the entry that keeps a session alive, ahead of the waiting writes of all clients, and
+   * passes its result to {@code then}.
+   */
+  public void keepAlive(Call call, Bytes command, Consumer<Bytes> then) {
+    reserve.chargeWrite(call, command);
+    var _ = admission.prioritized(call, command, () -> start(call, command, then));
+  }
+
+  private CompletableFuture<Bytes> start(Call call, Bytes command, Consumer<Bytes> then) {
     boolean first = call.propose();
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result =
-        counted(
-            call.executor().inEventLoop()
-                ? batch(call).propose(command)
-                : member.node().propose(command));
+    CompletableFuture<Bytes> result = submit(call.executor(), command);
     call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
+  }
+
+  private CompletableFuture<Bytes> submit(EventExecutor loop, Bytes command) {
+    return counted(
+        loop.inEventLoop() ? batch(loop).propose(command) : member.node().propose(command));
   }
 
   /** Throws an {@link ApiException} if there is a CORRUPT alarm. */
@@ -108,16 +193,55 @@ public final class StoreAccess {
   }
 
   /**
-   * Proposes a request on the server's own behalf, such as a batch of lease renewals. Permissions
-   * are not checked.
+   * Proposes a request on the server's own behalf, ahead of the waiting writes of clients.
+   * Permissions are not checked.
    *
    * @return a future that completes on one of the node's threads, possibly with an {@link
    *     ErrorResponse}
    * @throws KvException if the request is invalid or exceeds a limit
    */
   public CompletableFuture<Response> propose(Request request) {
-    return counted(member.node().propose(Commands.encode(request, member.limits())))
+    return proposeTrusted(null, request);
+  }
+
+  /**
+   * Like {@link #propose(Request)}, but takes turns with the logins of other clients. The call's
+   * outcome remains "not done", because a token that its client never receives has no effect.
+   */
+  public CompletableFuture<Response> login(Call call, AuthRequest.Authenticate request) {
+    reserve.chargeLogin(call, request.user());
+    return proposeTrusted(call, request);
+  }
+
+  private CompletableFuture<Response> proposeTrusted(@Nullable Call call, Request request) {
+    Bytes command = Commands.encode(request, member.limits());
+    return admission
+        .prioritized(call, command, () -> counted(member.node().propose(command)))
         .thenApply(Commands::decodeResponse);
+  }
+
+  /**
+   * Proposes lease renewals without waiting for a turn, so each event loop must limit how many it
+   * has in flight.
+   *
+   * @return a future like that of {@link #propose(Request)}
+   */
+  public CompletableFuture<Response> renew(
+      EventExecutor loop, LeaseRenewRequest request, Caller caller) {
+    Bytes command = Commands.encode(request, member.limits(), caller);
+    long delayNanos = reserve.renewalDelayNanos();
+    if (delayNanos == 0) {
+      return submit(loop, command).thenApply(Commands::decodeResponse);
+    }
+    Executor later = CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, loop);
+    return CompletableFuture.completedFuture(command)
+        .thenComposeAsync(delayed -> submit(loop, delayed), later)
+        .thenApply(Commands::decodeResponse);
+  }
+
+  /** Throws an {@link ApiException} if a client renews leases too often for a full disk. */
+  public void checkRenewal(Call call) {
+    reserve.chargeRenewal(call);
   }
 
   /**
@@ -135,7 +259,7 @@ public final class StoreAccess {
     if (serializable) {
       call.when(localView(), checked);
     } else {
-      call.onLoop(() -> batch(call).read((view, failure) -> call.resume(view, failure, checked)));
+      read(call, checked);
     }
   }
 
@@ -149,9 +273,15 @@ public final class StoreAccess {
         : CompletableFuture.completedFuture(member.store().view());
   }
 
-  private RequestBatch batch(Call call) {
+  private void read(Call call, Consumer<StoreView> then) {
+    call.onLoop(() ->
+        batch(call.executor())
+            .read(call::isOpen, (view, failure) -> call.resume(view, failure, then)));
+  }
+
+  private RequestBatch batch(Executor loop) {
     return batches.computeIfAbsent(
-        call.executor(), loop -> new RequestBatch(member.node(), member.store(), loop));
+        loop, key -> new RequestBatch(member.node(), member.store(), key, System::nanoTime));
   }
 
   /**
@@ -161,13 +291,12 @@ public final class StoreAccess {
    *
    * @param rule throws a {@link KvException} to deny access; {@code then} must check it again
    */
-  public void access(
-      Exchange exchange, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
+  public void access(Call call, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
     Access local = access(caller);
     if (local.rejection(rule) == null) {
       then.accept(local);
     } else {
-      latestAccess(exchange, caller, then);
+      latestAccess(call, caller, then);
     }
   }
 
@@ -182,8 +311,8 @@ public final class StoreAccess {
   }
 
   /** Passes a caller's permissions to {@code then} after a linearizable read. */
-  public void latestAccess(Exchange exchange, Caller caller, Consumer<Access> then) {
-    exchange.when(member.node().read(() -> access(caller)), then);
+  public void latestAccess(Call call, Caller caller, Consumer<Access> then) {
+    read(call, view -> then.accept(new Access(view, caller)));
   }
 
   /** Returns a response header with this member's latest revision. */
@@ -216,7 +345,7 @@ public final class StoreAccess {
 
   /** Returns the number of proposals in progress. */
   public long pendingProposals() {
-    return pending.sum();
+    return pending.sum() + admission.waiting();
   }
 
   /** Returns the number of proposals that failed or have an unknown outcome. */

@@ -7,6 +7,7 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientName;
+import dev.balsa.server.memory.MemoryAccount;
 import dev.balsa.server.rpc.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,6 +30,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ public final class HttpExchange extends Exchange {
   private final ChannelFutureListener onDisconnect = closed -> abandon();
   private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
   private @Nullable ScheduledFuture<?> timeout;
+  private @Nullable RequestMemory requestMemory;
+  private Executor turns;
   private IntConsumer endListener = code -> {};
   private volatile boolean chunked;
   private @Nullable String allowedOrigin;
@@ -67,13 +71,14 @@ public final class HttpExchange extends Exchange {
       ChannelHandlerContext context,
       Request request,
       ClientAccount client,
+      MemoryAccount memory,
       HttpVersion version,
       boolean keepAlive,
       Runnable onSent) {
-    super(client, context.executor());
+    super(client, memory, context.executor());
     this.context = context;
     this.request = request;
-
+    this.turns = context.executor();
     this.version = version;
     this.keepAlive = keepAlive;
     this.onSent = onSent;
@@ -104,9 +109,45 @@ public final class HttpExchange extends Exchange {
     endListener.accept(ApiError.CANCELLED);
   }
 
-  void dispatched(HttpHeaders newHeaders, @Nullable ScheduledFuture<?> newTimeout) {
+  void dispatched(
+      HttpHeaders newHeaders,
+      @Nullable ScheduledFuture<?> newTimeout,
+      ClientConnection connection,
+      RequestMemory memory) {
     headers = newHeaders;
     timeout = newTimeout;
+    turns = connection::later;
+    requestMemory = memory;
+  }
+
+  /** Runs a task in a later turn of the client. Must be called on the event loop. */
+  void later(Runnable task) {
+    turns.execute(task);
+  }
+
+  /** Runs a step once the request has the given memory. Must be called on the event loop. */
+  void reserve(long bytes, Runnable step) {
+    if (requestMemory == null || requestMemory.reserve(bytes, step)) {
+      step.run();
+    }
+  }
+
+  /** Removes the timeout, because the rest of the exchange depends on how fast the client reads. */
+  void responding() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+    if (requestMemory != null) {
+      requestMemory.awaitClient(true);
+    }
+    cancelOnDisconnect();
+  }
+
+  /** Charges the request as state, or else fails it. See {@link RequestMemory#keep}. */
+  void keepRequest() {
+    if (requestMemory != null && !requestMemory.keep()) {
+      respond(RequestMemory.EXHAUSTED);
+    }
   }
 
   /**
@@ -144,6 +185,7 @@ public final class HttpExchange extends Exchange {
     if (timeout != null) {
       timeout.cancel(false);
     }
+    keepRequest();
     cancelOnDisconnect();
   }
 
@@ -172,18 +214,36 @@ public final class HttpExchange extends Exchange {
 
   /** Sends one chunk of a streaming JSON response. Must be called on the event loop. */
   public ChannelFuture sendChunk(String contentType, Bytes json) {
+    ByteBuf chunk = Unpooled.wrappedBuffer(json.sharedArray(), json.sharedOffset(), json.length());
+    return sendChunk(contentType, Map.of(), chunk);
+  }
+
+  /**
+   * Sends and releases one chunk. Must be called on the event loop.
+   *
+   * @param moreHeaders added to the response if this is its first chunk
+   */
+  ChannelFuture sendChunk(String contentType, Map<String, String> moreHeaders, ByteBuf chunk) {
+    client().spend(chunk.readableBytes());
     if (!chunked) {
       chunked = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
       head.headers()
           .set(HttpHeaderNames.CONTENT_TYPE, contentType)
-          .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
-      HttpUtil.setTransferEncodingChunked(head, true);
-      HttpUtil.setKeepAlive(head, keepAlive);
+          .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+          .set("X-Content-Type-Options", "nosniff");
+      moreHeaders.forEach(head.headers()::set);
+      HttpUtil.setTransferEncodingChunked(head, !endsByClosing());
+      HttpUtil.setKeepAlive(head, keepAlive && !endsByClosing());
       addCors(head.headers());
       context.write(head);
     }
-    return context.writeAndFlush(new DefaultHttpContent(buffer(json)));
+    return context.writeAndFlush(new DefaultHttpContent(chunk));
+  }
+
+  /** HTTP/1.0 has no chunked encoding, so the end of the connection marks the end of the body. */
+  private boolean endsByClosing() {
+    return chunked && version.equals(HttpVersion.HTTP_1_0);
   }
 
   /** Completes a streaming response. Must be called on the event loop. */
@@ -199,7 +259,7 @@ public final class HttpExchange extends Exchange {
         .writeAndFlush(last)
         .addListener(done -> {
           endListener.accept(code);
-          if (done.isSuccess()) {
+          if (done.isSuccess() && !endsByClosing()) {
             onSent.run();
           } else {
             context.close();

@@ -7,15 +7,16 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.admin.EventsResponse;
 import dev.balsa.node.RequestLifecycle.Outcome;
+import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.error.ApiException;
 import dev.balsa.server.error.Reply;
-import dev.balsa.server.limits.Reservation;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.WorkerPool;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -32,23 +33,21 @@ public final class JsonCall extends Call {
   private final HttpExchange exchange;
   private final WorkerPool workers;
   private final JsonLimits limits;
-  private final Reservation reservation;
   private volatile Map<String, String> headers = Map.of();
   private int bodyOffset;
   private long unsentBytes;
+  private boolean midMessage;
 
   public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, JsonLimits limits) {
     super(method, exchange);
     this.exchange = exchange;
     this.workers = workers;
     this.limits = limits;
-    this.reservation = new Reservation(limits.bodies(), client().bodies);
   }
 
   /** Parses the request and passes it to its service, or rejects an invalid body. */
   public void start(MethodTable methods) {
     exchange.onEnd(this::ended);
-    onEnd(reservation::release);
     if (method().type() != RpcMethod.Type.UNARY) {
       clearTimeout();
     }
@@ -63,11 +62,14 @@ public final class JsonCall extends Call {
   }
 
   private void parse(Bytes json, Consumer<Message> then) {
-    long overheadBytes = limits.fields().overheadBytes(json);
-    ApiError rejected =
-        limits.clients().rejection(client(), reservation.resize(overheadBytes), "request memory");
-    if (rejected != null) {
-      throw new ApiException(rejected);
+    long bytes = RequestBody.memoryBytes(exchange.request().body().length());
+    exchange.reserve(
+        bytes + limits.fields().overheadBytes(json), () -> run(() -> parseReserved(json, then)));
+  }
+
+  private void parseReserved(Bytes json, Consumer<Message> then) {
+    if (method().type() != RpcMethod.Type.UNARY) {
+      exchange.keepRequest();
     }
     Runnable work =
         () -> {
@@ -88,7 +90,7 @@ public final class JsonCall extends Call {
 
   @Override
   protected void requestNext() {
-    executor().execute(() -> run(this::readNext));
+    exchange.later(() -> run(this::readNext));
   }
 
   private void readNext() {
@@ -130,10 +132,20 @@ public final class JsonCall extends Call {
   }
 
   @Override
-  public void respond(Message response) {
-    Bytes body =
-        method().isAdmin() ? Bytes.utf8(AdminJson.write(response)) : ProtoJson.write(response);
-    exchange.respond(new Reply(HttpResponseStatus.OK, Reply.JSON, body, headers));
+  protected void respondWhole(Message response) {
+    String json = method().isAdmin() ? AdminJson.write(response) : JsonParts.print(response);
+    exchange.respond(new Reply(HttpResponseStatus.OK, Reply.JSON, Bytes.utf8(json), headers));
+  }
+
+  @Override
+  protected void startPieces() {
+    exchange.responding();
+  }
+
+  @Override
+  public Future<Void> sendPiece(ByteBuf piece) {
+    midMessage = piece.getByte(piece.writerIndex() - 1) != '\n';
+    return exchange.sendChunk(Reply.JSON, headers, piece);
   }
 
   @Override
@@ -156,7 +168,7 @@ public final class JsonCall extends Call {
           "application/x-ndjson",
           events.getLinesList().stream().map(line -> line + "\n").collect(Collectors.joining()));
     } else {
-      sendChunk(Reply.JSON, "{\"result\":" + ProtoJson.write(response).utf8() + "}\n");
+      sendChunk(Reply.JSON, "{\"result\":" + JsonParts.print(response) + "}\n");
     }
   }
 
@@ -204,6 +216,13 @@ public final class JsonCall extends Call {
 
   @Override
   protected void sendError(ApiError error, Outcome outcome) {
-    onLoop(() -> exchange.sendError(error, outcome));
+    onLoop(() -> {
+      if (midMessage) {
+        // Anything else would look like a complete response.
+        abort();
+      } else {
+        exchange.sendError(error, outcome);
+      }
+    });
   }
 }

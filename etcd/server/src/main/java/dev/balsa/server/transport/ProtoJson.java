@@ -4,12 +4,13 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -20,14 +21,12 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Converts etcd API messages to and from the JSON of etcd's gateway: field names as in the protobuf
- * files, 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in
- * etcd, camel case names are also accepted, and unknown fields are ignored. Thread-safe.
+ * Converts etcd API messages from the JSON of etcd's gateway: field names as in the protobuf files,
+ * 64-bit integers as strings, bytes in base64, and fields with default values omitted. As in etcd,
+ * camel case names are also accepted, and unknown fields are ignored. Thread-safe.
  */
 public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
   private final JsonFactory factory;
 
@@ -49,11 +48,12 @@ public final class ProtoJson {
   void read(Bytes json, Message.Builder into) throws InvalidProtocolBufferException {
     String text = utf8(json);
     boolean isEmpty;
+    List<Replacement> unwrapped = new ArrayList<>();
     // JsonFormat accepts malformed JSON and has no configurable depth limit, so Jackson goes first.
     try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
       isEmpty = parser.nextToken() == null || parser.hasToken(JsonToken.VALUE_NULL);
       if (!isEmpty) {
-        checkMessage(parser, into.getDescriptorForType());
+        checkMessage(parser, into.getDescriptorForType(), unwrapped);
       }
       if (parser.nextToken() != null) {
         throw new InvalidProtocolBufferException("invalid JSON: more than one value");
@@ -65,15 +65,29 @@ public final class ProtoJson {
           "invalid JSON" + where + ": " + e.getOriginalMessage());
     }
     if (!isEmpty) {
-      PARSER.merge(text, into);
+      PARSER.merge(unwrapped.isEmpty() ? text : replace(text, unwrapped), into);
     }
+  }
+
+  /** New text for the characters from {@code start}, inclusive, to {@code end}, exclusive. */
+  private record Replacement(int start, int end, String text) {}
+
+  private static String replace(String text, List<Replacement> replacements) {
+    StringBuilder result = new StringBuilder(text.length());
+    int copied = 0;
+    for (Replacement each : replacements) {
+      result.append(text, copied, each.start()).append(each.text());
+      copied = each.end();
+    }
+    return result.append(text, copied, text.length()).toString();
   }
 
   /**
    * Rejects input that {@link JsonFormat} accepts and etcd does not: unknown enum names, and arrays
-   * in the place of single values.
+   * in the place of single values. Collects the base64 values with line breaks, which only etcd
+   * accepts.
    */
-  private static void checkMessage(JsonParser parser, Descriptor type)
+  private static void checkMessage(JsonParser parser, Descriptor type, List<Replacement> unwrapped)
       throws InvalidProtocolBufferException {
     if (!parser.isExpectedStartObjectToken()) {
       throw new InvalidProtocolBufferException("expected an object for " + type.getName());
@@ -83,10 +97,10 @@ public final class ProtoJson {
       if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
         parser.skipChildren();
       } else if (!field.isRepeated()) {
-        checkValue(parser, field);
+        checkValue(parser, field, unwrapped);
       } else if (parser.isExpectedStartArrayToken()) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          checkValue(parser, field);
+          checkValue(parser, field, unwrapped);
         }
       } else {
         throw new InvalidProtocolBufferException("expected an array for " + field.getName());
@@ -94,10 +108,11 @@ public final class ProtoJson {
     }
   }
 
-  private static void checkValue(JsonParser parser, FieldDescriptor field)
+  private static void checkValue(
+      JsonParser parser, FieldDescriptor field, List<Replacement> unwrapped)
       throws InvalidProtocolBufferException {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-      checkMessage(parser, field.getMessageType());
+      checkMessage(parser, field.getMessageType(), unwrapped);
     } else if (parser.currentToken().isStructStart()) {
       throw new InvalidProtocolBufferException("expected a single value for " + field.getName());
     } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
@@ -105,6 +120,16 @@ public final class ProtoJson {
         && field.getEnumType().findValueByName(parser.getString()) == null) {
       throw new InvalidProtocolBufferException(
           "unknown value \"" + parser.getString() + "\" for " + field.getName());
+    } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
+        && parser.hasToken(JsonToken.VALUE_STRING)) {
+      int start = (int) parser.currentTokenLocation().getCharOffset();
+      String value = parser.getString();
+      String joined = value.replace("\n", "").replace("\r", "");
+      // A quote or a backslash is invalid in base64, and would change the meaning of the JSON.
+      if (joined.length() < value.length() && !joined.contains("\"") && !joined.contains("\\")) {
+        int end = (int) parser.currentLocation().getCharOffset();
+        unwrapped.add(new Replacement(start, end, '"' + joined + '"'));
+      }
     }
   }
 
@@ -133,14 +158,6 @@ public final class ProtoJson {
           : json.length();
     } catch (JacksonException invalid) {
       return json.length();
-    }
-  }
-
-  static Bytes write(MessageOrBuilder message) {
-    try {
-      return Bytes.utf8(PRINTER.print(message));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot serialize the message as JSON", e);
     }
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
-import dev.balsa.server.limits.FairQuota.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +31,7 @@ class ClientLimitsTest {
     assertThat(isAllowed(clientLimits, "a")).isFalse();
     assertThat(isAllowed(clientLimits, "b")).isTrue();
     assertThat(clientLimits.requests()).isEqualTo(3);
-    assertThat(clientLimits.overRequests()).isEqualTo(1);
+    assertThat(clientLimits.tracker().count(Limit.REQUEST_RATE)).isEqualTo(1);
   }
 
   @Test
@@ -75,20 +74,6 @@ class ClientLimitsTest {
   }
 
   @Test
-  void keepsAccountThatHoldsQuota() {
-    ClientLimits clientLimits = clients(ONE_EACH);
-    ClientAccount holder = clientLimits.of("a");
-    FairQuota quota = new FairQuota(10, 10);
-    assertThat(quota.tryAcquire(holder.bodies, 1)).isEqualTo(Result.ACQUIRED);
-    assertThat(clientLimits.of("b")).isNotSameAs(clientLimits.of("c"));
-    assertThat(clientLimits.of("a")).isSameAs(holder);
-    quota.release(holder.bodies, 1);
-    clientLimits.of("b");
-    clientLimits.of("d");
-    assertThat(clientLimits.of("a")).isNotSameAs(holder);
-  }
-
-  @Test
   void errorNamesClientLimitAndRemedy() {
     ClientLimits clientLimits = clients(ONE_EACH);
     isAllowed(clientLimits, "a");
@@ -104,7 +89,7 @@ class ClientLimitsTest {
     assertThat(over.message())
         .contains("client b is over its limit of 65536 bytes per second", "--client-bytes", "4 s");
     assertThat(over.headers()).containsEntry("Retry-After", "4");
-    assertThat(wide.overBytes()).isEqualTo(1);
+    assertThat(wide.tracker().count(Limit.BYTE_RATE)).isEqualTo(1);
   }
 
   @Test
@@ -115,7 +100,7 @@ class ClientLimitsTest {
       isAllowed(clientLimits, "a");
     }
     assertThat(logged).hasSize(1);
-    assertThat(logged.getFirst()).contains("client a is over", "retry allowed in 1 s");
+    assertThat(logged.getFirst()).contains("client a reached", "--client-rate", "for 1 s");
     nowNanos += TimeUnit.SECONDS.toNanos(10);
     isAllowed(clientLimits, "a");
     isAllowed(clientLimits, "a");

@@ -7,8 +7,6 @@ import dev.balsa.server.RawHttp;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.RateLimits;
-import dev.balsa.server.config.ServerSettings;
-import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.SystemTest;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
@@ -157,32 +155,6 @@ class RateLimitTest {
   }
 
   @Test
-  void rejectsOnlyClientOverFairShare() throws InterruptedException {
-    ServerSettings small = TestServer.bodies(1024, 3 * 1024);
-    try (TestServer served = new TestServer(small, nanos::get);
-        RawHttp first = served.connect();
-        RawHttp second = served.connect();
-        RawHttp third = served.connect()) {
-      String body = KEY + " ".repeat(1000 - KEY.length());
-      served.local.inject(Fault.PAUSED);
-      first.send(RawHttp.request("POST", RANGE, body));
-      served.local.awaitRequests(1);
-      second.send(RawHttp.request("POST", RANGE, body));
-      served.local.awaitRequests(2);
-      RawHttp.Reply over = third.post(RANGE, body);
-      assertThat(over.status()).as("2000 are held and 1072 free").isEqualTo(429);
-      assertThat(over.headers()).containsEntry("retry-after", "1");
-      assertThat(over.body())
-          .contains("client 127.0.0.1 holds more than its fair share of request memory");
-      third.send(RawHttp.request("GET", "/balsa/status", "x".repeat(1000)));
-      assertThat(third.receive().status())
-          .as("a client that holds nothing is admitted")
-          .isEqualTo(200);
-      assertThat(get(third, "/metrics").body()).contains("balsa_client_over_share_total 1\n");
-    }
-  }
-
-  @Test
   void metricsReportTotalsWithoutClientNames() {
     try (TestServer served = serve(TWO);
         RawHttp http = served.connect()) {
@@ -192,9 +164,9 @@ class RateLimitTest {
       assertThat(get(http, "/metrics").body())
           .contains("balsa_clients 1\n")
           .contains("balsa_client_requests_total 5\n")
-          .contains("balsa_client_over_requests_total 3\n")
-          .contains("balsa_client_over_bytes_total 0\n")
-          .contains("balsa_client_over_share_total 0\n")
+          .contains("balsa_limit_reached_total{limit=\"request_rate\"} 3\n")
+          .contains("balsa_limit_reached_total{limit=\"byte_rate\"} 0\n")
+          .contains("balsa_limit_reached_total{limit=\"memory\"} 0\n")
           .doesNotContain("127.0.0.1");
     }
   }

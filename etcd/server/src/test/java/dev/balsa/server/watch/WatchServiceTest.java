@@ -3,11 +3,15 @@ package dev.balsa.server.watch;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.balsa.server.EtcdCalls.next;
 import static dev.balsa.server.EtcdCalls.prefix;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.admin.MemberStatusRequest;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.election.LeaderRequest;
+import dev.balsa.etcd.election.LeaderResponse;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.CompactionResponse;
@@ -19,13 +23,16 @@ import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
-import dev.balsa.server.config.WatchSettings;
+import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,9 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchServiceTest {
   private static final String MEGABYTE = "x".repeat(1_000_000);
 
-  /** Each event loop has 8 MiB for unsent events, so a message may have 4 MiB. */
-  private static final WatchSettings SETTINGS =
-      new WatchSettings(50, 1 << 20, (8L << 20) * TestSettings.SERVER.threads(), 200);
+  /** A client may use 4 MiB for watchers, and one reservation may have 6 MiB. */
+  private static final int MEMORY_BYTES = 16 << 20;
 
   private static RunningMember member;
 
@@ -46,7 +52,10 @@ class WatchServiceTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    member = new RunningMember(directory, TestSettings.SERVER.with(SETTINGS));
+    member =
+        new RunningMember(
+            directory,
+            TestSettings.SERVER.withMemoryBytes(MEMORY_BYTES).withWatchProgressMillis(50));
   }
 
   @AfterEach
@@ -129,12 +138,109 @@ class WatchServiceTest {
   }
 
   @Test
-  void cancelsUnfragmentedWatcherOnOversizedRevision() {
-    long revision = deleteMegabytes("whole/", 5);
-    var some = prefix("whole/").setStartRevision(revision).setPrevKv(true);
-    assertThat(next(client.watch(some)).getCancelReason()).endsWith("set fragment on the watch");
-    assertThat(next(client.watch(some.setKey(copyFromUtf8("whole/12")))).getEventsCount())
-        .isEqualTo(3);
+  void sendsRevisionLargerThanMemoryBudgetAsOneMessage() throws Exception {
+    long revision = deleteMegabytes("whole/", 20);
+    long next = client.put("whole/next", "", 0);
+    var create = prefix("whole/").setStartRevision(revision).setPrevKv(true).setWatchId(4);
+    var stream = client.watch(create);
+    WatchResponse whole = next(stream);
+    assertThat(whole.getFragment()).isFalse();
+    assertThat(whole.getEventsList())
+        .hasSize(20)
+        .allMatch(event -> event.getPrevKv().getValue().size() == MEGABYTE.length());
+    WatchResponse after = next(stream);
+    assertThat(after.getEvents(0).getKv().getModRevision()).isEqualTo(next);
+
+    Iterator<String> lines =
+        client.json("/v3/watch", "{'create_request':" + JsonParts.print(create) + "}").iterator();
+    assertThat(lines.next()).contains("'created':true");
+    for (WatchResponse expected : List.of(whole, after)) {
+      String line = "{'result':" + JsonParts.print(expected).replace('"', '\'') + "}";
+      assertThat(lines.next().equals(line)).as("the line equals the gRPC message").isTrue();
+    }
+  }
+
+  @Test
+  void neverCompletesMessageWhoseRevisionIsCompactedMidway() throws IOException {
+    long revision = deleteMegabytes("cut/", 20);
+    String create = JsonParts.print(prefix("cut/").setStartRevision(revision).setPrevKv(true));
+    String body = "{\"create_request\":" + create + "}";
+    String head = "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length();
+    try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
+      socket.setSoTimeout(TestSettings.LONG_MILLIS);
+      socket.getOutputStream().write((head + "\r\n\r\n" + body).getBytes(UTF_8));
+      InputStream in = socket.getInputStream();
+      assertThat(new String(in.readNBytes(2000), UTF_8)).contains("\"events\":[");
+      client.call(
+          "etcdserverpb.KV/Compact",
+          CompactionRequest.newBuilder().setRevision(client.put("later", "", 0)),
+          CompactionResponse.getDefaultInstance());
+      assertThat(new String(in.readAllBytes(), UTF_8).contains("]}}")).isFalse();
+    }
+  }
+
+  @Test
+  void observersOfLargeValuesTakeTurnsWithinBudget() {
+    client.put("observed/1", MEGABYTE, 0);
+    var observers =
+        Stream.generate(() ->
+                client.open(
+                    "v3electionpb.Election/Observe",
+                    LeaderRequest.newBuilder().setName(copyFromUtf8("observed")),
+                    LeaderResponse.getDefaultInstance()))
+            .limit(20)
+            .toList();
+    observers.forEach(BlockingStream::halfClose);
+    observers.forEach(each -> assertThat(next(each).getKv().getVersion()).isEqualTo(1));
+    client.put("observed/1", MEGABYTE, 0);
+    observers.forEach(each -> assertThat(next(each).getKv().getVersion()).isEqualTo(2));
+  }
+
+  @Test
+  void unreadObserversLoseTheirConnectionWhenAnotherNeedsTheirMemory() {
+    LeaderRequest.Builder election = LeaderRequest.newBuilder().setName(copyFromUtf8("unread"));
+    LeaderResponse type = LeaderResponse.getDefaultInstance();
+    var idle = client.watch(prefix("idle/"));
+    for (int i = 0; i < 20; i++) {
+      client.open("v3electionpb.Election/Observe", election, type).halfClose();
+    }
+    client.put("unread/1", "", 0);
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      var healthy = other.open("v3electionpb.Election/Observe", election, type);
+      healthy.halfClose();
+      next(healthy);
+      for (int version = 2; version < 20; version++) {
+        other.put("unread/1", version < 8 ? "" : MEGABYTE, 0);
+        assertThat(next(healthy).getKv().getVersion()).isEqualTo(version);
+      }
+    }
+    assertThatThrownBy(() -> next(idle)).cause().hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
+  void rejectsWatchersBeyondClientShareUntilOneIsCanceled() {
+    var large = prefix("k".repeat(300_000));
+    var stream = client.watch(large);
+    WatchRequest create = WatchRequest.newBuilder().setCreateRequest(large).build();
+    WatchResponse response;
+    int created = 0;
+    do {
+      stream.send(create);
+      response = next(stream);
+    } while (!response.getCanceled() && ++created < 20);
+    assertThat(response.getCancelReason()).startsWith("balsa: too many watchers");
+    assertThat(created).isBetween(1, 3);
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      assertThat(next(other.watch(prefix("other").setProgressNotify(true))).getCanceled())
+          .isFalse();
+    }
+    stream.send(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+            .build());
+    assertThat(next(stream).getCanceled()).isTrue();
+    stream.send(create);
+    assertThat(next(stream).getCanceled()).isFalse();
   }
 
   @Test
@@ -152,14 +258,16 @@ class WatchServiceTest {
   }
 
   @Test
-  void disconnectsClientWhoseUnreadStreamsExhaustBudget() {
+  void unreadStreamsLoseTheirConnectionButOthersKeepTheirs() {
     var idle = client.watch(prefix("idle/"));
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 30; i++) {
       client.watch(prefix("stalled/"));
     }
-    try (EtcdCalls writer = new EtcdCalls(member.address())) {
+    try (EtcdCalls other = new EtcdCalls(member.address())) {
+      var healthy = other.watch(prefix("stalled/"));
       for (int i = 0; i < 20; i++) {
-        writer.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
+        long revision = other.put("stalled/a", i < 8 ? "" : MEGABYTE, 0);
+        assertThat(next(healthy).getHeader().getRevision()).isEqualTo(revision);
       }
     }
     assertThatThrownBy(() -> next(idle)).cause().hasMessageStartingWith("UNAVAILABLE");
@@ -170,8 +278,11 @@ class WatchServiceTest {
     Iterator<String> lines =
         client.json("/v3/watch", "{'create_request':{'key':'anNvbg==','watch_id':5}}").iterator();
     assertThat(lines.next()).startsWith("{'result':{'header':").contains("'created':true");
-    client.put("json", "v", 0);
-    assertThat(lines.next()).contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='");
+    var grpc = client.watch(prefix("json").setWatchId(5));
+    client.put("json", "v", client.grant(0, 600).getID());
+    assertThat(lines.next())
+        .contains("'watch_id':'5'", "'key':'anNvbg=='", "'value':'dg=='")
+        .isEqualTo("{'result':" + JsonParts.print(next(grpc)).replace('"', '\'') + "}");
   }
 
   @Test

@@ -1,0 +1,70 @@
+package dev.balsa.server.limits;
+
+import java.util.Locale;
+
+/** The limits that clients can reach. Each has a row in docs/server/limits.md. */
+public enum Limit {
+  /** The memory budget, or a client's share of it. */
+  MEMORY("--memory-budget-bytes"),
+
+  /** The heap or direct memory that the JVM actually has left. */
+  HEAP("-Xmx"),
+
+  /** The bytes and the estimated work of the writes that are proposed but not yet applied. */
+  WRITE_WINDOW("--write-window-bytes"),
+
+  /** The threads for large requests and expensive reads. */
+  WORKER_THREADS("--worker-threads"),
+
+  /** The threads that hash passwords. */
+  PASSWORD_THREADS("--bcrypt-cost"),
+
+  /** The size of a protobuf message, which must hold a whole revision of a watcher. */
+  WATCH_MESSAGE("fragment"),
+
+  /** The connections of the client ports, or of a metrics port. */
+  CONNECTIONS("--max-connections"),
+
+  /** The rate at which a client uses the log space that remains while disks are full. */
+  DISK_RESERVE("--data-dir"),
+
+  /** The size of the store. */
+  QUOTA("--quota-backend-bytes"),
+
+  /** One user's leases, which may fill a part of the quota. */
+  USER_LEASES("--quota-backend-bytes"),
+
+  /** The size of all users and roles, which depends on the quota. */
+  USERS_AND_ROLES("--quota-backend-bytes"),
+
+  /** The keys that one request reads or compares. */
+  SCANNED_KEYS("--max-scanned-keys"),
+
+  /** The sessions of Balsa's Java clients. */
+  SESSIONS("--max-sessions"),
+
+  /** The unacknowledged results of those sessions. */
+  SESSION_BYTES("--max-session-bytes"),
+
+  /** A client's request rate. */
+  REQUEST_RATE("--client-rate"),
+
+  /** A client's byte rate. */
+  BYTE_RATE("--client-bytes");
+
+  private final String flag;
+
+  Limit(String flag) {
+    this.flag = flag;
+  }
+
+  /** Returns the flag or option with which an operator or client can avoid this limit. */
+  public String flag() {
+    return flag;
+  }
+
+  /** Returns the name of this limit in metrics and log messages. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
