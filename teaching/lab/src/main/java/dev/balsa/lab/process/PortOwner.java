@@ -88,12 +88,20 @@ public final class PortOwner {
   private static boolean holds(Path descriptors, String socket) {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
       for (Path descriptor : open) {
-        if (Files.readSymbolicLink(descriptor).toString().equals(socket)) {
+        if (refersTo(descriptor, socket)) {
           return true;
         }
       }
       return false;
     } catch (IOException | DirectoryIteratorException notOurs) {
+      return false;
+    }
+  }
+
+  private static boolean refersTo(Path descriptor, String socket) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().equals(socket);
+    } catch (IOException closedSinceListed) {
       return false;
     }
   }
