@@ -12,6 +12,8 @@ final class UncachedHosts {
    * change that. But its cache is case-sensitive, and host names are not (RFC 4343). Each period
    * therefore uses another spelling of the name. A name with four letters has enough spellings to
    * outlast the cache.
+   *
+   * UncachedResolver in the etcd client does the same. The two modules share no dependency of ours.
    */
   private static final long PERIOD_NANOS = 2_000_000_000L;
 

@@ -104,7 +104,7 @@ final class HeldProposals {
     }
   }
 
-  /** Called when this member's role changes. A leader counts only the entries of its own term. */
+  /** Called when this member's role changes. A leader counts only entries of the current term. */
   void roleChanged() {
     uncommitted.clear();
     uncommittedBytes = 0;

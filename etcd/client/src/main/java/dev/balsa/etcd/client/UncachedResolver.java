@@ -25,6 +25,8 @@ final class UncachedResolver extends NameResolver {
    * change that. But its cache is case-sensitive, and host names are not (RFC 4343). Each period
    * therefore uses another spelling of the name. A name with four letters has enough spellings to
    * outlast the cache.
+   *
+   * UncachedHosts does the same for peers. This module must not depend on the engine.
    */
   private static final long PERIOD_NANOS = 2_000_000_000L;
 

@@ -45,11 +45,12 @@ public final class KvService {
     methods.addThreadSafe(
         "KV/Put",
         dev.balsa.etcd.rpc.PutRequest.getDefaultInstance(),
-        (call, put) -> reads.write(call, KvRequests.put(put), this::message));
+        (call, put) -> reads.respondToWrite(call, KvRequests.put(put), this::message));
     methods.add(
         "KV/DeleteRange",
         dev.balsa.etcd.rpc.DeleteRangeRequest.getDefaultInstance(),
-        (call, delete) -> reads.write(call, KvRequests.deleteRange(delete), this::message));
+        (call, delete) ->
+            reads.respondToWrite(call, KvRequests.deleteRange(delete), this::message));
     methods.addThreadSafe(
         "KV/Txn",
         dev.balsa.etcd.rpc.TxnRequest.getDefaultInstance(),
@@ -83,7 +84,7 @@ public final class KvService {
       reads.respond(
           call, request.isSerializable(), (view, budget) -> message(view.txn(request, budget)));
     } else {
-      reads.write(call, request, this::message);
+      reads.respondToWrite(call, request, this::message);
     }
   }
 

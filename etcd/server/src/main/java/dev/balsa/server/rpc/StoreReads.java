@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Serves the reads whose time or memory a client controls. They run on the worker pool, stop when
- * the client disconnects, and are charged for the memory that they retain. Thread-safe.
+ * Serves the reads whose time or memory a client controls, including the pairs that a write
+ * returns. They run on the worker pool, stop when the client disconnects, and are charged for the
+ * memory that they retain. Thread-safe.
  *
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run
@@ -105,7 +106,8 @@ public final class StoreReads {
    * Proposes a write, as by {@link StoreAccess#write}, and responds with the pairs that it has
    * read. An applied write cannot run again, so it neither waits for memory nor times out.
    */
-  public void write(Call call, RequestOp request, Function<ResponseOp, LazyMessage> message) {
+  public void respondToWrite(
+      Call call, RequestOp request, Function<ResponseOp, LazyMessage> message) {
     Discarded since = member.store().view().discarded();
     store.write(
         call,
