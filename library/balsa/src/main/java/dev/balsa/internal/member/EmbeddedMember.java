@@ -159,16 +159,15 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
    * that has lost entries is prevented from running again.
    */
   private void watch() {
+    CompletableFuture<@Nullable Void> fenced = member.fenced();
     var unused =
         CompletableFuture.allOf(
-            member
-                .fenced()
-                .whenCompleteAsync(
-                    (nothing, rejected) -> {
-                      member.threads().start("balsa-retirement", this::close);
-                      terminated.completeExceptionally(rejected);
-                    },
-                    member.threads().callbacks()),
+            fenced.whenCompleteAsync(
+                (nothing, rejected) -> {
+                  member.threads().start("balsa-retirement", this::close);
+                  terminated.completeExceptionally(rejected);
+                },
+                member.threads().callbacks()),
             member
                 .node()
                 .terminated()
@@ -176,6 +175,9 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                     (nothing, failure) -> {
                       recipes.stop();
                       backend.stop();
+                      if (fenced.isDone()) {
+                        return; // the callback above reports the cause, and may not have run yet
+                      }
                       if (failure == null) {
                         terminated.complete(null);
                       } else if (failure.getCause() instanceof EntriesLostException lost) {

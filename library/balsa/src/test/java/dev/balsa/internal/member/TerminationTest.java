@@ -1,0 +1,56 @@
+package dev.balsa.internal.member;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Clusters;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.internal.threads.ApplicationThreads;
+import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.testing.Await;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TerminationTest {
+  @TempDir Path directory;
+
+  @Test
+  void fencedMemberReportsCauseEvenIfItsNodeStopsFirst() {
+    MemberConfig cluster = Clusters.of(1).directory(directory);
+    var fenced = new CompletableFuture<@Nullable Void>();
+    var callbacks = new LinkedBlockingQueue<Runnable>();
+    ApplicationThreads threads =
+        override(
+            ApplicationThreads.class, RealThreads.INSTANCE, "callbacks", (Executor) callbacks::add);
+    RunningMember parts = MemberAssembly.start(cluster, 1);
+    parts = override(RunningMember.class, parts, "threads", threads);
+    parts = override(RunningMember.class, parts, "fenced", fenced);
+    var cause = new BalsaStartException(BalsaStartException.Kind.FENCED, "fenced", null);
+
+    try (EmbeddedMember member = EmbeddedMember.on(cluster, parts, observer -> {})) {
+      callbacks.clear();
+      fenced.completeExceptionally(cause);
+      Runnable onFenced = callbacks.remove();
+      member.raftNode().close();
+      Await.until("the node's callback", () -> !callbacks.isEmpty());
+      callbacks.remove().run();
+      onFenced.run();
+
+      assertThatThrownBy(() -> Await.result(member.terminated())).cause().isSameAs(cause);
+    }
+  }
+
+  private static <T> T override(Class<T> type, T target, String method, Object result) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, called, arguments) ->
+                called.getName().equals(method) ? result : called.invoke(target, arguments)));
+  }
+}
