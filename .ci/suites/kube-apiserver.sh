@@ -1,36 +1,12 @@
 # Runs the Kubernetes API server on three members, and exercises it with kubectl.
 
-version=1.34.3
-programs=$cache/kubernetes-$version/bin
 configmaps=/api/v1/namespaces/suite/configmaps
 
-prepare() {
-  packages openssl || return
-  [ -x "$programs/kube-apiserver" ] ||
-    micromamba create -q -y -p "${programs%/bin}" -c conda-forge kubernetes-{server,client}=$version ||
-    { echo "micromamba is missing, or cannot install kubernetes-server $version"; return 1; }
-}
-
-start_apiserver() {
-  "$programs/kube-apiserver" --etcd-servers "$endpoints" --cert-dir certificates --bind-address 127.0.0.1 \
-    --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \
-    --token-auth-file tokens.csv --authorization-mode RBAC --disable-admission-plugins ServiceAccount --event-ttl 5s \
-    --service-account-issuer suite --service-account-key-file key.pem --service-account-signing-key-file key.pem \
-    "$@" >>apiserver.log 2>&1 &
-  apiserver=$!
-  disown
-  within 180 prints '^ok$' api /readyz
-}
+prepare() { install_kubernetes; }
 
 kubectl() {
-  "$programs/kubectl" --kubeconfig /dev/null --cache-dir kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify \
+  "$kubernetes/kubectl" --kubeconfig /dev/null --cache-dir kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify \
     --token secret --namespace suite "$@"
-}
-
-# api PATH CURL-OPTION ...
-api() {
-  curl -sSkN -m 60 --fail-with-body -H 'Authorization: Bearer secret' -H 'Content-Type: application/json' \
-    "https://127.0.0.1:6443$1" "${@:2}"
 }
 
 create() { api $configmaps -d '{"metadata": {"name": "'"$1"'"}, "data": {"n": "0"}}'; }
@@ -107,9 +83,8 @@ old_page_is_gone() {
 }
 
 run() {
-  echo 'secret,admin,1,system:masters' >tokens.csv
-  openssl genrsa -out key.pem 2048 && start_cluster member || return
-  check 'bootstrap' start_apiserver
+  start_cluster member || return
+  check 'bootstrap' start_apiserver --event-ttl 5s
   kubectl create namespace suite >/dev/null || return
   objects
   check 'paging under writes' pages_are_one_state
