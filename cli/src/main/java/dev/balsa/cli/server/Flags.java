@@ -348,7 +348,10 @@ public final class Flags {
     try {
       return text(flag).isEmpty()
           ? List.of()
-          : Stream.of(text(flag).split(",", -1)).map(MemberUrl::parse).distinct().toList();
+          : Stream.of(text(flag).split(",", -1))
+              .map(flag.name().contains("PEER") ? MemberUrl::parse : MemberUrl::parseForClients)
+              .distinct()
+              .toList();
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(flag + ": " + wrong.getMessage(), wrong);
     }

@@ -11,7 +11,7 @@ import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -59,8 +59,8 @@ public final class ServerFlags {
   }
 
   private static List<Listener> listeners(Flags flags) throws IOException {
-    Map<InetSocketAddress, MemberUrl> api = byAddress(flags, Flag.LISTEN_CLIENT_URLS);
-    Map<InetSocketAddress, MemberUrl> http = byAddress(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
+    Map<SocketAddress, MemberUrl> api = byAddress(flags, Flag.LISTEN_CLIENT_URLS);
+    Map<SocketAddress, MemberUrl> http = byAddress(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
     http.forEach((address, url) -> {
       if (api.containsKey(address)) {
         throw new IllegalArgumentException(
@@ -79,17 +79,17 @@ public final class ServerFlags {
     urls.forEach((serves, own) -> {
       for (MemberUrl url : own) {
         listeners.add(
-            new Listener(serves, url.resolve(), Objects.requireNonNull(security.get(url))));
+            new Listener(serves, url.socketAddress(), Objects.requireNonNull(security.get(url))));
       }
     });
     return listeners;
   }
 
   /** Deduplicates URLs by address, because lists often contain both localhost and 127.0.0.1. */
-  private static Map<InetSocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
-    Map<InetSocketAddress, MemberUrl> urls = new LinkedHashMap<>();
+  private static Map<SocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
+    Map<SocketAddress, MemberUrl> urls = new LinkedHashMap<>();
     for (MemberUrl url : flags.urls(flag)) {
-      MemberUrl same = urls.putIfAbsent(url.resolve(), url);
+      MemberUrl same = urls.putIfAbsent(url.socketAddress(), url);
       if (same != null && same.isTls() != url.isTls()) {
         throw new IllegalArgumentException(
             flag

@@ -27,7 +27,7 @@ final class ServerProcess implements Server.Lifecycle {
     heap.follow(server.member().store());
     describe(server.member());
     boolean isWitness = flags.isOn(Flag.WITNESS);
-    if (!isWitness) {
+    if (!isWitness && !flags.urls(Flag.LISTEN_CLIENT_URLS).getFirst().isUnix()) {
       WarmUp.start(flags, server.clientAddress());
     }
     boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;

@@ -93,7 +93,9 @@ enum TlsFlags {
       security.put(url, plain);
       if (!given.isEmpty()) {
         warnings.accept(url + " does not use TLS, so " + given + " do not protect it");
-      } else if (plain.equals(unsafe) && !url.resolve().getAddress().isLoopbackAddress()) {
+      } else if (plain.equals(unsafe)
+          && !url.isUnix()
+          && !url.resolve().getAddress().isLoopbackAddress()) {
         warnings.accept(
             "other machines can reach " + url + " without TLS; use it only on a trusted network");
       }
@@ -198,7 +200,10 @@ enum TlsFlags {
     Files.deleteIfExists(directory.resolve("auto.crt"));
     Files.deleteIfExists(directory.resolve("auto.key"));
     SelfSignedCa.create("balsa " + autoTls, now.minus(Duration.ofHours(1)), now.plus(validity))
-        .issue(flags.memberName(), "", urls.stream().map(MemberUrl::host).toList())
+        .issue(
+            flags.memberName(),
+            "",
+            urls.stream().map(url -> url.isUnix() ? "localhost" : url.host()).toList())
         .write(directory, "auto");
     return directory;
   }

@@ -100,7 +100,7 @@ class FlagsTest {
         "--nmae a | unknown flag --nmae",
         "--auto-tls false | --flag=false",
         "--name | requires a value",
-        "--advertise-client-urls unix://a:1 | --advertise-client-urls",
+        "--listen-peer-urls unix://a:1 | peers need TCP",
         "--heartbeat-interval 900 | from 1 to 333",
         "--auto-compaction-retention 1d | such as 500ms",
         "--quota-backend-bytes 999999999999999 | lower the quota",

@@ -3,6 +3,7 @@ package dev.balsa.net;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsRules;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 
 /** How a port authenticates its clients or peers. */
 public sealed interface Security {
@@ -25,11 +26,12 @@ public sealed interface Security {
    * @param users who connects to the port, such as "clients"; used in the error message
    * @throws InsecureListenException if other machines could connect without authentication
    */
-  default void check(InetSocketAddress address, String users) {
+  default void check(SocketAddress address, String users) {
     if (this instanceof LoopbackOnly
-        && !address.isUnresolved()
-        && !address.getAddress().isLoopbackAddress()) {
-      throw new InsecureListenException(users, address);
+        && address instanceof InetSocketAddress tcp
+        && !tcp.isUnresolved()
+        && !tcp.getAddress().isLoopbackAddress()) {
+      throw new InsecureListenException(users, tcp);
     }
   }
 

@@ -26,6 +26,7 @@ import dev.balsa.server.transport.ProtoJson;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -106,7 +107,7 @@ public final class ApiServer implements AutoCloseable {
    *     CertificateFilesException} as the cause, the certificates cannot be used
    * @throws InsecureListenException if the security does not allow the address
    */
-  public InetSocketAddress listen(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listen(A address, Security security) {
     requiresCertificates |= requiresCertificate(security);
     return listen(address, security, router, grpc);
   }
@@ -118,24 +119,23 @@ public final class ApiServer implements AutoCloseable {
    *
    * @return the bound address
    */
-  public InetSocketAddress listenForHttp(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listenForHttp(A address, Security security) {
     boolean bypasses = requiresCertificates && !requiresCertificate(security);
-    InetSocketAddress bound =
+    A bound =
         listen(
             address, security, router(bypasses ? Router.Scope.PROBES : Router.Scope.GATEWAY), null);
     if (bypasses && settings.services().gateway()) {
       LOG.log(
           Level.WARNING,
-          "port "
-              + bound.getPort()
+          (bound instanceof InetSocketAddress tcp ? "port " + tcp.getPort() : "socket " + bound)
               + " does not serve the JSON gateway, because clients must present a certificate;"
               + " use an https URL for it");
     }
     return bound;
   }
 
-  private InetSocketAddress listen(
-      InetSocketAddress address, Security security, Router paths, @Nullable GrpcServer rpc) {
+  private <A extends SocketAddress> A listen(
+      A address, Security security, Router paths, @Nullable GrpcServer rpc) {
     security.check(address, "clients");
     Certificates loaded = certificates(security);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
@@ -233,7 +233,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /** Opens a port like {@link #listenForMetrics(InetSocketAddress)}, with the given security. */
-  public InetSocketAddress listenForMetrics(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listenForMetrics(A address, Security security) {
     security.check(address, "health checks");
     int limit =
         OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
@@ -256,7 +256,7 @@ public final class ApiServer implements AutoCloseable {
             small, connections, pages, clientLimits, hosts, certificates(security), memory, null));
   }
 
-  /** Returns the address that the first client port is bound to. */
+  /** Returns the address of the first client port, which must not be a Unix socket. */
   public InetSocketAddress boundAddress() {
     return port.firstAddress();
   }

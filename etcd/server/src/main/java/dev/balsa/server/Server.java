@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 
@@ -148,13 +149,16 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  private BalsaStartException cannotListen(String users, InetSocketAddress address, Exception e) {
-    MemberUrl url = new MemberUrl(false, address.getHostString(), address.getPort());
+  private BalsaStartException cannotListen(String users, SocketAddress address, Exception e) {
+    String where =
+        address instanceof InetSocketAddress tcp
+            ? new MemberUrl(false, tcp.getHostString(), tcp.getPort()).address()
+            : address.toString();
     return new BalsaStartException(
         BalsaStartException.Kind.ADDRESS_IN_USE,
         ("Member %d cannot listen for %s on %s: %s."
                 + " Choose another address, or stop the process that uses it.")
-            .formatted(config.member(), users, url.address(), rootMessage(e)),
+            .formatted(config.member(), users, where, rootMessage(e)),
         e);
   }
 
@@ -163,7 +167,7 @@ public final class Server implements AutoCloseable {
     return member;
   }
 
-  /** Returns the address that the first listener is bound to. */
+  /** Returns the address of the first listener, which must not be a Unix socket. */
   public InetSocketAddress clientAddress() {
     return ports.boundAddress();
   }

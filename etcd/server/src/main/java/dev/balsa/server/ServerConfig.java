@@ -4,6 +4,7 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.Security;
 import dev.balsa.server.config.ServerSettings;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,9 @@ public record ServerConfig(
   /**
    * A client port.
    *
-   * @param address the address to listen on; port 0 selects a free port
+   * @param address a TCP address or a Unix socket; port 0 selects a free port
    */
-  public record Listener(Serves serves, InetSocketAddress address, Security security) {}
+  public record Listener(Serves serves, SocketAddress address, Security security) {}
 
   /**
    * Checks the configuration, so that nothing is created for a server that cannot start.

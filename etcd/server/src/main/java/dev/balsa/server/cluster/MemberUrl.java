@@ -1,15 +1,17 @@
 package dev.balsa.server.cluster;
 
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A member's listen or advertise URL, in etcd's format.
  *
- * @param isTls whether the scheme is https
- * @param host a host name or IP address, without brackets
- * @param port 0 to 65,535
+ * @param isTls whether the scheme is https or unixs
+ * @param host a host name or IP address, without brackets, or the path of a Unix socket
+ * @param port 0 to 65,535, or -1 for a Unix socket
  */
 public record MemberUrl(boolean isTls, String host, int port) {
   /**
@@ -19,12 +21,31 @@ public record MemberUrl(boolean isTls, String host, int port) {
   private static final Pattern FORM =
       Pattern.compile("http(s?)://([\\w.-]{1,253}|\\[[\\w:.%]{2,64}]):(\\d{1,5})/?");
 
+  /** As in etcd, {@code unix://localhost:1234} names the file {@code localhost:1234}. */
+  private static final Pattern UNIX_FORM = Pattern.compile("unix(s?):(?://)?+(.+)");
+
+  /**
+   * Parses a URL for clients, which may also be {@code unix://PATH} or {@code unixs://PATH}.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static MemberUrl parseForClients(String text) {
+    Matcher unix = UNIX_FORM.matcher(text.strip());
+    return unix.matches()
+        ? new MemberUrl(!unix.group(1).isEmpty(), unix.group(2), -1)
+        : parse(text);
+  }
+
   /**
    * Parses {@code http://HOST:PORT} or {@code https://HOST:PORT}.
    *
    * @throws IllegalArgumentException if the text is malformed
    */
   public static MemberUrl parse(String text) {
+    if (UNIX_FORM.matcher(text.strip()).matches()) {
+      throw new IllegalArgumentException(
+          "\"" + text + "\" is a Unix socket, but peers need TCP; use http://127.0.0.1:PORT");
+    }
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches() || Integer.parseInt(parts.group(3)) > 65_535) {
       throw new IllegalArgumentException(
@@ -39,6 +60,16 @@ public record MemberUrl(boolean isTls, String host, int port) {
   /** Returns {@code host:port}, the format used in a Raft configuration. */
   public String address() {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /** Returns whether this URL names a Unix socket. */
+  public boolean isUnix() {
+    return port < 0;
+  }
+
+  /** Returns the address of the Unix socket, or else the result of {@link #resolve}. */
+  public SocketAddress socketAddress() {
+    return isUnix() ? UnixDomainSocketAddress.of(host) : resolve();
   }
 
   /**
@@ -56,6 +87,6 @@ public record MemberUrl(boolean isTls, String host, int port) {
 
   @Override
   public String toString() {
-    return (isTls ? "https://" : "http://") + address();
+    return (isUnix() ? "unix" : "http") + (isTls ? "s://" : "://") + (isUnix() ? host : address());
   }
 }

@@ -2,8 +2,10 @@ package dev.balsa.server.limits;
 
 import dev.balsa.net.tls.CertificateNames;
 import io.netty.channel.Channel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -25,7 +27,7 @@ public final class ClientName {
   public static String of(Channel channel) {
     X509Certificate presented = certificate(channel);
     return presented == null
-        ? address(channel)
+        ? address(channel).getHostAddress()
         : of(presented.getSubjectX500Principal().getName(), presented.getSerialNumber());
   }
 
@@ -38,14 +40,18 @@ public final class ClientName {
         : subject;
   }
 
-  /** Returns whether the client connected from a loopback address. */
+  /** Returns whether the client connected from a loopback address or a Unix socket. */
   public static boolean isLocal(Channel channel) {
-    return channel.remoteAddress() instanceof InetSocketAddress remote
-        && remote.getAddress().isLoopbackAddress();
+    return channel instanceof NioDomainSocketChannel
+        || (channel.remoteAddress() instanceof InetSocketAddress remote
+            && remote.getAddress().isLoopbackAddress());
   }
 
-  private static String address(Channel channel) {
-    return ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
+  /** Returns the client's IP address. The clients of Unix sockets share the loopback address. */
+  public static InetAddress address(Channel channel) {
+    return channel instanceof NioDomainSocketChannel
+        ? InetAddress.getLoopbackAddress()
+        : ((InetSocketAddress) channel.remoteAddress()).getAddress();
   }
 
   /** Returns the common name in the client's certificate, or null. */

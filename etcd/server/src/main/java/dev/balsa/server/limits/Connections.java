@@ -3,7 +3,6 @@ package dev.balsa.server.limits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,7 +34,7 @@ public final class Connections {
 
     private Admitted(Channel channel, int bytes, LongSupplier nanoClock) {
       this.channel = channel;
-      this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+      this.address = ClientName.address(channel);
       this.bytes = bytes;
       this.nanoClock = nanoClock;
       this.sinceNanos = nanoClock.getAsLong();

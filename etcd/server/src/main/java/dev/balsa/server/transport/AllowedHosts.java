@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -37,8 +38,10 @@ public record AllowedHosts(Set<String> names, boolean any) {
 
   /** Returns the allowed hosts for a port with the given address, security and configured names. */
   public static AllowedHosts of(
-      InetSocketAddress listening, Security security, Set<String> configured) {
-    boolean guarded = !configured.isEmpty() || listening.getAddress().isLoopbackAddress();
+      SocketAddress listening, Security security, Set<String> configured) {
+    boolean guarded =
+        !configured.isEmpty()
+            || (listening instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress());
     return new AllowedHosts(
         configured, configured.contains(ANY) || security instanceof Security.Tls || !guarded);
   }

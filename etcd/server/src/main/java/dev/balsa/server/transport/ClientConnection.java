@@ -14,7 +14,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -83,7 +82,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     this.scheduler = scheduler;
     this.budget = budget;
     this.clientLimits = clientLimits;
-    this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    this.address = ClientName.address(channel);
     this.admitted = connections.admit(channel, fixedBytes);
     this.charges = open(address.getHostAddress());
   }

@@ -31,12 +31,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.SocketAddress;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,11 @@ public final class GrpcServer implements AutoCloseable {
   final ServerSettings.Timeouts timeouts;
   final int messageBytesMax;
   private final ServerSettings settings;
-  private final Map<List<SocketAddress>, GrpcConnection> connections = new ConcurrentHashMap<>();
+
+  /** Keyed by the identity of the remote address, because those of Unix sockets are all equal. */
+  private final Map<SocketAddress, GrpcConnection> connections =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
   private final LocalServerChannel listener = new LocalServerChannel();
   private final AcceptLoop acceptLoop = new AcceptLoop();
   private @Nullable CompletableFuture<Server> server;
@@ -119,11 +123,11 @@ public final class GrpcServer implements AutoCloseable {
       client.abort();
       return;
     }
-    List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
+    SocketAddress remote = channel.remoteAddress();
     GrpcConnection connection =
         new GrpcConnection(client, http2, settings.requests().headerBytesMax());
-    connections.put(ends, connection);
-    channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
+    connections.put(remote, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(remote, connection));
     connection.install();
     installed.run();
   }
@@ -145,6 +149,8 @@ public final class GrpcServer implements AutoCloseable {
             .bossEventLoopGroup(acceptLoop)
             .workerEventLoopGroup(acceptLoop)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            // Unix sockets lack this option, and HttpPort has set it for TCP.
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
             // No compression, as in etcd. With gzip, 1 KB from an untrusted client could expand to
             // 1 MB on the event loop.
@@ -225,11 +231,7 @@ public final class GrpcServer implements AutoCloseable {
   private final class ConnectionFilter extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes transport) {
-      GrpcConnection connection =
-          connections.get(
-              Arrays.asList(
-                  transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                  transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+      GrpcConnection connection = connections.get(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
       return transport.toBuilder().set(CONNECTION, connection).build();
     }
   }

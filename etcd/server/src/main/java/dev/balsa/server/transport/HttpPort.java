@@ -19,6 +19,7 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
@@ -26,10 +27,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A set of listening addresses that share event loops and connection limits. */
 public final class HttpPort implements AutoCloseable {
@@ -47,11 +55,15 @@ public final class HttpPort implements AutoCloseable {
   private static final int TASKS_MILLIS = 5;
 
   private final String name;
+  private final int threads;
   private final EventLoopGroup acceptors;
   private final EventLoopGroup loops;
   private final Connections connections;
   private int openSockets;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+
+  /** The JDK's Unix sockets cannot be registered with epoll loops. */
+  private volatile @Nullable EventLoopGroup unixLoops;
 
   /**
    * Creates a port with the given number of event loops, whose thread names start with {@code
@@ -59,8 +71,9 @@ public final class HttpPort implements AutoCloseable {
    */
   public HttpPort(int threads, String name, Connections connections) {
     this.name = name;
-    this.acceptors = group(1, name + "-accept");
-    this.loops = group(threads, name);
+    this.threads = threads;
+    this.acceptors = group(1, name + "-accept", EventLoops.canUseEpoll());
+    this.loops = group(threads, name, EventLoops.canUseEpoll());
     this.connections = connections;
   }
 
@@ -70,19 +83,12 @@ public final class HttpPort implements AutoCloseable {
    * @param pipeline initializes each connection
    * @throws UncheckedIOException if the address cannot be bound
    */
-  public InetSocketAddress listen(InetSocketAddress address, ChannelHandler pipeline) {
+  @SuppressWarnings("unchecked") // A channel is bound to an address of the requested type.
+  public <A extends SocketAddress> A listen(A address, ChannelHandler pipeline) {
     try {
       Channel listening =
-          new ServerBootstrap()
-              .group(acceptors, loops)
-              .channel(
-                  EventLoops.canUseEpoll()
-                      ? EpollServerSocketChannel.class
-                      : NioServerSocketChannel.class)
-              .option(ChannelOption.SO_REUSEADDR, true)
+          (address instanceof UnixDomainSocketAddress file ? unixBootstrap(file) : tcpBootstrap())
               .option(ChannelOption.SO_BACKLOG, BACKLOG)
-              .childOption(ChannelOption.TCP_NODELAY, true)
-              .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.AUTO_READ, false)
               .childOption(
                   ChannelOption.RECVBUF_ALLOCATOR,
@@ -98,18 +104,52 @@ public final class HttpPort implements AutoCloseable {
               new AcceptErrors(
                   cause -> LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
       listeners.add(listening);
-      return (InetSocketAddress) listening.localAddress();
+      return (A) listening.localAddress();
     } catch (Exception e) {
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
   }
 
-  private static EventLoopGroup group(int threads, String name) {
+  private ServerBootstrap tcpBootstrap() {
+    return new ServerBootstrap()
+        .group(acceptors, loops)
+        .channel(
+            EventLoops.canUseEpoll()
+                ? EpollServerSocketChannel.class
+                : NioServerSocketChannel.class)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true);
+  }
+
+  /** The channel deletes its file when it is closed. */
+  private synchronized ServerBootstrap unixBootstrap(UnixDomainSocketAddress address)
+      throws IOException {
+    deleteIfStale(address);
+    if (unixLoops == null) {
+      unixLoops = group(threads, name + "-unix", false);
+    }
+    return new ServerBootstrap().group(unixLoops).channel(NioServerDomainSocketChannel.class);
+  }
+
+  /** Deletes the socket of a process that has died, but no socket in use and no file with data. */
+  private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
+    Path file = address.getPath();
+    if (Files.exists(file) && !Files.isDirectory(file) && Files.size(file) == 0) {
+      try {
+        SocketChannel.open(address).close();
+      } catch (SocketException unused) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static EventLoopGroup group(int threads, String name, boolean epoll) {
     return new MultiThreadIoEventLoopGroup(
         threads,
         new DefaultThreadFactory(name, true),
-        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {
         return new SingleThreadIoEventLoop(
@@ -133,6 +173,7 @@ public final class HttpPort implements AutoCloseable {
     return Math.max(memoryBytes / 3, 16L * ClientConnection.TLS_BYTES);
   }
 
+  /** Returns the address of the first listener, which must not be a Unix socket. */
   public InetSocketAddress firstAddress() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }
@@ -178,6 +219,9 @@ public final class HttpPort implements AutoCloseable {
     connections.closeAll();
     stop(acceptors);
     stop(loops);
+    if (unixLoops != null) {
+      stop(unixLoops);
+    }
   }
 
   private static void stop(EventLoopGroup group) {
