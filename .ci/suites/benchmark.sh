@@ -1,16 +1,11 @@
 # Runs every mode of etcd's benchmark tool that uses a server. The runs are short: they detect errors rather than measure speed.
 
-prepare() {
-  [ -x "$cache/benchmark" ] && return
-  local tools=$cache/go/src/go.etcd.io/etcd/tools
-  packages golang-go golang-etcd-server-dev golang-gopkg-cheggaaa-pb.v1-dev && sources etcd && mkdir -p "$tools" &&
-    cp -r "$cache/etcd/tools/benchmark" "$tools" && debian_go build -o "$cache/benchmark" go.etcd.io/etcd/tools/benchmark
-}
+prepare() { go -C "$root/testing/conformance" build -o "$work" go.etcd.io/etcd/v3/tools/benchmark; }
 
 # The tool exits with code 0 even if every request failed, so check its report instead.
 reports_no_error() {
   local report
-  report=$(timeout 120 "$cache/benchmark" --endpoints "$endpoints" "$@" 2>&1) &&
+  report=$(timeout 120 "$work/benchmark" --endpoints "$endpoints" "$@" 2>&1) &&
     [[ $report = *Requests/sec* && $report != *'Error distribution'* ]] || { echo "$report"; return 1; }
 }
 
@@ -21,7 +16,7 @@ run() {
   start_cluster member || return
   benchmark put --total 200
   benchmark put --total 2000 "${many[@]}" --key-space-size 1000 --val-size 256
-  benchmark put --total 2000 "${many[@]}" --key-space-size 1000 --sequential-keys --target-leader
+  benchmark put --total 2000 "${many[@]}" --key-space-size 1000 --sequential-keys
   benchmark put --total 20 --val-size 1000000
   benchmark put --total 1000 "${many[@]}" --rate 500 --compact-interval 1s --compact-index-delta 10
   benchmark put --total 200 "${many[@]}" --check-hashkv
@@ -31,13 +26,18 @@ run() {
     benchmark range key --total 2000 "${many[@]}" --consistency $choice
     benchmark range a z --total 500 "${many[@]}" --consistency $choice
   done
+  for choice in count-only keys-only stream paginate; do benchmark range '' --prefix --total 20 --$choice; done
+  benchmark txn-mixed a z --total 500 "${many[@]}" --key-space-size 100
   for choice in 1 128; do benchmark txn-put --total 200 "${many[@]}" --txn-ops $choice --key-space-size 1024; done
-  for choice in c r s ss; do benchmark stm --total 200 "${many[@]}" --keys 100 --keys-per-txn 2 --isolation $choice; done
+  # A transaction reads locally at the revision of its first read, which another member may not have reached.
+  for choice in c r s ss; do
+    endpoints=$(client_url 0) benchmark stm --total 200 "${many[@]}" --keys 100 --keys-per-txn 2 --isolation $choice
+  done
   for choice in lock-client lock-rpc; do benchmark stm --total 100 "${many[@]}" --stm-locker $choice; done
   benchmark lease-keepalive --total 200
   benchmark lease-keepalive --total 1000 "${many[@]}"
   benchmark watch --streams 4 --watch-per-stream 25 --put-rate 500 --put-total 100
   benchmark watch "${many[@]}" --streams 16 --watch-per-stream 50 --watched-key-total 100 --key-space-size 100 --put-rate 500 --put-total 200
   benchmark watch-get --watchers 500 --events 5
-  benchmark watch-latency --total 100
+  benchmark watch-latency --put-total 100 --prevkv
 }

@@ -5,7 +5,5 @@ prepare() { packages procps python3-{etcd3,pytest,hypothesis,mock,tenacity} && s
 run() {
   cp -r "$cache/python-etcd3/tests" . && cp "$root/.ci/suites/conftest.py" . && start_cluster pifpaf || return
   PYTHON_ETCD_HTTP_URL=$(client_url 0) TEST_ETCD_VERSION=v3.3 PYTHONPATH=/usr/lib/python3/dist-packages/etcd3 \
-    timeout 1800 /usr/bin/python3 -m pytest -v --tb=short -k "$only" tests 2>&1 | tee pytest.log |
-    sed -unE 's/^tests[^:]*::(.*) (PASSED|FAILED|ERROR|SKIPPED) .*/\L\2\E \1/;T;s/^error/failed/;p' | tee -a results
-  [ "${PIPESTATUS[0]}" -le 1 ]
+    run_pytest /usr/bin/python3 tests
 }

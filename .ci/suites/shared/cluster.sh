@@ -24,6 +24,6 @@ start_cluster() {
 }
 
 # Prints the leader's N.
-leader() { etcdctl --endpoints "$endpoints" endpoint status | awk -F ', ' '$5 == "true" { print NR - 1 }'; }
+leader() { etcdctl --endpoints "$endpoints" endpoint status | awk -F ', ' '$9 == "true" { print NR - 1 }'; }
 
 revision() { etcdctl get any -w json | jq .header.revision; }

@@ -19,6 +19,3 @@ sources() (
   tar -xf "$1"_*.orig.tar.?z -C unpacked --strip-components=1 && mv unpacked "$cache/$1" ||
     { echo "Cannot download Debian source package $1"; exit 1; }
 )
-
-# Runs Go with the libraries from Debian packages and from $cache/go.
-debian_go() { GO111MODULE=off CGO_ENABLED=0 GOPATH=$cache/go:/usr/share/gocode /usr/bin/go "$@"; }

@@ -1,0 +1,64 @@
+# Builds and runs a package of go.etcd.io/etcd/tests/v3, unchanged. Each test starts members from the file bin/etcd.
+
+module_directory() { (cd "$root/testing/conformance" && go mod download "$1" && go list -m -f '{{.Dir}}' "$1"); }
+
+# build_etcd_tests PACKAGE [GO-FLAG ...]: also links the files that the tests expect above their working directory.
+build_etcd_tests() {
+  build_tests etcd "go.etcd.io/etcd/tests/v3/$1" "${@:2}" && mkdir bin tests &&
+    ln -s "$(command -v etcdctl)" "$(command -v etcdutl)" bin &&
+    ln -s "$(module_directory go.etcd.io/etcd/tests/v3)/fixtures" tests &&
+    ln -s "$(module_directory go.etcd.io/etcd/v3)/etcd.conf.yml.sample" .
+}
+
+# Writes bin/etcd. The tests start hundreds of members, ask for the version before each, and often allow 10 seconds including
+# the start. The file therefore contains the output of --version and the command that the server's launcher ends in. The JVM
+# uses the serial collector, with that collector's AOT cache, and compiles less, which halves the cost of a start.
+write_etcd_wrapper() {
+  local marker=--name=probe argument command=()
+  local options='-XX:-UseZGC -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData'
+  BALSA_JAVA_OPTS="$options ${BALSA_JAVA_OPTS:-}" "$server" $marker >probe.log 2>&1 &
+  await_member 0 || return
+  while IFS= read -rd '' argument && [ "$argument" != $marker ]; do
+    command+=("${argument/%server\/balsa.aot/balsa.aot}")
+  done </proc/$!/cmdline
+  command[0]=$(readlink /proc/$!/exe)
+  kill $! && wait $!
+  "$server" --version >bin/version || return
+  printf '#!/bin/bash\n[ "$*" != --version ] || exec /bin/cat %q\nexec %s "$@"\n' "$work/bin/version" "${command[*]@Q}" >bin/etcd
+  chmod +x bin/etcd
+}
+
+# outcome LOG: a test that passed only because all of its subtests were skipped counts as skipped.
+outcome() {
+  awk '/^--- PASS: / { top = "passed" } /^--- SKIP: / { top = "skipped" }
+    /^ +--- PASS: / { passed++ } /^ +--- SKIP: / { skipped++ }
+    END { print (top == "" ? "failed" : skipped && !passed ? "skipped" : top) }' "$1"
+}
+
+# run_etcd_test TEST: the tests use fixed ports and may leave members behind, so each has its own namespaces.
+run_etcd_test() {
+  local directory=$work/tests/$1
+  # One test looks for the address of the default route.
+  local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs tmp'
+  mkdir -p "$directory/tmp" &&
+    TMPDIR=$directory/tmp EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
+      unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
+      "$work/etcd.test" -bin-dir "$work/bin" -test.v -test.timeout 180s -test.run "^$1$" -test.skip "$(omitted_variants "$1")" \
+      >"$work/$1.log" 2>&1
+  record "$(outcome "$work/$1.log")" "$1"
+  rm -rf "$directory"
+}
+
+# Runs the tests. A test that takes long is usually waiting, so the next one starts after 15 seconds, with at most four at a time.
+# The suite defines omitted_variants TEST, which prints a pattern for go test -skip.
+run_etcd_tests() {
+  local test deadline
+  write_etcd_wrapper || return
+  for test in $(./etcd.test -test.list "${only:-.}"); do
+    run_etcd_test "$test" &
+    deadline=$((SECONDS + 15))
+    while kill -0 $! 2>/dev/null && [ $SECONDS -lt $deadline ]; do sleep 0.1; done
+    [ "$(jobs -rp | wc -l)" -lt 4 ] || wait -n
+  done
+  wait
+}
