@@ -47,7 +47,12 @@ final class KeyBucket implements Bucket {
   KeyBucket(StoreView view, BooleanSupplier isWanted) {
     this.view = view;
     this.isWanted = isWanted;
-    this.changes = view.history().from(0);
+    List<Change> history = view.history().from(0);
+    // etcdutl takes the revision from the last version, and a restore raises it without a write.
+    this.changes =
+        history.isEmpty() && view.revision() > 1
+            ? List.of(new Change(view.revision(), 0, Bytes.EMPTY, null, null))
+            : history;
     view.scan(
         KeyRange.ALL,
         pair -> {

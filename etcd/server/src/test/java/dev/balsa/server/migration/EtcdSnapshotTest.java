@@ -102,6 +102,10 @@ class EtcdSnapshotTest {
     Store restored = new Store();
     restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
     restored.termStarted(new Entry(9, 1_800_000_000_000L, EntryKind.NO_OP, Bytes.EMPTY));
+    KeyBucket versions = new KeyBucket(restored.view());
+    assertThat(EtcdSchema.number(versions.key(versions.size() - 1)))
+        .as("the revision that etcdutl reports and bumps")
+        .isEqualTo(restored.revision());
     StoreView exported = read(export(restored.view()), true);
     assertThat(exported.revision()).isEqualTo(restored.revision());
     assertThat(exported.compactRevision()).isEqualTo(restored.revision());
