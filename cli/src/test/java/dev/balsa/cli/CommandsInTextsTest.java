@@ -44,8 +44,7 @@ class CommandsInTextsTest {
           "--release",
           "--server",
           "--snapshot-count",
-          "--unsafe-no-fsync",
-          "--wal-dir");
+          "--unsafe-no-fsync");
 
   /** Building it is expensive, so each test parses all of its commands with one instance. */
   private final CommandLine commandLine = Main.commandLine("");

@@ -64,6 +64,11 @@ enum Flag {
           + " address in --members)."),
 
   DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd; required with --id)."),
+  WAL_DIR(
+      GENERAL,
+      "DIR",
+      "",
+      "The --wal-dir of 'etcdutl snapshot restore'. Balsa's log is always in the data directory."),
   CONFIG_FILE(
       GENERAL,
       "FILE",

@@ -1,7 +1,6 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.Member;
-import dev.balsa.cli.output.Failure;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.QuorumRecovery;
@@ -13,10 +12,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.net.Security;
 import dev.balsa.server.cluster.MemberUrl;
-import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,20 +81,6 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
           };
     }
     return new MemberIdentity(name, number, members, stored.initialVoters().isEmpty());
-  }
-
-  /** Rejects an etcd data directory, in which a member would ignore the data and start empty. */
-  static void rejectDirectoryOfEtcd(Path directory) {
-    if (Files.exists(directory.resolve("member/wal"))
-        || Files.exists(directory.resolve("member/snap"))) {
-      throw new Failure(
-          ExitCode.WRONG_IDENTITY,
-          "The directory "
-              + directory
-              + " contains etcd data and was not modified. Run 'etcdctl snapshot save "
-              + "snap.db' against etcd, then 'balsa import snap.db --data-dir NEW'; see "
-              + "docs/server/migration.md.");
-    }
   }
 
   private static @Nullable StoredMember stored(Flags flags) {

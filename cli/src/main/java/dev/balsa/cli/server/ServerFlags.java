@@ -28,12 +28,13 @@ public final class ServerFlags {
 
   /**
    * Returns the configuration that the flags describe. For a named member, this reads the data
-   * directory or queries the peers, and carries out {@code --force-new-cluster}.
+   * directory or queries the peers, imports a restore by etcdutl, and carries out {@code
+   * --force-new-cluster}.
    *
    * @throws IllegalArgumentException if a flag is invalid
    */
   public static ServerConfig config(Flags flags) throws IOException, InterruptedException {
-    MemberIdentity.rejectDirectoryOfEtcd(flags.dataDirectory());
+    EtcdDirectory.importIfRestored(flags);
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
     List<Listener> listeners = listeners(flags);

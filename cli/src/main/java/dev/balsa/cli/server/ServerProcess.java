@@ -26,6 +26,7 @@ final class ServerProcess implements Server.Lifecycle {
   public void started(Server server) throws InterruptedException {
     heap.follow(server.member().store());
     describe(server.member());
+    EtcdDirectory.markAsUsed(flags);
     boolean isWitness = flags.isOn(Flag.WITNESS);
     if (!isWitness && !flags.urls(Flag.LISTEN_CLIENT_URLS).getFirst().isUnix()) {
       WarmUp.start(flags, server.clientAddress());

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.ControlState.Restoring;
 import dev.balsa.kv.auth.AuthChanges;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.requests.Alarm;
@@ -67,7 +68,8 @@ final class ControlChanges {
         draft.control(draft.control().withAuth(auth));
         yield done();
       }
-      case RestoreRequest restore -> restore();
+      case RestoreRequest restore ->
+          restore(restore.keepsRevision() ? Restoring.AUTH_REVISION : Restoring.BOTH_REVISIONS);
       case QuotaRequest quota -> recordQuota(quota);
       case AlarmRequest alarm -> new AlarmResponse(draft.revision(), alarm(alarm));
       case MemberAttributesRequest member -> publish(member.attributes());
@@ -95,8 +97,8 @@ final class ControlChanges {
     return done();
   }
 
-  private RevisionResponse restore() {
-    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(true));
+  private RevisionResponse restore(Restoring raised) {
+    draft.control(draft.control().withAuth(before.auth().at(Long.MAX_VALUE)).withRestoring(raised));
     before.alarms().forEach(alarm -> draft.control(draft.control().withAlarm(alarm, false)));
     for (long id : before.members().keys()) {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
@@ -119,10 +121,13 @@ final class ControlChanges {
 
   /** Completes a {@link RestoreRequest} when the first leader starts its term. */
   void completeRestore(long term) {
-    draft.skipRevisions(RestoreRequest.revisionAfter(before.revision(), term) - before.revision());
+    if (before.control().restoring() == Restoring.BOTH_REVISIONS) {
+      long revision = before.revision();
+      draft.skipRevisions(RestoreRequest.revisionAfter(revision, term) - revision);
+    }
     long authRevision = RestoreRequest.revisionAfter(before.auth().revision(), term);
-    draft.control(
-        draft.control().withAuth(before.auth().raisedTo(authRevision)).withRestoring(false));
+    AuthState auth = before.auth().raisedTo(authRevision);
+    draft.control(draft.control().withAuth(auth).withRestoring(Restoring.NONE));
   }
 
   private static long owner(Access access) {

@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthSnapshot;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.ControlCodec;
+import dev.balsa.kv.codec.RequestCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.Alarm;
@@ -22,7 +23,7 @@ import java.util.Objects;
 /**
  * The state of a store other than its keys and their history. Most writes do not change it.
  *
- * @param restoring whether a restore is waiting for the next term to raise the revisions
+ * @param restoring the revisions that a restore raises when the next term starts
  */
 record ControlState(
     LogTime logTime,
@@ -31,7 +32,7 @@ record ControlState(
     ImmutableTreeMap<Long, MemberAttributes> members,
     AuthState auth,
     ImmutableTreeMap<Long, Long> quotas,
-    boolean restoring) {
+    Restoring restoring) {
   static final ControlState EMPTY =
       new ControlState(
           new LogTime(0, 0),
@@ -40,7 +41,14 @@ record ControlState(
           ImmutableTreeMap.empty(),
           AuthState.EMPTY,
           ImmutableTreeMap.empty(),
-          false);
+          Restoring.NONE);
+
+  /** Snapshots contain the ordinal. */
+  enum Restoring {
+    NONE,
+    BOTH_REVISIONS,
+    AUTH_REVISION
+  }
 
   /** See {@link StoreView#logTimeMillis()} and {@link StoreView#tickFromMillis()}. */
   record LogTime(long millis, long tickFromMillis) {}
@@ -104,8 +112,8 @@ record ControlState(
         restoring);
   }
 
-  ControlState withRestoring(boolean isRestoring) {
-    return new ControlState(logTime, leases, alarms, members, auth, quotas, isRestoring);
+  ControlState withRestoring(Restoring newRestoring) {
+    return new ControlState(logTime, leases, alarms, members, auth, quotas, newRestoring);
   }
 
   long quotaBytes() {
@@ -142,7 +150,7 @@ record ControlState(
     ControlCodec.writeList(members.values(), out, member -> ControlCodec.writeMember(member, out));
     ControlCodec.writeList(
         quotas.keys(), out, member -> out.varint(member).varint(quotaBytes(member)));
-    out.octet(restoring ? 1 : 0);
+    RequestCodec.constant(restoring, out);
     return out.written();
   }
 
@@ -185,7 +193,7 @@ record ControlState(
             ImmutableTreeMap.empty(),
             auth,
             ImmutableTreeMap.empty(),
-            false);
+            Restoring.NONE);
     for (MemberAttributes member :
         ControlCodec.readList(rest, () -> ControlCodec.readMember(rest))) {
       state = state.withMember(member);
@@ -193,7 +201,7 @@ record ControlState(
     for (int left = rest.elements("quotas"); left > 0; left--) {
       state = state.withQuota(rest.varint("member"), rest.varint("quotaBytes"));
     }
-    state = state.withRestoring(rest.bool("restoring"));
+    state = state.withRestoring(RequestCodec.constant(rest, Restoring.values()));
     rest.end();
     return state;
   }

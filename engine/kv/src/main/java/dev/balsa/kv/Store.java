@@ -117,7 +117,7 @@ public final class Store implements StateMachine {
   /** Completes a pending {@link dev.balsa.kv.requests.RestoreRequest}. */
   @Override
   public void termStarted(Entry entry) {
-    if (view.control().restoring()) {
+    if (view.control().restoring() != ControlState.Restoring.NONE) {
       Draft draft = new Draft(view);
       new ControlChanges(view, draft).completeRestore(entry.term());
       view = draft.published(entry.index());

@@ -21,6 +21,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoreTest {
   private final Store store = new Store();
@@ -36,15 +38,17 @@ class RestoreTest {
     store.termStarted(new Entry(store.appliedIndex() + 1, term, EntryKind.NO_OP, Bytes.EMPTY));
   }
 
-  @Test
-  void snapshotKeepsPendingRestore() throws IOException {
-    apply(new RestoreRequest());
+  @ParameterizedTest
+  @CsvSource({"false, 7000", "true, 1"})
+  void snapshotKeepsPendingRestore(boolean keepsRevision, long revision) throws IOException {
+    apply(new RestoreRequest(keepsRevision));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     store.view().writeTo(snapshot);
     Store copy = new Store();
     copy.restore(new ByteArrayInputStream(snapshot.toByteArray()));
     startTerm(copy, 7);
-    assertThat(copy.revision()).isEqualTo(7000);
+    assertThat(copy.revision()).isEqualTo(revision);
+    assertThat(copy.view().auth().revision()).isEqualTo(7000);
   }
 
   @Test

@@ -39,6 +39,7 @@ public final class ControlCodec {
   private static final int MEMBER = 7;
   private static final int QUOTA = 8;
   private static final int RESTORE = 20;
+  private static final int RESTORE_AT_REVISION = 21;
   private static final int AUTH = 40;
 
   private ControlCodec() {}
@@ -53,7 +54,8 @@ public final class ControlCodec {
       case AuthRequest auth -> AuthCodec.writeRequest(auth, out.octet(AUTH));
       case TickRequest tick ->
           out.octet(TICK).varint(tick.fromMillis()).varint(tick.elapsedMillis());
-      case RestoreRequest restore -> out.octet(RESTORE);
+      case RestoreRequest restore ->
+          out.octet(restore.keepsRevision() ? RESTORE_AT_REVISION : RESTORE);
       case QuotaRequest quota ->
           out.octet(QUOTA)
               .varint(quota.member())
@@ -94,7 +96,7 @@ public final class ControlCodec {
               RequestCodec.constant(in, AlarmRequest.Action.values()),
               in.varint("memberId"),
               RequestCodec.constant(in, Alarm.Type.values()));
-      case RESTORE -> new RestoreRequest();
+      case RESTORE, RESTORE_AT_REVISION -> new RestoreRequest(type == RESTORE_AT_REVISION);
       case QUOTA ->
           new QuotaRequest(
               in.varint("member"), in.varint("quotaBytes"), in.varint("capacityBytes"));

@@ -211,11 +211,12 @@ public final class RequestCodec {
    * Writes the ordinal. Every enum written this way documents that its order is part of the format.
    */
   @SuppressWarnings("EnumOrdinal")
-  static void constant(Enum<?> value, ByteWriter out) {
+  public static void constant(Enum<?> value, ByteWriter out) {
     out.octet(value.ordinal());
   }
 
-  static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
+  /** Reads an ordinal. */
+  public static <E extends Enum<E>> E constant(ByteReader in, E[] constants) {
     int ordinal = in.octet("an enum constant");
     if (ordinal >= constants.length) {
       throw in.malformed(

@@ -6,12 +6,19 @@ package dev.balsa.kv.requests;
  * leases. When the first leader starts its term, the store raises the revision and the auth
  * revision to {@link #revisionAfter} and compacts the history there. The response is a {@link
  * dev.balsa.kv.responses.RevisionResponse}.
+ *
+ * @param keepsRevision whether to raise only the auth revision, and keep the history
  */
-public record RestoreRequest() implements ControlRequest {
+public record RestoreRequest(boolean keepsRevision) implements ControlRequest {
   /** The amount added to a revision that is already ahead of the clock. */
   private static final long REVISION_BUMP = 1_000_000_000;
 
   private static final long REVISIONS_PER_TERM = 1000;
+
+  /** Creates a request that raises both revisions. */
+  public RestoreRequest() {
+    this(false);
+  }
 
   /**
    * Returns the first revision of a restored cluster. Its first term is the wall clock in

@@ -113,7 +113,7 @@ public record NewMember(
    */
   public void beginWith(Content snapshot, long stateHash, List<Bytes> commands) throws IOException {
     create(
-        List.of(stateHash, (long) commands.size()),
+        List.of(stateHash, (long) commands.hashCode()),
         log -> {
           log.append(new HardState(1, HardState.NONE), List.of());
           begin(log, new LogId(1, 1), snapshot);

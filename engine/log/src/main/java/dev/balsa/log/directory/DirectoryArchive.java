@@ -38,7 +38,8 @@ final class DirectoryArchive {
     }
   }
 
-  private static Path moveAll(Path directory) throws IOException {
+  /** Like {@link #setAside}, for a caller that holds the lock. */
+  static Path moveAll(Path directory) throws IOException {
     FileDisk disk = FileDisk.at(directory.toRealPath());
     disk.createEmpty(MARK);
     disk.sync();
@@ -59,7 +60,7 @@ final class DirectoryArchive {
     return folder;
   }
 
-  private static boolean isData(String name) {
+  static boolean isData(String name) {
     return IdentityFile.isSlot(name)
         || SegmentHeader.idOf(name) > 0
         || SegmentHeader.idOfSpare(name) > 0

@@ -28,6 +28,9 @@ public final class EtcdImport {
   private final Map<Long, Long> ttlSecondsByLease = new HashMap<>();
   private long revision = 1;
 
+  /** The revision of the last bump, or 0 if there is none or etcd has since started on the file. */
+  private long bumpedRevision;
+
   private EtcdImport() {}
 
   /**
@@ -82,6 +85,10 @@ public final class EtcdImport {
               || key.equals(EtcdSchema.FINISHED_COMPACTION)) {
             compact(EtcdSchema.number(value));
           }
+          if (key.equals(EtcdSchema.FINISHED_COMPACTION)
+              && EtcdSchema.number(value) >= bumpedRevision) {
+            bumpedRevision = 0;
+          }
         });
     buckets.forEach(
         EtcdSchema.LEASE,
@@ -104,7 +111,14 @@ public final class EtcdImport {
     // etcdutl's --bump-revision writes a version without a key, and compacts at that revision.
     if (!pair.getKey().isEmpty()) {
       add(main, sub, pair, isDeletion);
+    } else if (!isDeletion) {
+      bumpedRevision = main;
     }
+  }
+
+  /** Returns whether the revision is the one that etcdutl's {@code --bump-revision} has set. */
+  public boolean wasBumped() {
+    return bumpedRevision == revision;
   }
 
   void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion) {

@@ -11,6 +11,7 @@ final class EtcdSchema {
   static final String META = "meta";
   static final String LEASE = "lease";
 
+  static final Bytes APPLIED_INDEX = Bytes.utf8("consistent_index");
   static final Bytes SCHEDULED_COMPACTION = Bytes.utf8("scheduledCompactRev");
   static final Bytes FINISHED_COMPACTION = Bytes.utf8("finishedCompactRev");
 

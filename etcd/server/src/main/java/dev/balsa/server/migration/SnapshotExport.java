@@ -62,7 +62,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
    */
   private static Bucket meta(StoreView view) {
     Map<Bytes, Bytes> meta = new HashMap<>();
-    meta.put(Bytes.utf8("consistent_index"), EtcdSchema.number(view.appliedIndex()));
+    meta.put(EtcdSchema.APPLIED_INDEX, EtcdSchema.number(view.appliedIndex()));
     if (view.compactRevision() > 0) {
       Bytes compacted = KeyBucket.revisionKey(view.compactRevision(), 0, false);
       meta.put(EtcdSchema.SCHEDULED_COMPACTION, compacted);

@@ -54,7 +54,7 @@ public final class NewCluster {
    * A store that was read from etcd. Its former members are unknown, and are not checked.
    *
    * @param keepsRevisions whether to keep the history and continue at the store's revision, which
-   *     is safe only if no cluster has ever gone beyond this state
+   *     is safe only if no cluster has ever gone beyond that revision
    */
   public record Imported(StoreView view, boolean keepsRevisions) implements Source {}
 
@@ -94,7 +94,7 @@ public final class NewCluster {
           target.beginWith(
               SnapshotContent.of(view)::writeTo,
               view.stateHash(),
-              keepsRevisions ? List.of() : List.of(RESTORE));
+              List.of(Commands.encode(new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT)));
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
   }

@@ -1,0 +1,89 @@
+package dev.balsa.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.Member;
+import dev.balsa.log.directory.StoredMember;
+import dev.balsa.server.ServerConfig;
+import dev.balsa.server.migration.EtcdImport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Uses three directories of etcd 3.7.4, each with the first 4 KiB of its WAL. A member has run on
+ * "used". Its snapshot was restored to "plain" with the default flags, and to "bumped" with a
+ * revision bump, as member b of three.
+ */
+class EtcdDirectoryTest {
+  @TempDir Path root;
+
+  @BeforeEach
+  void unpack() throws IOException {
+    try (var zip = new ZipInputStream(getClass().getResourceAsStream("etcd-3.7.4.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = root.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+  }
+
+  private ServerConfig config(String directory, String flag) throws Exception {
+    return ServerFlags.config(
+        Flags.of(List.of("--data-dir=" + root.resolve(directory), flag), Map.of()));
+  }
+
+  @Test
+  void importsMembershipOnce() throws Exception {
+    Path wal = Files.move(root.resolve("bumped/member/wal"), root.resolve("wal"));
+    ServerConfig config = config("bumped", "--wal-dir=" + wal);
+    assertThat(config.member()).isEqualTo(2);
+    assertThat(config.cluster().members())
+        .extracting(Member::port)
+        .containsExactly(2380, 2382, 2384);
+    assertThat(root.resolve("bumped/member")).doesNotExist();
+
+    StoredMember imported = StoredMember.at(root.resolve("bumped"));
+    config("bumped", "--wal-dir=" + wal);
+    assertThat(StoredMember.at(root.resolve("bumped"))).isNotNull().isEqualTo(imported);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bumped", "plain"})
+  void detectsRevisionBump(String directory) throws IOException {
+    assertThat(EtcdImport.read(root.resolve(directory + "/member/snap/db"), false).wasBumped())
+        .isEqualTo(directory.equals("bumped"));
+  }
+
+  @Test
+  void rejectsWalWithEntriesThatTheDatabaseMayLack() throws IOException {
+    Path database = Path.of("member/snap/db");
+    Files.copy(
+        root.resolve("plain").resolve(database),
+        root.resolve("used").resolve(database),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThatThrownBy(() -> config("used", "--name=a")).hasMessageContaining("snapshot save");
+    assertThat(root.resolve("used").toFile().list()).containsExactly("member");
+  }
+
+  @Test
+  void rejectsInterruptedRestore() throws IOException {
+    Files.copy(
+        root.resolve("used/member/snap/db"),
+        root.resolve("plain/member/snap/db"),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThatThrownBy(() -> config("plain", "--name=a")).hasMessageContaining("complete");
+  }
+}
