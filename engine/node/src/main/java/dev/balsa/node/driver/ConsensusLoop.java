@@ -143,7 +143,7 @@ final class ConsensusLoop implements Agent {
         events.add(done.event());
       }
       case ConsensusMessage.Arrived arrived -> {
-        requests.messageReceived(arrived.from());
+        requests.messageReceived(nowNanos, arrived.from());
         handle(nowNanos, arrived.from(), arrived.message());
       }
       case ConsensusMessage.Lost connection -> {

@@ -494,7 +494,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * node stops even if the transfer fails; the others then elect a leader after an election
    * timeout.
    */
-  CompletableFuture<?> transferBeforeClose() {
+  public CompletableFuture<?> transferBeforeClose() {
     NodeStatus now = status();
     boolean canTransfer =
         now.role() == RoleName.LEADER

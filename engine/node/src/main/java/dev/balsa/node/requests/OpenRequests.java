@@ -50,8 +50,10 @@ public final class OpenRequests {
    *
    * A command that was never sent, or was rejected, had no effect, and is retried until its
    * deadline. A command that was sent without a response may be in the leader's log. It completes
-   * as "unknown" when the connection is lost, the leader changes, or the deadline passes. Reads
-   * have no side effects and are always retried.
+   * as "unknown" when the connection is lost, the deadline passes, or the leader has been replaced
+   * and has been silent for an election timeout. A leader that transfers its leadership still
+   * responds, but its successor's first message may arrive earlier. Reads have no side effects and
+   * are always retried.
    *
    * A leader keeps one write in flight. Commands that arrive in the meantime, local or forwarded,
    * wait here and form the next write; concurrent writes used more CPU and were no faster. They also
@@ -103,6 +105,12 @@ public final class OpenRequests {
   private boolean writeInFlight;
 
   private long expiryNanos = Long.MAX_VALUE;
+
+  /** When the latest leader will have been silent for an election timeout. */
+  private long leaderSilentNanos = Long.MIN_VALUE;
+
+  /** When to stop waiting for the responses of former leaders. */
+  private long abandonNanos = Long.MAX_VALUE;
 
   /**
    * Creates an empty table.
@@ -331,12 +339,30 @@ public final class OpenRequests {
 
   private void leaderChanged(long nowNanos) {
     waiting.leaderChanged(nowNanos);
-    long self = settings.member();
-    long current = isLeader ? self : leader;
-    if (current != HardState.NONE) {
+    if (isLeader || leader != HardState.NONE) {
+      List<Query<?>> reads = new ArrayList<>();
+      removeInFlight(
+          (to, request) -> request instanceof Query<?> && isFormerLeader(to),
+          new ArrayList<>(),
+          reads);
+      reads.forEach(waiting::add);
+      boolean awaitsResponse =
+          byId.values().stream()
+              .anyMatch(open -> open instanceof Proposals own && isFormerLeader(own.to()));
+      abandonNanos = awaitsResponse ? leaderSilentNanos : Long.MAX_VALUE;
+      abandonFormerLeaders(nowNanos);
+    }
+  }
+
+  private boolean isFormerLeader(long member) {
+    return member != settings.member() && (isLeader || member != leader);
+  }
+
+  private void abandonFormerLeaders(long nowNanos) {
+    if (nowNanos >= abandonNanos) {
+      abandonNanos = Long.MAX_VALUE;
       abandonSentTo(
-          to -> to != current && to != self,
-          "the member that it was forwarded to is no longer the leader");
+          this::isFormerLeader, "the member that it was forwarded to is no longer the leader");
     }
   }
 
@@ -353,7 +379,10 @@ public final class OpenRequests {
   }
 
   /** Called when a message arrives from a member. */
-  public void messageReceived(long from) {
+  public void messageReceived(long nowNanos, long from) {
+    if (from == leader) {
+      leaderSilentNanos = nowNanos + settings.consensus().electionTimeoutMillis() * 1_000_000L;
+    }
     waiting.messageReceived(from);
   }
 
@@ -375,7 +404,9 @@ public final class OpenRequests {
 
   /** Returns the time of the next turn if no message arrives. */
   public long deadlineNanos() {
-    return Math.min(Math.min(expiryNanos, waiting.deadlineNanos()), changes.deadlineNanos());
+    return Math.min(
+        Math.min(expiryNanos, abandonNanos),
+        Math.min(waiting.deadlineNanos(), changes.deadlineNanos()));
   }
 
   /** Fails the requests whose deadlines have passed. */
@@ -391,6 +422,7 @@ public final class OpenRequests {
           nowNanos, RequestErrors.noLeader(timeoutMillis), RequestErrors.noResponse(timeoutMillis));
       expiryNanos = Math.max(expiryNanos, nowNanos + EXPIRY_PAUSE_NANOS);
     }
+    abandonFormerLeaders(nowNanos);
     changes.expire(nowNanos);
   }
 

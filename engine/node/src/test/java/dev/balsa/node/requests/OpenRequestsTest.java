@@ -257,7 +257,7 @@ class OpenRequestsTest {
     Proposal b = propose("b");
     dispatch(2);
     assertThat(transport.taken()).isEmpty();
-    requests.messageReceived(2);
+    requests.messageReceived(3 * MILLIS, 2);
     dispatch(3);
     assertThat(transport.taken())
         .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4)));
@@ -286,6 +286,27 @@ class OpenRequestsTest {
     assertEndedUnknown(a);
     dispatch(3);
     assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3)));
+  }
+
+  @Test
+  void formerLeaderMayRespondUntilSilentForElectionTimeout() {
+    leader(0, 2);
+    requests.messageReceived(0, 2);
+    propose("rejected");
+    dispatch(1);
+    Proposal unanswered = propose("unanswered");
+    dispatch(2);
+    transport.taken();
+    leader(3, 3);
+    requests.handleResponse(
+        3 * MILLIS, new ForwardedProposalResponse(1, Rejection.HANDING_OVER, 0, 0, 3));
+    int timeoutMillis = settings.consensus().electionTimeoutMillis();
+    dispatch(timeoutMillis - 1);
+    assertThat(transport.taken()).containsExactly(forwarded(3, 3, "rejected"));
+    assertThat(toApplier).isEmpty();
+    assertThat(requests.deadlineNanos()).isEqualTo(timeoutMillis * MILLIS);
+    dispatch(timeoutMillis);
+    assertEndedUnknown(unanswered);
   }
 
   @Test
