@@ -21,6 +21,7 @@ import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
@@ -30,11 +31,13 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -165,14 +168,37 @@ public final class StoreAccess {
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result = submit(call.executor(), command);
+    CompletableFuture<Bytes> result = submit(call.executor(), command, call::isOpen);
     call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
   }
 
-  private CompletableFuture<Bytes> submit(EventExecutor loop, Bytes command) {
+  private CompletableFuture<Bytes> submit(
+      EventExecutor loop, Bytes command, BooleanSupplier wanted) {
     return counted(
-        loop.inEventLoop() ? batch(loop).propose(command) : member.node().propose(command));
+        againIfLost(
+            loop.inEventLoop() ? batch(loop).propose(command) : member.node().propose(command),
+            command,
+            wanted));
+  }
+
+  /**
+   * Proposes a command again if another leader's entry has replaced it, because etcd's clients
+   * never resend a write. The node reports that only if the command can never be applied. Any doubt
+   * makes the outcome unknown instead.
+   */
+  private CompletableFuture<Bytes> againIfLost(
+      CompletableFuture<Bytes> attempt, Bytes command, BooleanSupplier wanted) {
+    return attempt.exceptionallyCompose(failure ->
+        isLost(failure) && wanted.getAsBoolean()
+            ? againIfLost(member.node().propose(command), command, wanted)
+            : attempt);
+  }
+
+  private static boolean isLost(@Nullable Throwable failure) {
+    return failure instanceof CompletionException
+        ? isLost(failure.getCause())
+        : failure instanceof NotDone notDone && notDone.reason() == NotDone.Reason.LOST;
   }
 
   /** Throws an {@link ApiException} if there is a CORRUPT alarm. */
@@ -216,7 +242,10 @@ public final class StoreAccess {
   private CompletableFuture<Response> proposeTrusted(@Nullable Call call, Request request) {
     Bytes command = Commands.encode(request, member.limits());
     return admission
-        .prioritized(call, command, () -> counted(member.node().propose(command)))
+        .prioritized(
+            call,
+            command,
+            () -> counted(againIfLost(member.node().propose(command), command, () -> true)))
         .thenApply(Commands::decodeResponse);
   }
 
@@ -231,11 +260,11 @@ public final class StoreAccess {
     Bytes command = Commands.encode(request, member.limits(), caller);
     long delayNanos = reserve.renewalDelayNanos();
     if (delayNanos == 0) {
-      return submit(loop, command).thenApply(Commands::decodeResponse);
+      return submit(loop, command, () -> true).thenApply(Commands::decodeResponse);
     }
     Executor later = CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, loop);
     return CompletableFuture.completedFuture(command)
-        .thenComposeAsync(delayed -> submit(loop, delayed), later)
+        .thenComposeAsync(delayed -> submit(loop, delayed, () -> true), later)
         .thenApply(Commands::decodeResponse);
   }
 
