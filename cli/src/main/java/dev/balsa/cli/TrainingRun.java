@@ -4,7 +4,6 @@ import dev.balsa.cli.client.Endpoints;
 import dev.balsa.cli.server.Flags;
 import dev.balsa.cli.server.ServerFlags;
 import dev.balsa.cli.server.ServerLog;
-import dev.balsa.cli.server.WarmUp;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
@@ -65,7 +64,7 @@ public final class TrainingRun {
       Main.commandLine("status").execute("status", endpoints);
       client.call(Rpc.TXN, TxnRequest.getDefaultInstance(), TIMEOUT);
       client.call(Rpc.STATUS, StatusRequest.getDefaultInstance(), TIMEOUT);
-      WarmUp.watch(server.clientAddress());
+      server.warmUp();
       keepAlive(client);
     }
   }

@@ -28,14 +28,16 @@ final class ServerProcess implements Server.Lifecycle {
     describe(server.member());
     EtcdDirectory.markAsUsed(flags);
     boolean isWitness = flags.isOn(Flag.WITNESS);
-    if (!isWitness && !flags.urls(Flag.LISTEN_CLIENT_URLS).getFirst().isUnix()) {
-      WarmUp.start(flags, server.clientAddress());
+    Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").unstarted(server::warmUp);
+    if (!isWitness) {
+      warmUp.start();
     }
     boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
     if (!awaitsQuorum) {
       notifySystemd();
     }
     if (server.awaitReady()) {
+      warmUp.join();
       log.announce(READY);
       if (awaitsQuorum) {
         notifySystemd();

@@ -23,13 +23,18 @@ import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.server.transport.HttpPort;
 import dev.balsa.server.transport.JsonLimits;
 import dev.balsa.server.transport.ProtoJson;
+import dev.balsa.server.transport.WarmUp;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +59,9 @@ public final class ApiServer implements AutoCloseable {
 
   /** A member warns if its file descriptors allow fewer connections than this. */
   private static final int CONNECTIONS_EXPECTED = 4096;
+
+  /** How long {@link #close} waits for calls to finish. */
+  private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
   private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
@@ -94,7 +102,7 @@ public final class ApiServer implements AutoCloseable {
     RequestFields fields = RequestFields.within(settings.memoryBytes());
     this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);
     this.router = router(Router.Scope.ALL);
-    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits);
+    this.grpc = new GrpcServer(member, settings, services.methods(), services.gate, clientLimits);
     this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
   }
 
@@ -151,6 +159,16 @@ public final class ApiServer implements AutoCloseable {
 
   private Router router(Router.Scope scope) {
     return new Router(scope, member, settings, workers, services, json);
+  }
+
+  /** See {@link Server#warmUp}. */
+  void warmUp() throws IOException {
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    AllowedHosts hosts = AllowedHosts.of(loopback, new Security.LoopbackOnly(), Set.of());
+    WarmUp.run(
+        port,
+        new HttpPipeline(
+            settings, port.connections(), router, clientLimits, hosts, null, memory, grpc));
   }
 
   /** Returns the gRPC methods. */
@@ -271,13 +289,30 @@ public final class ApiServer implements AutoCloseable {
     services.close();
   }
 
+  /** Moves the clients to other members without failing their calls. */
+  private void drain() throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + DRAIN_NANOS;
+    grpc.shutdown();
+    services.gate.drain(deadlineNanos);
+    services.gate.endStreams();
+    grpc.awaitDisconnected();
+    // An HTTP/1.1 connection may still deliver a request.
+    services.gate.close();
+    services.gate.drain(deadlineNanos);
+  }
+
   /**
-   * Stops listening, fails streams with "server stopped", lets other gRPC calls finish, and closes
-   * all connections. Blocks for at most a few seconds.
+   * Stops listening, sends GOAWAY, lets unary calls finish, fails streams with "server stopped",
+   * and closes all connections. Blocks for at most a few seconds.
    */
   @Override
   public void close() {
     port.stopListening();
+    try {
+      drain();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     stopServing();
     grpc.close();
     port.close();

@@ -57,7 +57,7 @@ final class EtcdServices implements AutoCloseable {
             System::nanoTime);
     methods = new MethodTable(workers, encoders);
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
-    gate = new CallGate(member, settings.services().events());
+    gate = new CallGate(member, methods, settings.services().events());
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
@@ -86,7 +86,7 @@ final class EtcdServices implements AutoCloseable {
         new AuthService(id, store, reads, settings.services().auth(), clientLimits.tracker());
     auth.addTo(methods);
     closers.add(auth::close);
-    gate.awaitLoaded();
+    gate.start();
   }
 
   MetricsService metrics() {

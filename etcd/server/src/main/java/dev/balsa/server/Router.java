@@ -109,6 +109,11 @@ final class Router implements Routes {
   }
 
   @Override
+  public boolean isDraining() {
+    return services.gate.isDraining();
+  }
+
+  @Override
   public void route(HttpExchange exchange) {
     Page page = pages.get(exchange.request().path());
     if (page == null) {

@@ -9,6 +9,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.ServerConfig.Listener;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.events.EventHub;
@@ -22,7 +23,9 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A member and its client ports. Use {@link #run} for a standalone process and {@link #start} to
@@ -197,6 +200,18 @@ public final class Server implements AutoCloseable {
     return false;
   }
 
+  /**
+   * Loads the classes that serve gRPC, which would otherwise delay the first call by up to a
+   * second. Waits until the member serves clients, but only for a few seconds.
+   */
+  public void warmUp() {
+    try {
+      ports.warmUp();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "cannot preload the gRPC server: " + e);
+    }
+  }
+
   private boolean isRunning() {
     return member.raftNode().status().phase() == NodeStatus.Phase.RUNNING;
   }
@@ -264,14 +279,36 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /** Closes the client ports and then the member, which first transfers leadership. Idempotent. */
+  /** Transfers leadership, drains the client ports, and closes the member. Idempotent. */
   @Override
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      CompletableFuture<?> followersMoved = transferLeadership();
       ports.close();
+      followersMoved.join();
       member.close();
     }
+  }
+
+  /**
+   * Transfers leadership, if this member has it.
+   *
+   * @return a future that completes once the followers have had time to learn of the new leader. A
+   *     write that they forward to a member that is closing has an unknown outcome
+   */
+  private CompletableFuture<?> transferLeadership() {
+    RaftNode node = member.raftNode();
+    boolean transferred =
+        node.transferBeforeClose()
+            .handle((leader, _) -> leader != null)
+            .completeOnTimeout(
+                false,
+                node.settings().limits().timeouts().transferTimeoutMillis(),
+                TimeUnit.MILLISECONDS)
+            .join();
+    int millis = transferred ? node.settings().consensus().electionTimeoutMillis() / 2 : 0;
+    return new CompletableFuture<>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
   }
 
   private static String rootMessage(Throwable thrown) {

@@ -56,6 +56,7 @@ final class Endpoint implements AutoCloseable {
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis())
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .flowControlWindow(WINDOW_BYTES)
+            .maxInboundMetadataSize(EtcdClient.HEADER_BYTES_MAX)
             .maxInboundMessageSize(Integer.MAX_VALUE);
     if (settings.singleConnection()) {
       builder

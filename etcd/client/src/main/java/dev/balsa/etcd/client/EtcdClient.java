@@ -46,6 +46,13 @@ import org.jspecify.annotations.Nullable;
  * compare cluster IDs in this mode, because a long-lived caller must survive a restored cluster.
  */
 public final class EtcdClient implements AutoCloseable {
+  /**
+   * The limit on the headers of a response. The HTTP/2 handshake announces it, and a Balsa member
+   * recognizes this client by the unusual value. The member then accepts the connection even while
+   * it cannot serve, so that it can be diagnosed, and leaves failover to this client.
+   */
+  public static final int HEADER_BYTES_MAX = 0xBA15;
+
   private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
 
   /** Authentication was enabled after the login, or users and roles have changed since then. */

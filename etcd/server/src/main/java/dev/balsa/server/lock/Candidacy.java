@@ -101,7 +101,7 @@ final class Candidacy {
 
   private void await(Write write, Candidate own, Candidate older, long revision) {
     if (watch == null) {
-      call.clearTimeout();
+      call.block();
       watch =
           new CallWatch(
               call, context.watches, change -> change.after() == null, () -> check(write, own));

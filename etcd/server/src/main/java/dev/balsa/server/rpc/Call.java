@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * #respond(Message)}. A stream calls {@link #send} any number of times and completes with {@link
  * #finish}. Either can fail with an error.
  *
- * <p>Any thread may complete a call and use {@link #run}, {@link #when} and {@link #onEnd}. All
- * other methods, and all callbacks, are confined to its {@linkplain #executor event loop}.
+ * <p>Any thread may complete or redirect a call and use {@link #run}, {@link #when} and {@link
+ * #onEnd}. All other methods, and all callbacks, are confined to its {@linkplain #executor event
+ * loop}.
  */
 public abstract class Call extends Exchange {
   /** The number of unsent bytes at which a stream stops being ready. */
@@ -43,6 +44,7 @@ public abstract class Call extends Exchange {
   private final RpcMethod method;
   private final List<Runnable> endActions = new ArrayList<>(2);
   private Runnable readyAction = () -> {};
+  private Runnable blockedAction = () -> {};
   private @Nullable RequestListener<Message> listener;
   private Supplier<Caller> caller = () -> Caller.ANONYMOUS;
   private Consumer<Access> rule = Access::checkRoot;
@@ -162,6 +164,38 @@ public abstract class Call extends Exchange {
    * have no timeout.
    */
   public abstract void clearTimeout();
+
+  /** Marks a unary call whose write has been applied as waiting for a lock, without a timeout. */
+  public final void block() {
+    clearTimeout();
+    blockedAction.run();
+  }
+
+  final void onBlocked(Runnable action) {
+    blockedAction = action;
+  }
+
+  /**
+   * Returns whether {@link #goAway} and {@link #redirect} have an effect, which requires gRPC.
+   * Balsa's own client is exempt: it fails over by itself, or is examining this member.
+   */
+  protected boolean canRedirect() {
+    return false;
+  }
+
+  /** Tells the client to use another connection for new calls. Open calls continue. */
+  protected void goAway() {}
+
+  /**
+   * Ends a call that has no response yet, so that the client's gRPC library sends it again on
+   * another connection. Libraries do that once per call, even for a write.
+   */
+  protected void redirect() {}
+
+  /** Returns the client's deadline on the scale of {@link System#nanoTime}, or 0 for none. */
+  protected long deadlineNanos() {
+    return 0;
+  }
 
   /**
    * Sends a stream message, unless the call has completed. The buffer is unbounded, so check {@link

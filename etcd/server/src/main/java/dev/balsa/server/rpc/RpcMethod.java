@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /** A method that this server exposes, and its call counters. Thread-safe. */
 public final class RpcMethod {
@@ -21,6 +22,8 @@ public final class RpcMethod {
 
   private static final Set<String> DIAGNOSTICS =
       Set.of("Admin/Status", "Admin/Explain", "Admin/Members");
+  private static final Set<String> FINITE_STREAMS =
+      Set.of("KV/RangeStream", "Maintenance/Snapshot");
 
   private final Descriptors.MethodDescriptor descriptor;
   private final String name;
@@ -70,6 +73,17 @@ public final class RpcMethod {
    */
   public boolean isDiagnostic() {
     return DIAGNOSTICS.contains(name);
+  }
+
+  /** Returns whether a call ends without the client canceling it, unless it waits for a lock. */
+  boolean isFinite() {
+    return type() == Type.UNARY || FINITE_STREAMS.contains(name);
+  }
+
+  /** Returns the number of calls that have not ended. A concurrent call may count too. */
+  long openCalls() {
+    long ended = IntStream.range(0, CODES).mapToLong(handled::get).sum();
+    return started.sum() - ended;
   }
 
   public Descriptors.MethodDescriptor descriptor() {

@@ -12,6 +12,8 @@ import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -26,7 +28,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A call over gRPC. */
+/**
+ * A call over gRPC.
+ *
+ * <p>This class is long because it implements every operation of {@link Call}.
+ */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
   private static final Metadata.Key<String> ACCEPT_ENCODING = key("grpc-accept-encoding");
@@ -59,6 +65,7 @@ final class GrpcCall extends Call {
   private final GrpcStream stream;
   private final long term;
   private final int headerBytes;
+  private final @Nullable Deadline deadline = Context.current().getDeadline();
   private @Nullable ScheduledFuture<?> timeout;
   private volatile Map<String, String> responseMetadata = Map.of();
   private boolean started;
@@ -308,6 +315,29 @@ final class GrpcCall extends Call {
   @Override
   public void abort() {
     connection.client.abort();
+  }
+
+  @Override
+  protected boolean canRedirect() {
+    return !connection.isBalsaClient();
+  }
+
+  @Override
+  protected void goAway() {
+    connection.goAway();
+  }
+
+  @Override
+  protected void redirect() {
+    if (lifecycle.answer()) {
+      connection.goAway();
+      connection.client.execute(stream::redirect);
+    }
+  }
+
+  @Override
+  protected long deadlineNanos() {
+    return deadline == null ? 0 : System.nanoTime() + deadline.timeRemaining(TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.server.transport;
 
+import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.server.limits.ClientName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
@@ -58,6 +60,7 @@ final class GrpcConnection {
   private final long waitingStreamsMax;
   private final FrameBoundaries frames = new FrameBoundaries();
   private @Nullable GrpcStream starting;
+  private volatile boolean balsaClient;
 
   /** The number of streams that wait for memory. */
   int waitingStreams;
@@ -139,6 +142,38 @@ final class GrpcConnection {
   private void queue(int bytes, ChannelPromise written) {
     client.queued(bytes);
     written.addListener(done -> client.queued(-bytes));
+  }
+
+  /** Returns whether the client is an {@link EtcdClient}. Thread-safe. */
+  boolean isBalsaClient() {
+    return balsaClient;
+  }
+
+  /**
+   * Tells a client other than Balsa's to reconnect. Thread-safe. grpc-java sends GOAWAY, accepts
+   * calls for one more round trip, and closes the connection when the last one has ended.
+   */
+  void goAway() {
+    if (!balsaClient) {
+      client.execute(client.channel::close);
+    }
+  }
+
+  /** Resets a stream with the code that permits the client to resend it (RFC 9113, 8.7). */
+  void redirect(Http2Stream stream) {
+    if (stream.state() == Http2Stream.State.CLOSED) {
+      return;
+    }
+    try {
+      // grpc-java ends a call only for a reset by the client.
+      Http2FrameListener grpc = http2.decoder().frameListener();
+      grpc.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
+      http2.resetStream(
+          context, stream.id(), Http2Error.REFUSED_STREAM.code(), context.newPromise());
+      client.channel.flush();
+    } catch (Http2Exception e) {
+      http2.onError(context, false, e);
+    }
   }
 
   /** Sends the window updates that were made outside of a read. */
@@ -249,6 +284,15 @@ final class GrpcConnection {
         requests.onEnd();
       }
       return padding;
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+        throws Http2Exception {
+      if (settings.maxHeaderListSize() instanceof Long bytes) {
+        balsaClient = bytes == EtcdClient.HEADER_BYTES_MAX;
+      }
+      super.onSettingsRead(ctx, settings);
     }
 
     @Override

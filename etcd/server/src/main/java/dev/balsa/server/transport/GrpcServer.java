@@ -5,6 +5,7 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
@@ -36,6 +37,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -62,6 +64,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final int DRAIN_MILLIS = 2000;
 
   final MethodTable methods;
+  final CallGate gate;
   final RaftNode node;
   final ClientLimits clientLimits;
   final RequestFields fields;
@@ -76,6 +79,7 @@ public final class GrpcServer implements AutoCloseable {
   private final LocalServerChannel listener = new LocalServerChannel();
   private final AcceptLoop acceptLoop = new AcceptLoop();
   private @Nullable CompletableFuture<Server> server;
+  private volatile boolean stopping;
 
   /**
    * Creates the server. grpc-java is loaded lazily, because many members never receive a gRPC
@@ -85,8 +89,10 @@ public final class GrpcServer implements AutoCloseable {
       ServedMember member,
       ServerSettings settings,
       MethodTable methods,
+      CallGate gate,
       ClientLimits clientLimits) {
     this.methods = methods;
+    this.gate = gate;
     this.node = member.node();
     this.clientLimits = clientLimits;
     this.fields = RequestFields.within(settings.memoryBytes());
@@ -119,7 +125,8 @@ public final class GrpcServer implements AutoCloseable {
   private void install(ClientConnection client, Runnable installed) {
     Channel channel = client.channel;
     Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
-    if (http2 == null || !channel.isActive()) {
+    // A connection that is installed during shutdown could miss the GOAWAY.
+    if (http2 == null || !channel.isActive() || stopping) {
       client.abort();
       return;
     }
@@ -207,25 +214,29 @@ public final class GrpcServer implements AutoCloseable {
     return service.build();
   }
 
-  /** Sends GOAWAY to clients, and waits up to two seconds for open calls to finish. */
+  /** Sends GOAWAY to all clients. Their calls continue, including those that are on the way. */
+  public void shutdown() {
+    stopping = true;
+    running().ifPresent(Server::shutdown);
+  }
+
+  /** Waits up to two seconds until the clients have acknowledged GOAWAY and have no calls. */
+  public void awaitDisconnected() throws InterruptedException {
+    Optional<Server> running = running();
+    if (running.isPresent()) {
+      running.get().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private synchronized Optional<Server> running() {
+    return Optional.ofNullable(server).map(starting -> starting.exceptionally(_ -> null).join());
+  }
+
+  /** Cancels the remaining calls. */
   @Override
   public void close() {
-    CompletableFuture<Server> starting;
-    synchronized (this) {
-      starting = server;
-    }
-    try {
-      if (starting != null && !starting.isCompletedExceptionally()) {
-        Server running = starting.join().shutdown();
-        if (!running.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-          running.shutdownNow();
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      acceptLoop.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-    }
+    running().ifPresent(Server::shutdownNow);
+    acceptLoop.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private final class ConnectionFilter extends ServerTransportFilter {

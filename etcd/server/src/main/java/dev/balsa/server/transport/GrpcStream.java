@@ -113,6 +113,11 @@ final class GrpcStream {
     return connection.write(stream, data);
   }
 
+  /** See {@link GrpcConnection#redirect}. */
+  void redirect() {
+    connection.redirect(stream);
+  }
+
   void onData(ByteBuf data) {
     if (call != null) {
       call.arrived(data.readableBytes());

@@ -4,9 +4,12 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -18,9 +21,11 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
@@ -109,6 +114,24 @@ public final class HttpPort implements AutoCloseable {
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
+  }
+
+  /** Connects to an address, and serves the connection as if it had been accepted. */
+  void connect(SocketAddress address, ChannelHandler pipeline) {
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loops)
+            .channel(EventLoops.canUseEpoll() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .option(ChannelOption.AUTO_READ, false)
+            .handler(
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelActive(ChannelHandlerContext ctx) {
+                    ctx.pipeline().remove(this).addLast(pipeline).fireChannelActive();
+                  }
+                })
+            .connect(address);
+    connecting.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
   }
 
   private ServerBootstrap tcpBootstrap() {

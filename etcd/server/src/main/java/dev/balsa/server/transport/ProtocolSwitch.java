@@ -1,5 +1,6 @@
 package dev.balsa.server.transport;
 
+import dev.balsa.etcd.client.EtcdClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -24,6 +25,17 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
    * 3.4).
    */
   private static final String PREFACE = "PRI * ";
+
+  /** The entry of a SETTINGS frame that identifies an {@link EtcdClient}. */
+  static final String BALSA_SETTING =
+      "\0\6\0\0"
+          + (char) (EtcdClient.HEADER_BYTES_MAX >> 8)
+          + (char) (EtcdClient.HEADER_BYTES_MAX & 0xff);
+
+  /** Enough for the preface and the first SETTINGS frame. */
+  private static final int HANDSHAKE_BYTES_MAX = 128;
+
+  private static final int POLL_MILLIS = 25;
 
   private final GrpcServer grpc;
   private final ClientConnection connection;
@@ -80,16 +92,30 @@ final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
     if (!chosen) {
       ctx.read();
     } else if (text.startsWith(PREFACE)) {
+      serveWhenAdmitted(ctx, 0);
+    } else {
+      installHttp.run();
+      ctx.fireChannelActive();
+      leave(ctx);
+    }
+  }
+
+  /** A gRPC client sends its calls to other members until it receives this member's SETTINGS. */
+  private void serveWhenAdmitted(ChannelHandlerContext ctx, long waitedMillis) {
+    if (grpc.gate.admitsConnection(waitedMillis)
+        || first.toString(StandardCharsets.ISO_8859_1).contains(BALSA_SETTING)) {
       grpc.serve(
           connection,
           () -> {
             leave(ctx);
             connection.readContinuously();
           });
-    } else {
-      installHttp.run();
-      ctx.fireChannelActive();
-      leave(ctx);
+    } else if (ctx.channel().isActive()) {
+      if (first.size() < HANDSHAKE_BYTES_MAX) {
+        ctx.read();
+      }
+      Runnable again = () -> serveWhenAdmitted(ctx, waitedMillis + POLL_MILLIS);
+      var _ = ctx.executor().schedule(again, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

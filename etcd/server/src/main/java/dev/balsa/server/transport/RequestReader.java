@@ -246,7 +246,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   }
 
   private void dispatch(ChannelHandlerContext ctx) {
-    boolean keepAlive = HttpUtil.isKeepAlive(head());
+    boolean keepAlive = HttpUtil.isKeepAlive(head()) && !routes.isDraining();
     HttpExchange exchange;
     try {
       exchange = exchange(ctx, keepAlive, () -> next(ctx, keepAlive));

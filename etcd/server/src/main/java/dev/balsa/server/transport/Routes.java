@@ -5,6 +5,9 @@ public interface Routes {
   /** Returns whether the client's rate limit applies to requests for the given path. */
   boolean isLimited(String path);
 
+  /** Returns whether the server is stopping, so that a connection ends with its next response. */
+  boolean isDraining();
+
   /** Handles a request whose body has been read. */
   void route(HttpExchange exchange);
 }

@@ -1,0 +1,78 @@
+package dev.balsa.server.transport;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.channel.ChannelHandler;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+
+/**
+ * Opens a watch on a member, so that its first client does not wait for classes to load. The
+ * listeners may require a certificate, so the port connects to this client instead: no other
+ * process can get that connection. The frames are written by hand, because loading a gRPC client
+ * would double the cost.
+ */
+public final class WarmUp {
+  private static final int TIMEOUT_MILLIS = 10_000;
+  private static final int DATA = 0;
+  private static final int HEADERS = 1;
+  private static final int SETTINGS = 4;
+  private static final int END_STREAM = 1;
+  private static final int END_HEADERS = 4;
+
+  /** The gRPC prefix, and a {@code WatchRequest} with an empty {@code create_request}. */
+  private static final String CREATE_WATCH = "\0\0\0\0\2\n\0";
+
+  private WarmUp() {}
+
+  /**
+   * Waits for the first response of a watch, which may be an error.
+   *
+   * @param pipeline serves plaintext gRPC
+   */
+  public static void run(HttpPort port, ChannelHandler pipeline) throws IOException {
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      listener.setSoTimeout(TIMEOUT_MILLIS);
+      port.connect(listener.getLocalSocketAddress(), pipeline);
+      try (Socket socket = listener.accept()) {
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.getOutputStream().write(request().getBytes(ISO_8859_1));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (boolean responded = false; !responded; ) {
+          int lengthAndType = in.readInt();
+          int flags = in.readUnsignedByte();
+          int stream = in.readInt();
+          in.skipNBytes(lengthAndType >>> 8);
+          responded = stream == 1 && ((lengthAndType & 0xff) == DATA || (flags & END_STREAM) != 0);
+        }
+      }
+    }
+  }
+
+  private static String request() {
+    String headers =
+        header(":method", "POST")
+            + header(":scheme", "http")
+            + header(":path", "/etcdserverpb.Watch/Watch")
+            + header(":authority", "localhost")
+            + header("content-type", "application/grpc")
+            + header("te", "trailers");
+    return "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+        + frame(SETTINGS, 0, 0, ProtocolSwitch.BALSA_SETTING)
+        + frame(HEADERS, END_HEADERS, 1, headers)
+        + frame(DATA, 0, 1, CREATE_WATCH);
+  }
+
+  /** Encodes a frame with less than 256 bytes of payload (RFC 9113, 4.1). */
+  private static String frame(int type, int flags, int stream, String payload) {
+    return "\0\0%c%c%c\0\0\0%c%s".formatted(payload.length(), type, flags, stream, payload);
+  }
+
+  /** Encodes a literal header field without indexing (RFC 7541, 6.2.2). */
+  private static String header(String name, String value) {
+    return "\0" + (char) name.length() + name + (char) value.length() + value;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.balsa.server.transport;
+
+import static dev.balsa.server.transport.RawHttp2.DATA;
+import static dev.balsa.server.transport.RawHttp2.GOAWAY;
+import static dev.balsa.server.transport.RawHttp2.PING;
+import static dev.balsa.server.transport.RawHttp2.RST_STREAM;
+import static dev.balsa.server.transport.RawHttp2.SETTINGS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import dev.balsa.etcd.admin.ExplainRequest;
+import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.server.GrpcTestServer;
+import dev.balsa.server.RawHttp;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.rpc.RpcMethod;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.server.transport.RawHttp2.Frame;
+import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
+import io.netty.handler.codec.http2.Http2Error;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests what a member that is starting, is unavailable or is stopping tells gRPC clients. */
+class RestartTest {
+  private static final Message PUT = GrpcTestServer.putRequest("a", 1);
+  private static final Message WATCH =
+      WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build();
+
+  private static void call(RawHttp2 client, int stream, String method, Message request)
+      throws IOException {
+    client.open(stream, method);
+    client.data(stream, request);
+  }
+
+  @Test
+  void onlyBalsaClientCanConnectBeforeStateIsLoaded() throws IOException {
+    SteppedCluster cluster = TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2);
+    cluster.isolate(1);
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      port.client.call(AdminRpc.EXPLAIN, ExplainRequest.getDefaultInstance());
+      assertThat(client.socket.getInputStream().available()).isZero();
+      port.local.heal();
+      cluster.elect(2);
+      client.await(SETTINGS, 0);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void stalledMemberRedirectsEachCallOnce() throws IOException {
+    try (TestServer served = new TestServer(TestServer.ledByMember2(Kind.LOW_PRIORITY, 1, 2));
+        RawHttp2 renewing = new RawHttp2(served);
+        RawHttp2 first = new RawHttp2(served);
+        RawHttp2 second = new RawHttp2(served)) {
+      served.local.inject(Fault.APPLIER_PAUSED);
+      call(renewing, 1, "Lease/LeaseKeepAlive", LeaseKeepAliveRequest.getDefaultInstance());
+      renewing.await(GOAWAY, 0);
+      renewing.await(Frame::isTrailers);
+
+      call(first, 1, "KV/Range", GrpcTestServer.ALL.toBuilder().setSerializable(true).build());
+      first.await(DATA, 1);
+      call(first, 3, "KV/Put", PUT);
+      first.await(GOAWAY, 0);
+      assertThat(first.await(RST_STREAM, 3).number()).isEqualTo(Http2Error.REFUSED_STREAM.code());
+
+      served.local.inject(Fault.APPLIER_PAUSED);
+      call(second, 1, "KV/Put", PUT);
+      served.local.awaitRequests(1);
+      served.local.heal();
+      second.await(DATA, 1);
+      assertThat(served.local.store().view().revision()).isEqualTo(2);
+      Await.until(
+          "every call has ended",
+          () -> served.methods().stream().allMatch(each -> each.started() == ended(each)));
+    }
+  }
+
+  private static long ended(RpcMethod method) {
+    return IntStream.range(0, RpcMethod.CODES).mapToLong(method::handled).sum();
+  }
+
+  @Test
+  void stoppingMemberFinishesCallsBeforeItEndsStreams() throws Exception {
+    TestServer served = new TestServer();
+    Thread closing = Thread.ofPlatform().unstarted(served::close);
+    try (RawHttp2 client = new RawHttp2(served);
+        RawHttp json = served.connect()) {
+      call(client, 1, "Watch/Watch", WATCH);
+      client.await(DATA, 1);
+      served.local.inject(Fault.PAUSED);
+      json.send("POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nContent-Length: 14\r\n\r\n");
+      json.send("{\"key\":\"Yg==\"}");
+      served.local.awaitRequests(1);
+      closing.start();
+      assertThat(client.await(GOAWAY, 0).number()).isEqualTo(Integer.MAX_VALUE);
+      // This call was on its way when GOAWAY arrived.
+      call(client, 3, "KV/Put", PUT);
+      client.send(PING, 1, 0, client.await(PING, 0).payload().getBytes(ISO_8859_1));
+      assertThat(client.await(GOAWAY, 0).number()).isEqualTo(3);
+      assertThat(client.sync()).noneMatch(Frame::isTrailers);
+
+      served.local.heal();
+      assertThat(json.receive()).extracting(RawHttp.Reply::status).isEqualTo(200);
+      client.await(DATA, 3);
+      client.await(frame -> frame.stream() == 1 && frame.isTrailers());
+    } finally {
+      closing.join();
+    }
+  }
+}
