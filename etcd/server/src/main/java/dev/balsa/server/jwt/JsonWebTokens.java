@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.security.KeyPair;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ public final class JsonWebTokens {
    * @param signMethod EdDSA, or HS, RS, PS or ES with 256, 384 or 512
    * @param privateFile a PEM file or, for HS, the secret itself; null if another party issues the
    *     tokens
-   * @param publicFile a PEM file with a key or a certificate; null for HS
+   * @param publicFile a PEM file with a key or a certificate; null for HS, or to derive the key
    * @param ttl how long a new token is valid
    * @throws IllegalArgumentException if a key is missing or unreadable, or the keys do not match
    */
@@ -59,14 +60,14 @@ public final class JsonWebTokens {
         Key secret = new SecretKeySpec(KeyFiles.secret(file), method.keyAlgorithm());
         return new JsonWebTokens(method, secret, secret, ttl);
       }
-      Path file =
-          required(
-              publicFile,
-              signMethod + " requires pub-key=FILE; create it with: openssl pkey -in KEY -pubout");
-      PublicKey verifying = KeyFiles.publicKey(file, method.keyAlgorithm());
+      if (publicFile == null) {
+        Path file = required(privateFile, signMethod + " requires priv-key=FILE or pub-key=FILE");
+        KeyPair keys = DerivedKeys.read(method, file);
+        return new JsonWebTokens(method, keys.getPrivate(), keys.getPublic(), ttl);
+      }
+      PublicKey verifying = KeyFiles.publicKey(publicFile, method.keyAlgorithm());
       Key signing = privateFile == null ? null : KeyFiles.privateKey(privateFile, verifying);
-      byte[] probe = {1};
-      if (signing != null && !method.verifies(verifying, probe, method.sign(signing, probe))) {
+      if (signing != null && !method.isPair(signing, verifying)) {
         throw new IllegalArgumentException(publicFile + " is not the public key of " + privateFile);
       }
       return new JsonWebTokens(method, signing, verifying, ttl);

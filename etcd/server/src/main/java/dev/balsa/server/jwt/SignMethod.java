@@ -61,6 +61,11 @@ record SignMethod(String name) {
     return signature.verify(claimed);
   }
 
+  boolean isPair(Key signing, Key verifying) throws GeneralSecurityException {
+    byte[] probe = {1};
+    return verifies(verifying, probe, sign(signing, probe));
+  }
+
   private Signature signature() throws GeneralSecurityException {
     return switch (name.substring(0, 2)) {
       case "RS" -> Signature.getInstance("SHA" + bits() + "withRSA");
@@ -76,7 +81,7 @@ record SignMethod(String name) {
     };
   }
 
-  private int bits() {
+  int bits() {
     return Integer.parseInt(name.substring(2));
   }
 }

@@ -73,6 +73,15 @@ final class CredentialsTest {
     assertNull(jwt.verify(Objects.requireNonNull(publicKeyAsSecret.sign(ANN, NOW)), NOW));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"RS256", "PS384", "ES256", "ES384", "ES512", "EdDSA"})
+  void derivesPublicKey(String method) throws Exception {
+    String token = Objects.requireNonNull(jwt(method).sign(ANN, NOW));
+    JsonWebTokens derived =
+        JsonWebTokens.read(method, directory.resolve("private"), null, Duration.ZERO);
+    assertEquals(new JsonWebTokens.Claims(ANN, 1_000_300), derived.verify(token, NOW));
+  }
+
   @Test
   void rejectsMismatchedKeys() throws Exception {
     jwt("ES256");
@@ -174,7 +183,7 @@ final class CredentialsTest {
               default -> "EC";
             });
     if (generator.getAlgorithm().equals("EC")) {
-      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      generator.initialize(new ECGenParameterSpec("secp" + method.substring(2).replace("512", "521") + "r1"));
     }
     if (generator.getAlgorithm().equals("RSA")) {
       generator.initialize(1024);
