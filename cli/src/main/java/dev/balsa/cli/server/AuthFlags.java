@@ -17,14 +17,26 @@ final class AuthFlags {
   private AuthFlags() {}
 
   static AuthSettings settings(Flags flags) {
+    long cost = flags.number(Flag.BCRYPT_COST);
+    if (cost < 4 || cost > 31) {
+      flags.warn(Flag.BCRYPT_COST + " is not from 4 to 31; using the default, as etcd does");
+      cost = AuthSettings.DEFAULT.bcryptCost();
+    }
+    long ttlSeconds = flags.clamped(Flag.AUTH_TOKEN_TTL, 0, AuthSettings.TTL_SECONDS_MAX);
     return new AuthSettings(
         jwt(flags),
-        flags.number(Flag.AUTH_TOKEN_TTL, 1, AuthSettings.TTL_SECONDS_MAX),
-        flags.integer(Flag.BCRYPT_COST, 4, 31),
+        ttlSeconds == 0 ? AuthSettings.DEFAULT.tokenTtlSeconds() : ttlSeconds,
+        (int) cost,
         flags.isOn(Flag.CLIENT_CERT_AUTH) && FormDefault.COMMON_NAME_IS_USER.of(flags));
   }
 
   private static @Nullable JsonWebTokens jwt(Flags flags) {
+    if (flags.isEmpty(Flag.AUTH_TOKEN)) {
+      throw new IllegalArgumentException(
+          Flag.AUTH_TOKEN
+              + " is empty, which turns off password logins in etcd; remove the flag, and create"
+              + " users with --no-password");
+    }
     List<String> parts = flags.list(Flag.AUTH_TOKEN);
     if (parts.indexOf("simple") == 0) {
       return null;
@@ -35,11 +47,12 @@ final class AuthFlags {
     Map<String, String> options = new HashMap<>();
     for (String part : parts.subList(1, parts.size())) {
       String[] pair = part.split("=", 2);
-      if (pair.length != 2
-          || !JWT_OPTIONS.contains(pair[0])
-          || options.put(pair[0], pair[1]) != null) {
+      if (pair.length != 2 || options.put(pair[0], pair[1]) != null) {
         throw flags.invalid(
             Flag.AUTH_TOKEN, "jwt with NAME=VALUE at most once for each of " + JWT_OPTIONS);
+      }
+      if (!JWT_OPTIONS.contains(pair[0])) {
+        flags.warn("ignoring unknown option " + pair[0] + " of " + Flag.AUTH_TOKEN);
       }
     }
     options.values().removeIf(String::isEmpty);

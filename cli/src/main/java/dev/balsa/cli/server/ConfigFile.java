@@ -2,21 +2,26 @@ package dev.balsa.cli.server;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Reads etcd's configuration file, which is YAML or JSON. */
 final class ConfigFile {
-  private static final String CLIENT_SECTION = "client-transport-security";
   private static final String PEER_SECTION = "peer-transport-security";
 
   private ConfigFile() {}
@@ -24,14 +29,23 @@ final class ConfigFile {
   /**
    * Returns the values by flag name, in command-line syntax.
    *
+   * @param syntaxes returns the syntax of a flag, or null if the name is unknown
    * @throws IllegalArgumentException if the file is malformed, or a TLS section has an unknown key
    */
-  static Map<String, String> read(Path file) throws IOException {
+  static Map<String, String> read(Path file, Function<String, @Nullable Syntax> syntaxes)
+      throws IOException {
     Object document;
     try (InputStream in = Files.newInputStream(file)) {
+      // All scalars stay strings, because etcd reads YAML 1.1, in which 010 is 8 and "on" is true.
       LoadSettings settings =
-          LoadSettings.builder().setLabel(file.toString()).setSchema(new CoreSchema()).build();
-      document = new Load(settings).loadFromInputStream(in);
+          LoadSettings.builder()
+              .setLabel(file.toString())
+              .setSchema(new FailsafeSchema())
+              .setTagConstructors(Map.of(Tag.NULL, node -> ""))
+              .setAllowDuplicateKeys(true)
+              .build();
+      Iterator<Object> documents = new Load(settings).loadAllFromInputStream(in).iterator();
+      document = documents.hasNext() ? documents.next() : null;
     } catch (YamlEngineException malformed) {
       throw new IllegalArgumentException(
           "cannot parse " + file + " as YAML or JSON: " + malformed.getMessage(), malformed);
@@ -39,27 +53,34 @@ final class ConfigFile {
     Map<String, String> values = new TreeMap<>();
     entries(document, "file " + file)
         .forEach((key, value) -> {
-          if (key.equals(CLIENT_SECTION) || key.equals(PEER_SECTION)) {
-            entries(value, "section " + key)
-                .forEach(
-                    (inner, setting) -> values.put(securityFlag(key, inner), text(inner, setting)));
+          Function<String, String> section =
+              switch (key) {
+                case "client-transport-security", PEER_SECTION -> inner -> securityFlag(key, inner);
+                case "discovery-config" -> inner -> "discovery-" + inner;
+                case "socket-options" -> inner -> "socket-" + inner;
+                default -> null;
+              };
+          if (section == null) {
+            values.put(key, text(value));
           } else {
-            values.put(key, text(key, value));
+            entries(value, "section " + key)
+                .forEach((inner, setting) -> values.put(section.apply(inner), text(setting)));
           }
         });
+    values.replaceAll((name, value) -> argument(value, syntaxes.apply(name)));
     return values;
   }
 
-  /** Returns the entries that have a non-empty value. */
+  /** Returns the entries that have a non-empty value. As in etcd, the case of keys is ignored. */
   private static Map<String, Object> entries(@Nullable Object node, String what) {
     Map<String, Object> entries = new TreeMap<>();
     if (node instanceof Map<?, ?> map) {
       map.forEach((key, value) -> {
-        if (value != null && !text("", value).isEmpty()) {
-          entries.put(String.valueOf(key), value);
+        if (value != null && !text(value).isEmpty()) {
+          entries.put(String.valueOf(key).toLowerCase(Locale.ROOT), value);
         }
       });
-    } else if (node != null) {
+    } else if (node != null && !text(node).isEmpty()) {
       throw new IllegalArgumentException(what + " must consist of 'key: value' lines");
     }
     return entries;
@@ -86,12 +107,30 @@ final class ConfigFile {
     };
   }
 
-  private static String text(String key, Object value) {
+  private static String text(Object value) {
     if (value instanceof List<?> list) {
       return list.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
-    // In etcd's configuration file, numeric durations are in nanoseconds.
-    boolean isTime = key.startsWith("grpc-keepalive-") || key.endsWith("-notify-interval");
-    return isTime && value instanceof Number ? value + "ns" : value.toString();
+    return value.toString().matches("~|null|Null|NULL") ? "" : value.toString();
+  }
+
+  /** Converts a scalar to command-line syntax. A numeric duration is in nanoseconds. */
+  private static String argument(String value, @Nullable Syntax syntax) {
+    if (syntax == null || syntax == Syntax.TEXT) {
+      return value;
+    }
+    if (syntax == Syntax.BOOLEAN) {
+      return value.replaceFirst("(?i)^(y|yes|on)$", "true").replaceFirst("(?i)^(no?|off)$", "false");
+    }
+    String number = value.replace("_", "").replaceFirst("^\\+", "");
+    if (Syntax.integer(number) instanceof BigInteger integer) {
+      number = integer.toString();
+    } else if (number.matches("-?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,2})?")) {
+      // Helm renders large integers as floating-point numbers, such as 8.589934592e+09.
+      number = new BigDecimal(number).stripTrailingZeros().toPlainString();
+    } else {
+      return value;
+    }
+    return syntax == Syntax.DURATION ? number + "ns" : number;
   }
 }

@@ -45,7 +45,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     }
     for (int attempt = 1; ; attempt++) {
       Map<MemberUrl, String> errors = new ConcurrentHashMap<>();
-      ClusterDescription cluster = newest(JOIN_MILLIS, errors);
+      ClusterDescription cluster = newest(describe(JOIN_MILLIS, errors));
       long id = cluster == null ? 0 : cluster.memberAt(own);
       if (cluster != null && id != 0 && !cluster.started().contains(id)) {
         return identity(cluster, id, !cluster.isInitialVoter(id));
@@ -73,17 +73,27 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
 
   /** Returns the member that previously ran at this process's URLs, or null if none is known. */
   @Nullable MemberIdentity formerIdentity() {
-    ClusterDescription cluster = newest(JOIN_MILLIS, new ConcurrentHashMap<>());
+    ClusterDescription cluster = newest(describe(JOIN_MILLIS, new ConcurrentHashMap<>()));
     long id = cluster == null ? 0 : cluster.memberAt(own);
     return cluster != null && cluster.started().contains(id) ? identity(cluster, id, true) : null;
   }
 
   /**
    * Fails if this member has already run in the cluster that it is about to bootstrap. The
-   * handshake would also reject the member, but the process would wait forever.
+   * handshake would also reject the member, but the process would wait forever. Members of another
+   * cluster are no obstacle: the handshake keeps the two apart until they are replaced as well.
    */
   void requireNotBootstrapped(long clusterId) {
-    ClusterDescription cluster = newest(PROBE_MILLIS, new ConcurrentHashMap<>());
+    List<ClusterDescription> peers = describe(PROBE_MILLIS, new ConcurrentHashMap<>());
+    if (peers.stream().anyMatch(each -> each.clusterId() != clusterId)) {
+      ServerLog.warn(
+          "cluster ID mismatch: other members are running with a different --initial-cluster or "
+              + "--initial-cluster-token, so this member starts a separate cluster. To join theirs "
+              + "instead, delete this member's data, run 'etcdctl member add', and start it with "
+              + "--initial-cluster-state existing.");
+    }
+    ClusterDescription cluster =
+        newest(peers.stream().filter(each -> each.clusterId() == clusterId).toList());
     if (cluster == null) {
       return;
     }
@@ -91,13 +101,12 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     if (cluster.started().contains(id)) {
       throw lostData(id);
     }
-    if (cluster.clusterId() != clusterId || id == 0 || id > others.size() + 1) {
+    if (id == 0 || id > others.size() + 1) {
       throw new Failure(
           ExitCode.OTHER_MEMBERS,
-          "The other members are already running with a different member list or "
-              + "token. To join them, use 'etcdctl member add' and --initial-cluster-state "
-              + "existing. All members of a new cluster need the same --initial-cluster and "
-              + "--initial-cluster-token.");
+          "The cluster is already running, and this member is no longer one of its initial "
+              + "members. To join it, use 'etcdctl member add' and --initial-cluster-state "
+              + "existing.");
     }
   }
 
@@ -127,12 +136,18 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         MemberConfig.nameOf(cluster.clusterId()), MemberId.number(id), members, joins);
   }
 
+  private static @Nullable ClusterDescription newest(List<ClusterDescription> descriptions) {
+    return descriptions.stream()
+        .max(Comparator.comparingLong(ClusterDescription::appliedIndex))
+        .orElse(null);
+  }
+
   /**
-   * Queries all peers concurrently and returns the most recent description, or null.
+   * Queries all peers concurrently.
    *
    * @param errors receives the error for each peer that does not respond
    */
-  private @Nullable ClusterDescription newest(int timeoutMillis, Map<MemberUrl, String> errors) {
+  private List<ClusterDescription> describe(int timeoutMillis, Map<MemberUrl, String> errors) {
     List<ClusterDescription> responses = new CopyOnWriteArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (MemberUrl peer : others) {
@@ -145,8 +160,6 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
         });
       }
     }
-    return responses.stream()
-        .max(Comparator.comparingLong(ClusterDescription::appliedIndex))
-        .orElse(null);
+    return responses;
   }
 }

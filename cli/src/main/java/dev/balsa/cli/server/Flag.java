@@ -158,12 +158,18 @@ enum Flag {
       SECURITY,
       "KIND",
       "simple",
-      "Token type: simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m."),
+      "Token type: simple, or jwt,priv-key=FILE,sign-method=RS256,ttl=5m."),
   AUTH_TOKEN_TTL(SECURITY, "SECONDS", "300", "How long an unused simple token stays valid."),
   BCRYPT_COST(SECURITY, "N", "10", "The bcrypt cost factor for password hashes."),
 
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
+  LEADER_PRIORITY(
+      TUNING,
+      "N",
+      "10",
+      "From 0 to 10. A leader transfers leadership to an up-to-date member with a higher "
+          + "priority, so lower it on the members that should not lead."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
   MAX_SCANNED_KEYS(
       TUNING,
@@ -182,8 +188,8 @@ enum Flag {
       TUNING,
       "BYTES",
       "0",
-      "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small "
-          + "heap. The cluster uses the smallest quota of any member."),
+      "Maximum size of the store, such as 100MiB; 0 for 2GiB. Lowered if the heap is too "
+          + "small. The cluster uses the smallest quota of any member."),
   MEMORY_BUDGET_BYTES(
       TUNING,
       "BYTES",
@@ -255,7 +261,11 @@ enum Flag {
       "Maximum bytes per second per client, with bursts of twice that; 0 for no limit."),
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
-      TUNING, "BYTES", "1572864", "Maximum size of a write; must be the same on each member."),
+      TUNING,
+      "BYTES",
+      "1572864",
+      "Maximum size of a write; must be the same on each member. Lowered to 32MiB, or further if "
+          + "the heap is too small."),
   MAX_CONNECTIONS(
       TUNING,
       "N",
@@ -330,12 +340,23 @@ enum Flag {
     return null;
   }
 
-  private String key() {
+  String key() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   boolean isBoolean() {
     return label.isEmpty();
+  }
+
+  Syntax syntax() {
+    return switch (label) {
+      case "" -> Syntax.BOOLEAN;
+      case "N", "MILLIS", "YEARS" -> Syntax.UNSIGNED;
+      case "SECONDS" -> this == SCRUB_EVERY ? Syntax.TEXT : Syntax.UNSIGNED;
+      case "BYTES" -> Syntax.SIZE;
+      case "TIME" -> Syntax.DURATION;
+      default -> Syntax.TEXT;
+    };
   }
 
   @Override

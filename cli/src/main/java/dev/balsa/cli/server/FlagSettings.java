@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.Settings;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
@@ -16,28 +17,33 @@ import dev.balsa.server.config.ServiceSettings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Converts flags to the settings of the member and of its client ports. */
 final class FlagSettings {
   private static final int REQUEST_BYTES_MAX = 32 << 20;
+  private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
   private static final long SIZE_BYTES_MAX = 1L << 50;
 
   private FlagSettings() {}
 
   static MemberSettings member(Flags flags) {
     int election = electionMillis(flags);
-    int heartbeat = flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / 3);
+    int heartbeat =
+        flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / FormDefault.HEARTBEATS_MIN.of(flags));
+    int priority = flags.integer(Flag.LEADER_PRIORITY, 0, Settings.PRIORITY_MAX);
     if (!flags.isLab()) {
-      new HeapPlan(configuredHeapBytes(), requestBytes(flags)).check();
+      HeapPlan.check(configuredHeapBytes());
     }
-    MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(requestBytes(flags));
-    StoreLimits store = base.store();
+    // A member must accept the entries of a peer whose heap allows larger requests.
+    MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
+    StoreLimits store = base.store().withCommandBytes(requestBytes(flags));
     long quotaBytes = quotaBytes(flags, Runtime.getRuntime().maxMemory());
     boolean unlimitedHistory =
         FormDefault.UNLIMITED_HISTORY.of(flags)
             || flags.has(Flag.AUTO_COMPACTION_RETENTION)
             || flags.isOn(Flag.KEEP_HISTORY);
-    return base.with(base.consensus().withTimes(election, heartbeat))
+    return base.with(base.consensus().withTimes(election, heartbeat).withPriority(priority))
         .with(
             base.node()
                 .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
@@ -49,7 +55,7 @@ final class FlagSettings {
                 FormDefault.KEY_BYTES_MAX.of(flags),
                 store.commandBytesMax(),
                 store.commandBytesMax(),
-                flags.integer(Flag.MAX_TXN_OPS, 1, 10_000),
+                (int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX),
                 store.txnDepthMax(),
                 quotaBytes,
                 store.responseBytesMax(),
@@ -96,27 +102,30 @@ final class FlagSettings {
 
   /** Parses a size. The settings classes validate the exact range. */
   private static long size(Flags flags, Flag flag) {
-    return flags.bytes(flag, 0, SIZE_BYTES_MAX);
+    return flags.number(flag, 0, SIZE_BYTES_MAX);
   }
 
   private static AutoCompaction autoCompaction(Flags flags) {
     Flag retention = Flag.AUTO_COMPACTION_RETENTION;
+    String text = flags.text(retention);
+    boolean isCount = text.matches("\\+?\\d{1,18}");
+    // etcd accepts a duration in either mode, and counts its nanoseconds as revisions.
+    long count = isCount ? Long.parseLong(text) : flags.duration(retention).toNanos();
     AutoCompaction compaction;
     if (flags.oneOf(Flag.AUTO_COMPACTION_MODE, "periodic", "revision").equals("revision")) {
-      long revisions = flags.number(retention, 0, Long.MAX_VALUE);
-      compaction = revisions == 0 ? AutoCompaction.OFF : AutoCompaction.revisions(revisions);
+      compaction = count <= 0 ? AutoCompaction.OFF : AutoCompaction.revisions(count);
     } else {
-      Duration time =
-          flags.text(retention).matches("\\d+")
-              ? Duration.ofHours(flags.number(retention, 0, 1_000_000))
-              : flags.duration(retention);
-      compaction = time.isZero() ? AutoCompaction.OFF : AutoCompaction.periodic(time);
+      long millis = isCount ? TimeUnit.HOURS.toMillis(count) : Math.ceilDiv(count, 1_000_000);
+      compaction =
+          millis <= 0
+              ? AutoCompaction.OFF
+              : AutoCompaction.periodic(Duration.ofMillis(Math.min(millis, 99 * YEAR_MILLIS)));
     }
     return flags.isOn(Flag.KEEP_HISTORY) ? compaction.keepingHistoryAtQuota() : compaction;
   }
 
   private static int electionMillis(Flags flags) {
-    return flags.integer(Flag.ELECTION_TIMEOUT, 10, 50_000);
+    return Math.max(10, flags.integer(Flag.ELECTION_TIMEOUT, 5, 50_000));
   }
 
   /** Returns the request timeout, which is longer than an election, as in etcd. */
@@ -124,33 +133,44 @@ final class FlagSettings {
     return FormDefault.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
   }
 
-  private static int requestBytes(Flags flags) {
+  private static int entryBytes(Flags flags) {
+    if (flags.number(Flag.MAX_REQUEST_BYTES) < 0) {
+      throw flags.invalid(Flag.MAX_REQUEST_BYTES, Syntax.UNSIGNED.description);
+    }
     return (int)
-        flags.bytes(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_MIN, REQUEST_BYTES_MAX);
+        flags.clamped(Flag.MAX_REQUEST_BYTES, StoreLimits.COMMAND_BYTES_MIN, REQUEST_BYTES_MAX);
+  }
+
+  private static int requestBytes(Flags flags) {
+    int asked = entryBytes(flags);
+    long heapBytes = configuredHeapBytes();
+    int fitting = HeapPlan.fit(heapBytes, asked).requestBytes();
+    return fitting < asked ? (int) lower(flags, Flag.MAX_REQUEST_BYTES, fitting, heapBytes) : asked;
   }
 
   /**
-   * Returns the quota. A negative value, which disables the quota in etcd, selects the largest
-   * quota that fits in the heap.
+   * Returns the quota. One that the heap cannot hold is lowered to the largest that is safe, as is
+   * a negative value, which disables the quota in etcd.
    */
   static long quotaBytes(Flags flags, long heapBytes) {
-    long asked = flags.bytes(Flag.QUOTA_BACKEND_BYTES, -1, SIZE_BYTES_MAX);
-    long most = MemberSettings.quotaBytesMax(heapBytes);
-    if (asked > most) {
-      throw new IllegalArgumentException(
-          ("%s is %d (%,d MiB), but Balsa keeps the store in memory and a heap of %,d "
-                  + "MiB can hold at most %d (%,d MiB); lower the quota or increase the heap size")
-              .formatted(
-                  Flag.QUOTA_BACKEND_BYTES, asked, asked >> 20, heapBytes >> 20, most, most >> 20));
-    }
+    long asked = flags.number(Flag.QUOTA_BACKEND_BYTES);
+    long safe = HeapPlan.fit(heapBytes, entryBytes(flags)).quotaBytes();
     if (asked == 0) {
       return flags.isLab()
           ? MemberSettings.DEFAULT.store().storeBytesMax()
-          : Math.min(
-              StoreLimits.DEFAULT.storeBytesMax(),
-              new HeapPlan(heapBytes, requestBytes(flags)).quotaBytes());
+          : Math.min(StoreLimits.DEFAULT.storeBytesMax(), safe);
     }
-    return asked < 0 ? most : asked;
+    return asked < 0 || asked > MemberSettings.quotaBytesMax(heapBytes)
+        ? lower(flags, Flag.QUOTA_BACKEND_BYTES, safe, heapBytes)
+        : asked;
+  }
+
+  private static long lower(Flags flags, Flag flag, long bytes, long heapBytes) {
+    flags.warn(
+        ("%s is %s, but a heap of %,d MiB allows only %d (%,d MiB), which this member enforces; "
+                + "add memory, or set -Xmx in BALSA_JAVA_OPTS")
+            .formatted(flag, flags.text(flag), heapBytes >> 20, bytes, bytes >> 20));
+    return bytes;
   }
 
   static ServerSettings server(Flags flags) {
@@ -164,7 +184,7 @@ final class FlagSettings {
   }
 
   private static long memoryBytes(Flags flags) {
-    long bytes = flags.bytes(Flag.MEMORY_BUDGET_BYTES, 0, Runtime.getRuntime().maxMemory());
+    long bytes = flags.number(Flag.MEMORY_BUDGET_BYTES, 0, Runtime.getRuntime().maxMemory());
     return bytes == 0 ? ServerSettings.DEFAULT.memoryBytes() : bytes;
   }
 
@@ -187,24 +207,28 @@ final class FlagSettings {
   private static long watchProgressMillis(Flags flags) {
     long standard = ServerSettings.DEFAULT.services().watchProgressMillis();
     long millis = flags.duration(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL).toMillis();
-    return millis == 0 ? standard : Math.max(100, millis);
+    return millis <= 0 ? standard : Math.clamp(millis, 100, YEAR_MILLIS);
   }
 
   private static GrpcSettings grpc(Flags flags) {
+    long streams = flags.number(Flag.MAX_CONCURRENT_STREAMS, 0, 0xffffffffL);
     return new GrpcSettings(
-        (int)
-            Math.min(flags.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xffffffffL), Integer.MAX_VALUE),
-        flags.duration(Flag.GRPC_KEEPALIVE_MIN_TIME).toMillis(),
-        flags.duration(Flag.GRPC_KEEPALIVE_INTERVAL).toMillis(),
-        flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT).toMillis());
+        streams == 0 ? Integer.MAX_VALUE : (int) Math.min(streams, Integer.MAX_VALUE),
+        millis(flags, Flag.GRPC_KEEPALIVE_MIN_TIME),
+        millis(flags, Flag.GRPC_KEEPALIVE_INTERVAL),
+        millis(flags, Flag.GRPC_KEEPALIVE_TIMEOUT));
+  }
+
+  private static long millis(Flags flags, Flag flag) {
+    return Math.clamp(flags.duration(flag).toMillis(), 0, YEAR_MILLIS);
   }
 
   private static ServiceSettings services(Flags flags) {
     return new ServiceSettings(
-        flags.integer(Flag.MAX_LEARNERS, 0, Configuration.LEARNERS_MAX),
+        (int) flags.clamped(Flag.MAX_LEARNERS, 0, Configuration.LEARNERS_MAX),
         flags.isOn(Flag.ENABLE_GRPC_GATEWAY),
         Set.copyOf(flags.list(Flag.CORS)),
-        flags.oneOf(Flag.METRICS, "basic", "extensive").equals("extensive"),
+        flags.text(Flag.METRICS).equals("extensive"),
         watchProgressMillis(flags),
         AuthFlags.settings(flags),
         Set.copyOf(flags.list(Flag.HOST_WHITELIST)),
@@ -222,7 +246,7 @@ final class FlagSettings {
   }
 
   private static SessionLimits sessions(Flags flags) {
-    long bytes = flags.bytes(Flag.MAX_SESSION_BYTES, 0, 16L << 30);
+    long bytes = flags.number(Flag.MAX_SESSION_BYTES, 0, 16L << 30);
     return ServiceSettings.sessionLimits(
         flags.integer(Flag.MAX_SESSIONS, 1, 100_000),
         bytes == 0 ? ServerSettings.DEFAULT.services().sessions().bytesMax() : bytes);

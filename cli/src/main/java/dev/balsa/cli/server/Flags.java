@@ -11,14 +11,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,22 +24,17 @@ import org.jspecify.annotations.Nullable;
  * The server's flag values, read from arguments, environment variables or a configuration file
  * according to etcd's rules. The accessors throw an {@link IllegalArgumentException} that names the
  * flag if its value is invalid.
+ *
+ * <p>This class is long because the rules of precedence connect all three sources.
  */
 public final class Flags {
   /** With {@code --id}, repeating one of these adds to its list; otherwise the last value wins. */
   private static final Set<Flag> REPEATABLE =
       Set.of(Flag.MEMBERS, Flag.HOST_WHITELIST, Flag.LISTEN_METRICS_URLS);
 
-  private static final Pattern BYTES = Pattern.compile("(-?\\d{1,18})(|kib|mib|gib|tib)");
-  private static final List<String> BYTE_UNITS = List.of("", "kib", "mib", "gib", "tib");
-  private static final Pattern DURATION_PART =
-      Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
-  private static final Map<String, Double> UNIT_NANOS =
-      Map.of("ns", 1.0, "us", 1e3, "µs", 1e3, "ms", 1e6, "s", 1e9, "m", 60e9, "h", 3600e9);
-
   private final Map<Flag, String> values = new EnumMap<>(Flag.class);
   private final Map<String, String> unused = new TreeMap<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
 
   private boolean isLab;
 
@@ -83,6 +76,7 @@ public final class Flags {
     Flags flags = new Flags();
     flags.isLab = true;
     flags.readArguments(arguments);
+    flags.checkSyntax();
     Stream.concat(
             flags.values.keySet().stream()
                 .filter(flag -> flag.section != Flag.Section.TUNING)
@@ -95,7 +89,28 @@ public final class Flags {
     return flags;
   }
 
+  /** Reports all malformed values together, including those of flags that have no effect. */
+  private void checkSyntax() {
+    Map<String, String> all = new TreeMap<>(unused);
+    values.forEach((flag, value) -> all.put(flag.key(), value));
+    List<String> errors = new ArrayList<>();
+    all.forEach((name, value) -> {
+      if (syntax(name) instanceof Syntax syntax && !syntax.accepts(value)) {
+        errors.add(mustBe("--" + name, value, syntax.description));
+      }
+    });
+    if (!errors.isEmpty()) {
+      throw new IllegalArgumentException(String.join("\n", errors));
+    }
+  }
+
+  /** Returns the syntax of the flag with this name, or null if there is no such flag. */
+  private static @Nullable Syntax syntax(String name) {
+    return Flag.named(name) instanceof Flag flag ? flag.syntax() : UnusedFlags.syntax(name);
+  }
+
   private void check() {
+    checkSyntax();
     unused.forEach((name, value) -> {
       String rejection = UnusedFlags.rejection(name, value);
       if (rejection != null) {
@@ -151,7 +166,9 @@ public final class Flags {
     new TreeMap<>(environment)
         .forEach((variable, value) -> {
           // Container images and install scripts use ETCD_VERSION for the release number.
-          if (!variable.startsWith(prefix) || variable.equals(prefix + "VERSION")) {
+          if (!variable.startsWith(prefix)
+              || variable.equals(prefix + "VERSION")
+              || value.isEmpty()) {
             return;
           }
           String name =
@@ -160,7 +177,7 @@ public final class Flags {
           // Scripts for etcd use names such as ETCD_CLUSTER for their own purposes.
           if (flag != null && !(isEtcd && flag.section == Flag.Section.NUMBERED)) {
             values.putIfAbsent(flag, value);
-          } else if (isEtcd && UnusedFlags.contains(name)) {
+          } else if (isEtcd && syntax(name) != null) {
             unused.putIfAbsent(name, value);
           } else if (isEtcd) {
             warnings.add("ignoring unrecognized environment variable " + variable);
@@ -179,6 +196,9 @@ public final class Flags {
                 + argument
                 + " is not supported: Balsa has no proxy mode; point clients directly at "
                 + "the members");
+      }
+      if (argument.equals("--") && rest.isEmpty()) {
+        break;
       }
       if (!argument.startsWith("-")) {
         throw new IllegalArgumentException(
@@ -201,11 +221,12 @@ public final class Flags {
 
   private static String nextValue(String name, Deque<String> rest) {
     Flag flag = Flag.named(name);
-    if (flag == null) {
-      return rest.isEmpty() || rest.getFirst().matches("--?[a-z].*") ? "true" : rest.removeFirst();
-    }
-    if (flag.isBoolean()) {
+    if (syntax(name) == Syntax.BOOLEAN) {
       return "true";
+    }
+    if (flag == null) {
+      // The removed flags of earlier releases may be boolean.
+      return rest.isEmpty() || rest.getFirst().matches("--?[a-z].*") ? "true" : rest.removeFirst();
     }
     if (rest.isEmpty() || rest.getFirst().startsWith("--")) {
       throw new IllegalArgumentException(flag + " requires a value: " + flag + " " + flag.label);
@@ -221,7 +242,7 @@ public final class Flags {
     }
     values.clear();
     unused.clear();
-    ConfigFile.read(file)
+    ConfigFile.read(file, Flags::syntax)
         .forEach((name, value) -> {
           if (!set(name, value)) {
             warnings.add("ignoring unrecognized key " + name + " in " + file);
@@ -236,14 +257,29 @@ public final class Flags {
       values.put(flag, value);
       return true;
     }
-    if (UnusedFlags.contains(name)) {
+    if (syntax(name) != null) {
       unused.put(name, value);
       return true;
     }
     return false;
   }
 
-  /** Returns log warnings about settings that have no effect. */
+  /** Adds a warning, unless it is a repetition. */
+  void warn(String line) {
+    warnings.add(line);
+  }
+
+  /** Returns whether a flag that Balsa does not implement has a value. */
+  boolean hasUnused(String name) {
+    return !unused.getOrDefault(name, "").isEmpty();
+  }
+
+  /** Returns whether a flag was explicitly set to the empty string. */
+  boolean isEmpty(Flag flag) {
+    return "".equals(values.get(flag));
+  }
+
+  /** Returns log warnings about settings that were ignored or adjusted. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>(warnings);
     if (!unused.isEmpty()) {
@@ -280,60 +316,50 @@ public final class Flags {
   }
 
   boolean isOn(Flag flag) {
-    return switch (text(flag).toLowerCase(Locale.ROOT)) {
-      case "true", "t", "1", "yes", "on" -> true;
-      case "false", "f", "0", "no", "off", "" -> false;
-      default -> throw invalid(flag, "true or false");
-    };
+    return Syntax.isTrue(text(flag));
   }
 
-  long number(Flag flag, long min, long max) {
-    if (text(flag).matches("-?\\d{1,18}")) {
-      long number = Long.parseLong(text(flag));
-      if (number >= min && number <= max) {
-        return number;
-      }
+  /** Returns a number, or a size in bytes. A value above {@code Long.MAX_VALUE} is saturated. */
+  long number(Flag flag) {
+    BigInteger number = Syntax.bytes(text(flag));
+    if (number == null) {
+      throw invalid(flag, flag.syntax().description);
     }
-    throw invalid(flag, "a number from " + min + " to " + max);
+    return number.bitLength() < Long.SIZE ? number.longValue() : number.signum() * Long.MAX_VALUE;
+  }
+
+  /** Returns a number, or a size in bytes, and rejects it if it is out of range. */
+  long number(Flag flag, long min, long max) {
+    long number = number(flag);
+    if (number < min || number > max) {
+      throw invalid(flag, "from " + min + " to " + max);
+    }
+    return number;
   }
 
   int integer(Flag flag, int min, int max) {
     return (int) number(flag, min, max);
   }
 
-  /** Returns a size such as {@code 65536} or {@code 64KiB}, in bytes. */
-  long bytes(Flag flag, long min, long max) {
-    Matcher size = BYTES.matcher(text(flag).toLowerCase(Locale.ROOT));
-    if (!size.matches()) {
-      throw invalid(flag, "a size such as 65536, 64KiB, 16MiB or 1GiB");
+  /** Returns the value in a range that is nearest to the flag's, and warns if they differ. */
+  long clamped(Flag flag, long min, long max) {
+    long number = Math.clamp(number(flag), min, max);
+    if (number != number(flag)) {
+      warn("%s is %s; using %d, the nearest supported value".formatted(flag, text(flag), number));
     }
-    BigInteger bytes =
-        new BigInteger(size.group(1)).shiftLeft(10 * BYTE_UNITS.indexOf(size.group(2)));
-    if (bytes.bitLength() >= Long.SIZE || bytes.longValue() < min || bytes.longValue() > max) {
-      throw invalid(flag, "from " + min + " to " + max + " bytes");
-    }
-    return bytes.longValue();
+    return number;
   }
 
-  /** Parses a duration in Go's syntax, such as {@code 1h30m}. */
   Duration duration(Flag flag) {
     return duration(flag, text(flag));
   }
 
   /** Parses a duration that is part of a flag's value. */
   Duration duration(Flag flag, String text) {
-    Matcher part = DURATION_PART.matcher(text);
-    double nanos = 0;
-    int end = 0;
-    while (part.find()) {
-      nanos +=
-          Double.parseDouble(part.group(1)) * Objects.requireNonNull(UNIT_NANOS.get(part.group(2)));
-      end = part.end();
+    if (Syntax.duration(text) instanceof Duration duration) {
+      return duration;
     }
-    if (end < text.length() && !text.equals("0")) {
-      throw invalid(flag, "a duration such as 500ms, 5s or 1h30m");
-    }
-    return Duration.ofNanos(Math.round(nanos));
+    throw invalid(flag, Syntax.DURATION.description);
   }
 
   List<String> list(Flag flag) {
@@ -362,7 +388,11 @@ public final class Flags {
   }
 
   long id() {
-    return number(Flag.ID, 1, Long.MAX_VALUE);
+    // As in --members, a leading zero does not make the number octal.
+    if (!text(Flag.ID).matches("0*[1-9]\\d{0,17}")) {
+      throw invalid(Flag.ID, "a positive number");
+    }
+    return Long.parseLong(text(Flag.ID));
   }
 
   List<Member> members() {
@@ -386,6 +416,10 @@ public final class Flags {
   }
 
   IllegalArgumentException invalid(Flag flag, String expected) {
-    return new IllegalArgumentException(flag + " is " + text(flag) + "; it must be " + expected);
+    return new IllegalArgumentException(mustBe(flag.toString(), text(flag), expected));
+  }
+
+  private static String mustBe(String flag, String value, String expected) {
+    return flag + " is " + (value.isEmpty() ? "empty" : value) + "; it must be " + expected;
   }
 }

@@ -27,6 +27,9 @@ record FormDefault<T>(T named, T numbered) {
   /** The request timeout is this value plus two election timeouts: 7 s or 5 s by default. */
   static final FormDefault<Integer> REQUEST_BASE_MILLIS = new FormDefault<>(5_000, 4_200);
 
+  /** The minimum number of heartbeats per election timeout. */
+  static final FormDefault<Integer> HEARTBEATS_MIN = new FormDefault<>(5, 3);
+
   /** In etcd, only the size of the request limits a key. */
   static final FormDefault<Integer> KEY_BYTES_MAX =
       new FormDefault<>(32 << 20, StoreLimits.DEFAULT.keyBytesMax());

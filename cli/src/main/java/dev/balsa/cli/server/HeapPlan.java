@@ -14,7 +14,7 @@ public record HeapPlan(long heapBytes, int requestBytes) {
   /** The smallest heap with which a server starts. */
   public static final long HEAP_BYTES_MIN = 128 << 20;
 
-  /** The smallest default quota with which a server starts. */
+  /** The quota for which the request size must leave room. */
   private static final long QUOTA_BYTES_MIN = 16 << 20;
 
   /** The heap that an idle server needs, including the collector's partly filled pages. */
@@ -31,7 +31,14 @@ public record HeapPlan(long heapBytes, int requestBytes) {
   private static final int STORE_PERCENT = 225;
 
   private static final long MIB = 1 << 20;
-  private static final long STEP_BYTES = 16 * MIB;
+
+  /** Returns the plan in which the request size is lowered until it leaves room for a store. */
+  static HeapPlan fit(long heapBytes, int requestBytes) {
+    HeapPlan plan = new HeapPlan(heapBytes, requestBytes);
+    return requestBytes > 2 * MIB && plan.quotaBytes() < QUOTA_BYTES_MIN
+        ? fit(heapBytes, Integer.highestOneBit(requestBytes - 1))
+        : plan;
+  }
 
   /** Returns the largest quota for which the other consumers leave room. */
   long quotaBytes() {
@@ -56,20 +63,12 @@ public record HeapPlan(long heapBytes, int requestBytes) {
    *
    * @throws IllegalArgumentException if the heap is too small
    */
-  void check() {
-    long needed = HEAP_BYTES_MIN;
-    while (new HeapPlan(needed, requestBytes).quotaBytes() < QUOTA_BYTES_MIN) {
-      needed += STEP_BYTES;
-    }
-    if (heapBytes < needed) {
-      String reason =
-          needed == HEAP_BYTES_MIN
-              ? ""
-              : " with %s=%d".formatted(Flag.MAX_REQUEST_BYTES, requestBytes);
+  static void check(long heapBytes) {
+    if (heapBytes < HEAP_BYTES_MIN) {
       throw new IllegalArgumentException(
-          ("the maximum heap is %d MiB, but a server needs at least %d MiB%s; add memory, or set "
-                  + "BALSA_JAVA_OPTS=-Xmx%dm")
-              .formatted(heapBytes >> 20, needed >> 20, reason, needed >> 20));
+          ("the maximum heap is %d MiB, but a server needs at least %d MiB; add memory, or set "
+                  + "BALSA_JAVA_OPTS=-Xmx%<dm")
+              .formatted(heapBytes >> 20, HEAP_BYTES_MIN >> 20));
     }
   }
 }

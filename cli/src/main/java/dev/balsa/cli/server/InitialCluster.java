@@ -21,7 +21,10 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> urls) {
    */
   public static InitialCluster parse(String text) {
     SortedMap<String, List<MemberUrl>> urls = new TreeMap<>();
-    for (String entry : text.replaceFirst(",\\s*$", "").split(",", -1)) {
+    for (String entry : text.split(",", -1)) {
+      if (entry.isBlank()) {
+        continue;
+      }
       String[] parts = entry.strip().split("=", 2);
       if (parts.length < 2) {
         throw new IllegalArgumentException(

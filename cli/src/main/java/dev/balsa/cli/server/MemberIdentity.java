@@ -13,6 +13,12 @@ import dev.balsa.log.directory.StoredMember;
 import dev.balsa.net.Security;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +62,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
       DirectorySummary data = QuorumRecovery.look(name, flags.dataDirectory(), number);
       String address = data.address(stored.identity().memberId());
-      if (!address.isEmpty() && !flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)) {
+      if (!address.isEmpty()) {
         alone = List.of(Member.of(number, address));
       }
       MemberIdentity survivor = new MemberIdentity(name, number, alone, false);
@@ -96,8 +102,14 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
   }
 
   private static MemberIdentity first(Flags flags, Security security) throws InterruptedException {
+    for (String discovery : UnusedFlags.DISCOVERY) {
+      if (flags.hasUnused(discovery)) {
+        throw new IllegalArgumentException(
+            "Balsa has no discovery; list the members in --initial-cluster instead");
+      }
+    }
     String name = flags.text(Flag.NAME);
-    List<MemberUrl> advertised = flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS);
+    List<MemberUrl> advertised = advertised(flags);
     String list = flags.text(Flag.INITIAL_CLUSTER);
     InitialCluster initial =
         list.isEmpty() || list.equals("default=" + Flag.LISTEN_PEER_URLS.defaultValue)
@@ -113,7 +125,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     }
     List<MemberUrl> own = Objects.requireNonNull(initial.urls().get(name));
     if (flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS)
-        && advertised.stream().noneMatch(url -> url.port() == own.getFirst().port())) {
+        && advertised.stream().noneMatch(url -> mayBeSame(url, own.getFirst()))) {
       throw new IllegalArgumentException(
           "--initial-cluster lists "
               + name
@@ -139,6 +151,42 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
     long clusterId = initial.clusterId(flags.text(Flag.INITIAL_CLUSTER_TOKEN));
     existing.requireNotBootstrapped(clusterId);
     return new MemberIdentity(MemberConfig.nameOf(clusterId), number, initial.members(), false);
+  }
+
+  /** Returns whether two URLs may name one port. A new pod's name is often not yet resolvable. */
+  private static boolean mayBeSame(MemberUrl one, MemberUrl other) {
+    try {
+      return one.port() == other.port()
+          && (one.host().equals(other.host())
+              || !Collections.disjoint(
+                  List.of(InetAddress.getAllByName(one.host())),
+                  List.of(InetAddress.getAllByName(other.host()))));
+    } catch (UnknownHostException unresolved) {
+      return true;
+    }
+  }
+
+  /** Returns the peer URLs. As in etcd, a member that listens on 0.0.0.0 derives them. */
+  private static List<MemberUrl> advertised(Flags flags) {
+    List<MemberUrl> listening = flags.urls(Flag.LISTEN_PEER_URLS);
+    return flags.has(Flag.INITIAL_ADVERTISE_PEER_URLS) || reachable(listening).equals(listening)
+        ? flags.urls(Flag.INITIAL_ADVERTISE_PEER_URLS)
+        : reachable(listening);
+  }
+
+  /** Replaces the host 0.0.0.0 by this machine's address on the default route, if it has one. */
+  static List<MemberUrl> reachable(List<MemberUrl> urls) {
+    return urls.stream().map(url -> url.host().equals("0.0.0.0") ? reachable(url) : url).toList();
+  }
+
+  private static MemberUrl reachable(MemberUrl url) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      // This selects a route without sending anything. The address is reserved by RFC 5737.
+      socket.connect(new InetSocketAddress("203.0.113.1", 9));
+      return new MemberUrl(url.isTls(), socket.getLocalAddress().getHostAddress(), url.port());
+    } catch (SocketException noRoute) {
+      return url;
+    }
   }
 
   MemberConfig cluster(Flags flags, Security security) {

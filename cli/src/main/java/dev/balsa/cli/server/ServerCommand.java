@@ -1,5 +1,7 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.node.RemovedException;
 import dev.balsa.server.Server;
 import dev.balsa.server.config.Version;
@@ -140,16 +142,23 @@ public final class ServerCommand implements Callable<Integer> {
     }
     ServerLog log = ServerLog.install(flags);
     try {
-      flags.warnings().forEach(ServerLog::warn);
       ServerProcess process = new ServerProcess(flags, log);
       Server.run(ServerFlags.config(flags), process);
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {
       if (stopped.reason() instanceof RemovedException
           && FormDefault.REMOVED.of(flags) == ExitCode.DONE) {
+        // Scripts wait for this text of etcd's.
+        log.announce("the member has been permanently removed from the cluster");
         return ExitCode.DONE.number();
       }
       throw stopped;
+    } catch (BalsaStartException failed) {
+      // Scripts replace a member that logs this level, so no other failure may use it.
+      if (failed.kind() == Kind.FENCED || failed.kind() == Kind.CORRUPT) {
+        log.fatal("this member cannot continue with the data in " + flags.dataDirectory());
+      }
+      throw failed;
     } finally {
       log.flush();
     }

@@ -37,6 +37,7 @@ public final class ServerFlags {
     EtcdDirectory.importIfRestored(flags);
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
+    flags.warnings().forEach(ServerLog::warn);
     List<Listener> listeners = listeners(flags);
     List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
     Security peers = peerSecurity(flags, peerUrls);
@@ -128,7 +129,13 @@ public final class ServerFlags {
     Flag peers = Flag.INITIAL_ADVERTISE_PEER_URLS;
     return new Advertisement(
         flags.memberName(),
-        flags.list(hasUrls ? Flag.ADVERTISE_CLIENT_URLS : Flag.LISTEN_CLIENT_URLS),
-        flags.has(peers) ? flags.list(peers) : List.of());
+        hasUrls
+            ? sorted(flags.urls(Flag.ADVERTISE_CLIENT_URLS))
+            : sorted(MemberIdentity.reachable(flags.urls(Flag.LISTEN_CLIENT_URLS))),
+        flags.has(peers) ? sorted(flags.urls(peers)) : List.of());
+  }
+
+  private static List<String> sorted(List<MemberUrl> urls) {
+    return urls.stream().map(MemberUrl::toString).sorted().toList();
   }
 }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,10 +49,19 @@ public final class ServerLog extends Handler {
    */
   public static ServerLog install(Flags flags) throws IOException {
     Level level =
-        switch (flags.oneOf(Flag.LOG_LEVEL, "debug", "info", "warn", "error", "panic", "fatal")) {
+        switch (flags.oneOf(
+            Flag.LOG_LEVEL,
+            "debug",
+            "info",
+            "warn",
+            "warning",
+            "error",
+            "dpanic",
+            "panic",
+            "fatal")) {
           case "debug" -> Level.FINE;
           case "info" -> Level.INFO;
-          case "warn" -> Level.WARNING;
+          case "warn", "warning" -> Level.WARNING;
           default -> Level.SEVERE;
         };
     ServerLog log =
@@ -115,12 +125,17 @@ public final class ServerLog extends Handler {
     publish(new LogRecord(Level.INFO, line));
   }
 
+  /** Reports that this member can never start with its data, at the level that etcd uses. */
+  void fatal(String line) {
+    AsyncLogger.flush(FLUSH_MILLIS_MAX);
+    write(Instant.now(), "fatal", line);
+  }
+
   @Override
   public void publish(LogRecord line) {
     String text =
         getFormatter().formatMessage(line)
             + (line.getThrown() == null ? "" : ": " + line.getThrown());
-    String time = line.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
     String level =
         switch (line.getLevel().getName()) {
           case "SEVERE" -> "error";
@@ -128,6 +143,11 @@ public final class ServerLog extends Handler {
           case "INFO" -> "info";
           default -> "debug";
         };
+    write(line.getInstant(), level, text);
+  }
+
+  private void write(Instant instant, String level, String text) {
+    String time = instant.truncatedTo(ChronoUnit.MILLIS).toString();
     String written =
         isJson
             ? new JsonWriter().text("level", level).text("ts", time).text("msg", text).end()

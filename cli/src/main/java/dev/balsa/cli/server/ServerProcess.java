@@ -38,6 +38,10 @@ final class ServerProcess implements Server.Lifecycle {
     }
     if (server.awaitReady()) {
       warmUp.join();
+      if (server.member().raftNode().status().members().configuration().members().size() > 1) {
+        // Bitnami's scripts wait for this text of etcd's, as proof of membership.
+        log.announce("established TCP streaming connection with remote peer");
+      }
       log.announce(READY);
       if (awaitsQuorum) {
         notifySystemd();

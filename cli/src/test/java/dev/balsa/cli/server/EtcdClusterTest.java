@@ -152,8 +152,6 @@ class EtcdClusterTest {
     b.start(all).ready();
     a.ready();
     assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("unhealthy cluster");
-    assertThatThrownBy(() -> c.start(all, "--initial-cluster-token=other"))
-        .hasMessageContaining("different member list or token");
     c.start(all, EXISTING).ready();
     assertThat(c.id()).isEqualTo(3);
     a.put("k", "v");
@@ -162,6 +160,9 @@ class EtcdClusterTest {
     c.directory = directory.resolve("empty");
     assertThatThrownBy(() -> c.start(all)).hasMessageContaining("etcdctl member remove 3");
     assertThat(c.directory).doesNotExist();
+    ServerConfig separate =
+        ServerFlags.config(Flags.of(c.arguments(all, "--initial-cluster-token=new"), Map.of()));
+    assertThat(separate.cluster().clusterId()).isNotEqualTo(a.status().getHeader().getClusterId());
     ServerConfig rejoining = ServerFlags.config(Flags.of(c.arguments(all, "--rejoin"), Map.of()));
     assertThat(rejoining.member()).isEqualTo(3);
     assertThat(rejoining.cluster().clusterId())
@@ -170,9 +171,7 @@ class EtcdClusterTest {
 
     a.close();
     List<String> force =
-        a.arguments("--force-new-cluster").stream()
-            .filter(flag -> !flag.startsWith("--initial-advertise-peer-urls"))
-            .toList();
+        a.arguments("--force-new-cluster", "--initial-advertise-peer-urls=http://localhost:2380");
     assertThatThrownBy(() -> a.start(force)).hasMessageContaining("still has a majority");
     b.close();
     a.start(force).ready();
@@ -198,6 +197,21 @@ class EtcdClusterTest {
     assertThatThrownBy(() -> moveLeader(b, b.id())).hasMessageEndingWith("etcdserver: not leader");
     moveLeader(a, b.id());
     assertThat(a.status().getLeader()).isEqualTo(b.id());
+  }
+
+  @Test
+  void honorsWitnessLeaderPriorityAndClientRate() throws Exception {
+    String all = initialCluster(a, b, c);
+    String timeout = "--election-timeout=200";
+    String heartbeat = "--heartbeat-interval=20";
+    c.start(all, timeout, heartbeat, "--witness");
+    b.start(all, timeout, heartbeat, "--leader-priority=1").ready();
+    b.put("k", "committed by a member and a witness");
+
+    a.start(all, timeout, heartbeat, "--client-rate=1").ready();
+    Await.until("the preferred member leads", () -> b.status().getLeader() == a.id());
+    assertThat(b.get("k")).endsWith("witness");
+    Await.until("the client is limited", () -> a.http("GET /v3/unknown").contains(" 429 "));
   }
 
   /** The log after the snapshot could also have enabled authentication. */

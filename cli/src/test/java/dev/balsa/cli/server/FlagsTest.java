@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
   @TempDir Path directory;
@@ -94,16 +96,21 @@ class FlagsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--unsafe-no-fsync | --unsafe-no-fsync is not supported",
+        "--pre-vote=yes --max-wals=-1 | --max-wals is -1; it must be an integer that is not",
+        "--max-txn-ops=1e+06 | --max-txn-ops is 1e+06",
+        "--grpc-keepalive-timeout= | is empty; it must be a duration",
+        "--backend-batch-limt=1 | unknown flag",
+        "--auth-token= | turns off password logins",
+        "--initial-cluster default=http://10.0.0.1:1 --initial-advertise-peer-urls http://10.0.0.2:1"
+            + " | correct one of them",
         "--discovery-srv example.org | --initial-cluster",
         "grpc-proxy start | has no proxy mode",
         "--nmae a | unknown flag --nmae",
         "--auto-tls false | --flag=false",
         "--name | requires a value",
         "--listen-peer-urls unix://a:1 | peers need TCP",
-        "--heartbeat-interval 900 | from 1 to 333",
+        "--heartbeat-interval 900 | from 1 to 200",
         "--auto-compaction-retention 1d | such as 500ms",
-        "--quota-backend-bytes 999999999999999 | lower the quota",
         "--listen-client-urls https://127.0.0.1:1 | --cert-file",
         "--initial-cluster a=http://a:1 | --name is default",
         "--initial-cluster-state existing | requires the other members",
@@ -138,18 +145,68 @@ class FlagsTest {
   void quotaFitsHeap() throws IOException {
     assertThat(FlagSettings.quotaBytes(flags("--name=a"), 128 << 20)).isEqualTo(24 << 20);
     assertThat(FlagSettings.quotaBytes(flags("--name=a"), 17L << 30)).isEqualTo(2L << 30);
-    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes -1"), 17L << 30))
+    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes 8GiB"), 17L << 30))
         .isEqualTo(8L << 30);
+    for (String tooLarge : List.of("8589934592", "-1", "9223372036854775807")) {
+      Flags flags = flags("--quota-backend-bytes=" + tooLarge);
+      assertThat(FlagSettings.quotaBytes(flags, 768 << 20)).isEqualTo(188 << 20);
+      assertThat(flags.warnings()).singleElement().asString().contains(tooLarge, "188 MiB");
+    }
   }
 
   @Test
-  void smallestHeapDependsOnRequestSize() {
-    new HeapPlan(HeapPlan.HEAP_BYTES_MIN, 1536 << 10).check();
-    assertThatThrownBy(() -> new HeapPlan(127 << 20, 1536 << 10).check())
+  void requestSizeFitsHeap() {
+    HeapPlan.check(HeapPlan.HEAP_BYTES_MIN);
+    assertThatThrownBy(() -> HeapPlan.check(127 << 20))
         .hasMessageContaining("needs at least 128 MiB; add memory");
-    new HeapPlan(176 << 20, 10 << 20).check();
-    assertThatThrownBy(() -> new HeapPlan(128 << 20, 10 << 20).check())
-        .hasMessageContaining("176 MiB with --max-request-bytes=10485760");
+    assertThat(HeapPlan.fit(176 << 20, 10 << 20).requestBytes()).isEqualTo(10 << 20);
+    assertThat(HeapPlan.fit(128 << 20, 32 << 20).requestBytes()).isEqualTo(4 << 20);
+  }
+
+  @Test
+  void limitsAreCeilings() throws IOException {
+    Flags flags =
+        flags(
+            "--max-txn-ops=100000 --max-request-bytes=104857600 --max-learners=99 --bcrypt-cost=0"
+                + " --max-concurrent-streams=0 --auth-token-ttl=0 --grpc-keepalive-interval=-1s"
+                + " --unsafe-no-fsync");
+    assertThat(FlagSettings.member(flags).store().txnOpsMax()).isEqualTo(100_000);
+    assertThat(FlagSettings.member(flags).consensus().commandBytesMax()).isEqualTo(32 << 20);
+    ServerSettings settings = FlagSettings.server(flags);
+    assertThat(settings.services().auth()).isEqualTo(AuthSettings.DEFAULT);
+    assertThat(settings.grpc().concurrentStreamsMax()).isEqualTo(Integer.MAX_VALUE);
+    assertThat(String.join("\n", flags.warnings()))
+        .contains("--max-request-bytes", "--max-learners", "--bcrypt-cost", "--unsafe-no-fsync")
+        .doesNotContain("--max-txn-ops");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1000", "0x3E8", "01750", "0o1750", "0b1111101000", "1_000"})
+  void readsIntegersLikeGo(String text) throws IOException {
+    assertThat(flags("--max-txn-ops=" + text).number(Flag.MAX_TXN_OPS)).isEqualTo(1000);
+    assertThat(file("max-txn-ops: " + text).number(Flag.MAX_TXN_OPS)).isEqualTo(1000);
+  }
+
+  @Test
+  void readsConfigFileLikeEtcd() throws IOException {
+    Flags flags =
+        file(
+            """
+            Name: first
+            Name: m
+            wal-dir: ~
+            quota-backend-bytes: 8.589934592e+09
+            grpc-keepalive-timeout: 1e+09
+            enable-grpc-gateway: no
+            socket-options: {reuse-port: on}
+            """);
+    assertThat(flags.text(Flag.NAME)).isEqualTo("m");
+    assertThat(flags.number(Flag.QUOTA_BACKEND_BYTES)).isEqualTo(8L << 30);
+    assertThat(flags.duration(Flag.GRPC_KEEPALIVE_TIMEOUT)).hasSeconds(1);
+    assertThat(flags.isOn(Flag.ENABLE_GRPC_GATEWAY)).isFalse();
+    assertThat(flags.warnings().getLast()).endsWith("Balsa: --socket-reuse-port");
+    assertThatThrownBy(() -> ServerFlags.config(file("discovery-config: {endpoints: [a]}")))
+        .hasMessageContaining("no discovery");
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code commandBytesMax}. 64 bytes to 64 MiB; the default is 1.5 MiB
  * @param txnOpsMax the maximum number of comparisons, and of operations per branch, in a
  *     transaction. For a nested transaction, the limit is reduced by the length of its parent's
- *     longest list, and all levels together have at most 128 times as many. 1 to 10,000; the
+ *     longest list, and all levels together have at most 128 times as many. 1 to 1,000,000; the
  *     default is 128
  * @param txnDepthMax the maximum nesting depth of transactions, including the outermost. 1 to 64;
  *     the default is 16
@@ -48,6 +48,9 @@ public record StoreLimits(
     long historyBytesMax) {
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
+
+  /** The maximum value of {@code txnOpsMax}. */
+  public static final int TXN_OPS_MAX = 1_000_000;
 
   /** The minimum value of {@code commandBytesMax}. */
   public static final int COMMAND_BYTES_MIN = 64;
@@ -81,7 +84,7 @@ public record StoreLimits(
     Check.range("keyBytesMax", keyBytesMax, 1, 64 * MIB);
     Check.range("valueBytesMax", valueBytesMax, 0, 64 * MIB);
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
-    Check.range("txnOpsMax", txnOpsMax, 1, 10_000);
+    Check.range("txnOpsMax", txnOpsMax, 1, TXN_OPS_MAX);
     Check.range("txnDepthMax", txnDepthMax, 1, 64);
     Check.range("storeBytesMax", storeBytesMax, 0, 1L << 50);
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
