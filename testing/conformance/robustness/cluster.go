@@ -18,6 +18,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"golang.org/x/time/rate"
 
 	"balsa/conformance/member"
 )
@@ -25,9 +26,13 @@ import (
 // A cluster has three members. Each has its own network namespace, and the test's namespace routes
 // between them, so that it can drop the packets between two members without affecting clients.
 type cluster struct {
-	t     *testing.T
-	nodes []*node
+	t       *testing.T
+	nodes   []*node
+	limiter *rate.Limiter // paces the traffic
 }
+
+// The traffic is light while the test waits for something else than revisions, such as a starting JVM.
+const fullRate, lightRate = 500, 60 // requests per second
 
 type node struct {
 	*member.Member
@@ -39,7 +44,7 @@ type node struct {
 }
 
 func startCluster(t *testing.T, dir string) *cluster {
-	c := &cluster{t: t}
+	c := &cluster{t: t, limiter: rate.NewLimiter(lightRate, 20)}
 	c.must(os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0))
 	c.ip("link set lo up")
 	for i := range 3 {
@@ -172,6 +177,8 @@ func (c *cluster) revision() (highest int64) {
 // instead of a time, so that a run tests as much on a busy machine as on an idle one.
 func (c *cluster) advance(revisions int64) {
 	c.t.Helper()
+	c.limiter.SetLimit(fullRate)
+	defer c.limiter.SetLimit(lightRate)
 	target := c.revision() + revisions
 	c.await(fmt.Sprint("revision ", target), func() bool { return c.revision() >= target })
 }

@@ -20,7 +20,6 @@ import (
 	"go.etcd.io/etcd/tests/v3/robustness/traffic"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zaptest"
-	"golang.org/x/time/rate"
 )
 
 var (
@@ -40,9 +39,8 @@ var profiles = []struct {
 }
 
 const (
-	requestsPerSecond = 400
-	revisionsMin      = 800
-	trafficTimeout    = 6 * time.Minute
+	revisionsMin   = 800
+	trafficTimeout = 6 * time.Minute
 )
 
 // TestRun performs one run. It needs its own network namespace and its own /run/netns.
@@ -52,7 +50,7 @@ func TestRun(t *testing.T) {
 	}
 	scenario, profile := scenarios[(*number-1)%len(scenarios)], profiles[(*number-1)%len(profiles)]
 	fmt.Printf("NAME %s, %s traffic\n", scenario.name, profile.name)
-	traffic.RequestTimeout = time.Second // the default suits only an idle machine
+	traffic.RequestTimeout, traffic.WatchTimeout = time.Second, time.Second // the defaults suit only an idle machine
 	log := zaptest.NewLogger(t)
 	c := startCluster(t, *directory)
 	w := newWorkload(c, log)
@@ -90,7 +88,7 @@ func TestRun(t *testing.T) {
 	compactions := len(slices.DeleteFunc(h.compactions, func(op operation) bool { return op.response.Compact == nil }))
 	fmt.Printf("SUMMARY %d operations, %d revisions, %d failed writes, %d events, %d past reads, %d local reads, %d compactions\n",
 		h.acknowledged, len(h.revisions)-1, len(h.unknown), h.events, h.pastReads, len(h.localReads), compactions)
-	if h.acknowledged < 1000 || h.events < 3*revisionsMin || h.pastReads < 20 || len(h.localReads) < 100 || compactions < 3 {
+	if h.acknowledged < 1000 || h.events < 3*revisionsMin || h.pastReads < 20 || len(h.localReads) < 50 || compactions < 3 {
 		t.Error("too little traffic for a meaningful result")
 	}
 }
@@ -132,17 +130,18 @@ func (w *workload) start(profile traffic.Traffic) {
 			w.t.Error(err)
 		}
 	})
-	limiter := rate.NewLimiter(requestsPerSecond, 50)
+	watchers := traffic.WatchDefault
+	watchers.MemberClientCount, watchers.ClusterClientCount = 3, 1
 	keys, storage := traffic.NewKeyStore(10, "key"), traffic.NewKubernetesStorage()
 	w.must(traffic.SimulateKeyValueTraffic(w.ctx, &w.loops, &traffic.KeyValueHigh, endpoints, w.clients, profile, traffic.RunTrafficLoopParam{
-		QPSLimiter: limiter, IDs: ids, LeaseIDStorage: identity.NewLeaseIDStorage(), KeyStore: keys, Storage: storage, Finish: w.finished,
+		QPSLimiter: w.limiter, IDs: ids, LeaseIDStorage: identity.NewLeaseIDStorage(), KeyStore: keys, Storage: storage, Finish: w.finished,
 		NonUniqueRequestConcurrencyLimiter: traffic.NewConcurrencyLimiter(traffic.KeyValueHigh.MaxNonUniqueRequestConcurrency),
 	}))
-	w.must(traffic.SimulateWatchTraffic(w.ctx, &w.loops, &traffic.WatchDefault, endpoints, w.clients, profile, traffic.RunWatchLoopParam{
-		Config: traffic.WatchDefault, QPSLimiter: limiter, KeyStore: keys, Storage: storage, Finish: w.finished, Logger: w.log,
+	w.must(traffic.SimulateWatchTraffic(w.ctx, &w.loops, &watchers, endpoints, w.clients, profile, traffic.RunWatchLoopParam{
+		Config: watchers, QPSLimiter: w.limiter, KeyStore: keys, Storage: storage, Finish: w.finished, Logger: w.log,
 	}))
 	w.must(traffic.SimulateCompactionTraffic(w.ctx, &w.loops, &traffic.CompactionDefault, endpoints, w.clients, profile, traffic.RunCompactLoopParam{
-		Period: traffic.CompactionDefault.Period, Finish: w.finished,
+		Period: 500 * time.Millisecond, Finish: w.finished,
 	}))
 
 	// etcd's traffic has no reads with the serializable option, and some profiles rarely read the past.
@@ -171,7 +170,7 @@ func (w *workload) repeat(request func(context.Context)) {
 				return
 			case <-w.ctx.Done():
 				return
-			case <-time.After(50 * time.Millisecond):
+			case <-time.After(100 * time.Millisecond):
 				ctx, cancel := context.WithTimeout(w.ctx, traffic.RequestTimeout)
 				request(ctx)
 				cancel()
