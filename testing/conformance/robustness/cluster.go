@@ -145,7 +145,11 @@ func (c *cluster) await(what string, condition func() bool) {
 				c.t.Fatalf("%s exited with code %d", n.Name, n.ExitCode())
 			}
 		}
-		return condition()
+		if condition() {
+			return true
+		}
+		time.Sleep(80 * time.Millisecond) // some conditions are expensive for the members
+		return false
 	})
 }
 

@@ -51,6 +51,7 @@ func TestRun(t *testing.T) {
 	scenario, profile := scenarios[(*number-1)%len(scenarios)], profiles[(*number-1)%len(profiles)]
 	fmt.Printf("NAME %s, %s traffic\n", scenario.name, profile.name)
 	traffic.RequestTimeout, traffic.WatchTimeout = time.Second, time.Second // the defaults suit only an idle machine
+	debug.SetGCPercent(400)
 	log := zaptest.NewLogger(t)
 	c := startCluster(t, *directory)
 	w := newWorkload(c, log)
