@@ -370,8 +370,15 @@ final class GrpcCall extends Call {
         };
     Metadata trailers = trailers(reported.headers());
     trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    onLoop(() ->
-        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers));
+    boolean retryable = outcome == Outcome.NOT_DONE && reported.code() == ApiError.UNAVAILABLE;
+    onLoop(() -> {
+      if (retryable && headersSent && method().type() == RpcMethod.Type.UNARY && canRedirect()) {
+        // After part of a message, grpc-go reports any status as INTERNAL, which is not retried.
+        connection.client.execute(stream::redirect);
+      } else {
+        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers);
+      }
+    });
   }
 
   private ApiError unknownOutcome() {

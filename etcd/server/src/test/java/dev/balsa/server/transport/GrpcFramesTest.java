@@ -3,11 +3,13 @@ package dev.balsa.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests misbehaving gRPC clients by writing raw HTTP/2 frames. */
@@ -37,6 +39,27 @@ class GrpcFramesTest {
       }
       client.data(5, PutRequest.getDefaultInstance());
       assertThat(client.await(RawHttp2.RST_STREAM, 5).number()).isEqualTo(REFUSED_STREAM);
+    }
+  }
+
+  /** Go clients would report a status that follows part of a message as an internal error. */
+  @Test
+  void resetsReadThatIsCanceledWithinItsResponse() throws IOException {
+    try (GrpcTestServer port = new GrpcTestServer(TestSettings.SERVER.withMemoryBytes(4 << 20));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      Runnable fill = () -> IntStream.range(0, 50).forEach(key -> port.put("k" + key, 100_000));
+      fill.run();
+      client.open(1, "KV/Range");
+      client.data(1, GrpcTestServer.ALL);
+      client.await(RawHttp2.DATA, 1);
+      fill.run();
+      port.served.post("/v3/kv/compaction", "{\"revision\":" + port.local.store().revision() + "}");
+      client.send(RawHttp2.WINDOW_UPDATE, 0, 0, new byte[] {0, 4, 0, 0});
+      client.send(RawHttp2.WINDOW_UPDATE, 0, 1, new byte[] {0, 4, 0, 0});
+      RawHttp2.Frame end =
+          client.await(frame -> frame.isTrailers() || frame.type() == RawHttp2.RST_STREAM);
+      assertThat(end.type()).isEqualTo(RawHttp2.RST_STREAM);
+      assertThat(end.number()).isEqualTo(REFUSED_STREAM);
     }
   }
 }
