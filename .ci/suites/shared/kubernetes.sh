@@ -13,6 +13,14 @@ install_kubernetes() {
 # build_kubernetes_tests PACKAGE ...: compiles tests of the module testing/conformance/kubernetes into $work/NAME.test.
 build_kubernetes_tests() { go -C "$root/testing/conformance/kubernetes" test -vet=off -ldflags=-w -c -o "$work/" "$@"; }
 
+# run_kubernetes_tests NAME PATTERN: runs the matching tests of $work/NAME.test, and records the top-level ones.
+run_kubernetes_tests() {
+  local log
+  log=$("$work/$1.test" -test.v -test.timeout 30m -test.parallel 4 -test.run "$2" 2>&1 | tee -a "$work/$1.log" | grep -aE '^(--- |PASS$|FAIL$)')
+  sed -En "s|^--- PASS: (\S+).*|passed $1/\1|p; s|^--- FAIL: (\S+).*|failed $1/\1|p; s|^--- SKIP: (\S+).*|skipped $1/\1|p" <<<"$log" >>"$work/results"
+  [[ $log = *PASS || $log = *'--- FAIL'*FAIL ]] || record failed "$1 did not complete"
+}
+
 # kubeadm_etcd ROOT NAME ADDRESS: writes the certificates and etcd's manifest of a first control plane node to
 # ROOT/etc/kubernetes, as kubeadm init does. The member listens on ADDRESS, which may not be a loopback address:
 # add it with "ip address add ADDRESS dev lo".
