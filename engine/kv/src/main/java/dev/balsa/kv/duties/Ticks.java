@@ -30,10 +30,13 @@ final class Ticks {
    */
 
   /** The interval between ticks, unless a lease is due sooner. */
-  private static final long EVERY_MILLIS = 200;
+  private static final long EVERY_MILLIS = 100;
 
   /** The time after which an unapplied tick is considered lost. */
   private static final long RETRY_MILLIS = 500;
+
+  /** The most time that counts between two polls. */
+  private static final long PAUSE_MILLIS_MAX = 500;
 
   private static final long MILLI = 1_000_000;
   private static final long MARGIN_NANOS = TickRequest.MARGIN_MILLIS * MILLI;
@@ -65,7 +68,7 @@ final class Ticks {
   @Nullable TickRequest poll(StoreView view, long nowNanos) {
     long logTimeMillis = view.logTimeMillis();
     // Clients could not renew their leases while this process was suspended.
-    clockNanos += Math.min(nowNanos - polledNanos, MARGIN_NANOS);
+    clockNanos += Math.min(nowNanos - polledNanos, PAUSE_MILLIS_MAX * MILLI);
     polledNanos = nowNanos;
     if (!isCounting || logTimeMillis > clockNanos / MILLI || view.tickFromMillis() > fromMillis) {
       start(logTimeMillis);

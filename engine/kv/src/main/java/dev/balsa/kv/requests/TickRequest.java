@@ -11,7 +11,7 @@ package dev.balsa.kv.requests;
  */
 public record TickRequest(long fromMillis, long elapsedMillis) implements ControlRequest {
   /** The time that is added to the time to live of each lease and token. */
-  public static final long MARGIN_MILLIS = 500;
+  public static final long MARGIN_MILLIS = 250;
 
   /**
    * Returns whether the tick counts more than the margin. It then restarts the leases and tokens

@@ -189,7 +189,7 @@ final class AuthTest {
   void idleTokenExpiresAndRenewedTokenDoesNot() {
     Caller idle = login("root", "idle");
     Caller used = login("root", "used");
-    for (int tick = 1; tick <= 14; tick++) {
+    for (int tick = 1; tick <= 12; tick++) {
       assertNull(submit(idle, put("k", 0)));
       done(new TickRequest(store.view().logTimeMillis(), 100));
       done(new AuthRequest.TokenRenew(utf8("used")));
@@ -214,10 +214,10 @@ final class AuthTest {
   void longTickDoesNotChargeTokenForTimeBeforeLogin() {
     Caller root = login("root", "t");
     done(new TickRequest(0, 5000));
-    done(new TickRequest(5000, 1399));
-    done(new TickRequest(6399, 0));
+    done(new TickRequest(5000, 1149));
+    done(new TickRequest(6149, 0));
     assertNull(submit(root, put("k", 0)));
-    done(new TickRequest(6399, 1));
+    done(new TickRequest(6149, 1));
     assertEquals(KvError.INVALID_AUTH_TOKEN, submit(root, put("k", 0)));
   }
 

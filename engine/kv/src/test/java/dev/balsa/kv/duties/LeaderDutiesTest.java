@@ -110,13 +110,13 @@ class LeaderDutiesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 5, 3600})
-  void leaseExpiresWithinOneSecondDespiteCommitLatency(long ttlSeconds) {
+  void leaseExpiresAtMostHalfSecondLate(long ttlSeconds) {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
     log.apply(new LeaseGrantRequest(1, ttlSeconds));
     while (!log.store.view().leases().isEmpty() && nowMillis < 2000 * ttlSeconds) {
       run(duties, true, LeaderDuties.POLL_MILLIS);
     }
-    assertThat(nowMillis - 1000 * ttlSeconds).isBetween(0L, 700L);
+    assertThat(nowMillis - 1000 * ttlSeconds).isBetween(0L, 500L);
     assertThat(run(duties, true, 5000)).isEmpty();
   }
 
