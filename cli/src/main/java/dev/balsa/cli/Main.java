@@ -63,6 +63,9 @@ public final class Main implements Callable<Integer> {
 
   /** Runs the command line and exits with its {@link ExitCode}. */
   public static void main(String[] args) {
+    if (args.length > 0 && args[0].endsWith("/etcd")) {
+      args[0] = "etcd"; // the path of the image's script, for which this JVM is the interpreter
+    }
     if (args.length > 0
         && List.of("node", "etcd").contains(args[0])
         && !List.of(args).contains("--version")) {

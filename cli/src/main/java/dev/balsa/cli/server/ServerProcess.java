@@ -5,11 +5,14 @@ import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.Server;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Reports a server's lifecycle to the log and to systemd, and tunes the JVM for it. */
 final class ServerProcess implements Server.Lifecycle {
   /** Test suites and scripts wait for this exact text. */
   private static final String READY = "ready to serve client requests";
+
+  private static final @Nullable String NOTIFY_SOCKET = System.getenv("NOTIFY_SOCKET");
 
   private final Flags flags;
   private final ServerLog log;
@@ -78,18 +81,13 @@ final class ServerProcess implements Server.Lifecycle {
     }
   }
 
-  /**
-   * Runs {@code systemd-notify}, because Java cannot write to systemd's socket. The unit therefore
-   * needs {@code NotifyAccess=all}.
-   */
   private static void notifySystemd() {
-    if (System.getenv("NOTIFY_SOCKET") == null) {
-      return;
-    }
     try {
-      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
-    } catch (IOException missing) {
-      ServerLog.warn("cannot notify systemd that this member is ready: " + missing.getMessage());
+      if (NOTIFY_SOCKET != null) {
+        Systemd.notifyReady(NOTIFY_SOCKET);
+      }
+    } catch (IOException e) {
+      ServerLog.warn("cannot notify systemd that this member is ready: " + e.getMessage());
     }
   }
 
@@ -103,5 +101,14 @@ final class ServerProcess implements Server.Lifecycle {
   @Override
   public void stopped(boolean exiting) {
     log.flush();
+    if (exiting && NOTIFY_SOCKET != null) {
+      System.out.close();
+      System.err.close();
+      try {
+        Systemd.terminate();
+      } catch (IOException e) {
+        // The JVM exits with code 143 instead.
+      }
+    }
   }
 }
