@@ -24,11 +24,6 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - name: Install etcd for the comparison
-        run: |
-          sudo apt-get -q update
-          sudo apt-get -q install -y --no-install-recommends etcd-server etcd-client
-          sudo systemctl stop etcd
       - run: bin/campaign --minutes 120
       - name: Upload the results
         if: always()

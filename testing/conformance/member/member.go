@@ -190,3 +190,12 @@ func FreeAddress(t testing.TB) string {
 }
 
 var portsTried atomic.Int32
+
+// Listening reports whether the client port accepts connections.
+func (m *Member) Listening() bool {
+	connection, err := net.Dial("tcp", m.ClientURL[strings.Index(m.ClientURL, "//")+2:])
+	if err == nil {
+		connection.Close()
+	}
+	return err == nil
+}

@@ -106,7 +106,7 @@ class MonitoringTest {
         .endsWith("\nok\n");
     alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE);
     alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.CORRUPT);
-    assertThat(a.status().getErrorsList()).contains("memberID:1 alarm:NOSPACE ");
+    assertThat(a.status().getErrorsList()).contains("memberID:1 alarm:NOSPACE");
     assertThat(alarm(AlarmRequest.AlarmAction.GET, AlarmType.NONE).getAlarmsList()).hasSize(2);
     assertThat(a.http("GET /health?exclude=CORRUPT")).contains(" 503 ", "ALARM NOSPACE");
     assertThat(a.http("GET /health?exclude=CORRUPT&exclude=NOSPACE")).contains(" 200 ");

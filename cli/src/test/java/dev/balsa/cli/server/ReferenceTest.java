@@ -11,6 +11,9 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Generates the tables in docs/reference from the code, and fails if a page is out of date. */
 final class ReferenceTest {
   private static final String MARKER = "<!-- ReferenceTest generates the rest of this page. -->\n";
+  private static final String EXPECTED_FAILURE_LINE = "|#.*|  .+|(difference|internal|bug): .+";
   private static final Pattern METRIC =
       Pattern.compile("(?m)^# HELP (\\S+) (.*)\\n# TYPE \\S+ (\\w+)");
 
@@ -37,6 +41,30 @@ final class ReferenceTest {
                   .map(ReferenceTest::row)));
     }
     check("flags.md", tables.toString());
+  }
+
+  /** The conformance suites fail unless these files list exactly the tests that fail. */
+  @Test
+  void differencesFromEtcd() throws IOException {
+    StringBuilder lists = new StringBuilder();
+    Set<String> listed = new HashSet<>();
+    Path expected = Sources.root().resolve("testing/conformance/expected");
+    try (Stream<Path> files = Files.list(expected)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        List<String> lines = Files.readAllLines(file);
+        assertThat(lines).as("%s", file).allMatch(line -> line.matches(EXPECTED_FAILURE_LINE));
+        String items =
+            lines.stream()
+                .filter(line -> line.matches("(difference|bug): .*") && listed.add(line))
+                .map(line -> line.replaceFirst("^difference:", "-").replaceFirst("^bug:", "- Bug:"))
+                .collect(joining("\n"));
+        if (!items.isEmpty()) {
+          String title = lines.getFirst().substring(2);
+          lists.append("\n## " + title + "\n\n" + items + "\n");
+        }
+      }
+    }
+    check("../server/differences.md", lists.toString());
   }
 
   @Test

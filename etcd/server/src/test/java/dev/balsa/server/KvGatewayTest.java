@@ -263,7 +263,7 @@ class KvGatewayTest {
       assertThat(served.post("/v3/maintenance/status", "{}").body())
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
-                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.1\","
+                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.4\","
                   + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"5\",\"raftTerm\":\"3\","
                   + "\"raftAppliedIndex\":\"4\",\"dbSizeInUse\":\"202\","
                   + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"2147483648\","
@@ -271,7 +271,7 @@ class KvGatewayTest {
       served.local.heal();
       assertThat(served.get("/version").body())
           .startsWith(
-              "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
+              "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
           .doesNotContain("$");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").asLong()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");

@@ -5,6 +5,7 @@ import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
+import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.error.ApiError;
 import java.util.ArrayList;
@@ -56,14 +57,23 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     return kind == Kind.ADD_VOTER || kind == Kind.ADD_LEARNER;
   }
 
-  /** Returns the error with which etcd would reject this change, or null. */
-  @Nullable ApiError check(Configuration now, int learnersMax) {
+  /**
+   * Returns the error with which etcd would reject this change, or null.
+   *
+   * @param published the members' attributes, which list the URLs that the others do not dial
+   */
+  @Nullable ApiError check(Configuration now, List<MemberAttributes> published, int learnersMax) {
     if (!adds() && !now.isMember(id)) {
       return NOT_FOUND;
     }
     for (MemberUrl url : urls) {
       if (now.addresses().stream()
           .anyMatch(each -> each.member() != id && each.address().equals(url.address()))) {
+        return URL_EXISTS;
+      }
+      if (published.stream()
+          .filter(each -> each.id() != id && now.isMember(each.id()))
+          .anyMatch(each -> each.peerUrls().contains(url.toString()))) {
         return URL_EXISTS;
       }
     }

@@ -94,7 +94,9 @@ final class LeaderChanges {
         || members.configuration().isJoint()) {
       return new ChangeOutcome.Retry();
     }
-    ApiError error = change.check(members.configuration(), learnersMax);
+    ApiError error =
+        change.check(
+            members.configuration(), member.store().view().members().values(), learnersMax);
     if (error != null) {
       return new ChangeOutcome.Rejected(error);
     }

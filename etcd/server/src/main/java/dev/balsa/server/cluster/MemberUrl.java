@@ -19,7 +19,7 @@ public record MemberUrl(boolean isTls, String host, int port) {
    * container names.
    */
   private static final Pattern FORM =
-      Pattern.compile("http(s?)://([\\w.-]{1,253}|\\[[\\w:.%]{2,64}]):(\\d{1,5})/?");
+      Pattern.compile("(?i)http(s?)://([\\w.-]{1,253}|\\[[\\w:.%]{2,64}]):(\\d{1,5})/?");
 
   /** As in etcd, {@code unix://localhost:1234} names the file {@code localhost:1234}. */
   private static final Pattern UNIX_FORM = Pattern.compile("unix(s?):(?://)?+(.+)");

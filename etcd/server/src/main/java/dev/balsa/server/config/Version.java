@@ -10,7 +10,7 @@ public final class Version {
   public static final String TEXT = read();
 
   /** The etcd release whose API is served. Clients use it for feature detection. */
-  public static final String ETCD = "3.7.1";
+  public static final String ETCD = "3.7.4";
 
   /** The corresponding etcd cluster and storage version. */
   public static final String ETCD_CLUSTER = "3.7.0";

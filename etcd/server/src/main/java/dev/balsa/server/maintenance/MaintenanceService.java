@@ -120,11 +120,7 @@ public final class MaintenanceService {
     }
     for (AlarmMember alarm : describe(member.alarms(view))) {
       response.addErrors(
-          "memberID:"
-              + Long.toUnsignedString(alarm.getMemberID())
-              + " alarm:"
-              + alarm.getAlarm()
-              + " ");
+          "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm());
     }
     return response.build();
   }

@@ -5,6 +5,7 @@ import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.server.config.Version;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
 import dev.balsa.server.rpc.Protos;
@@ -103,6 +104,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     }
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(remainingBytes)
+        .setVersion(Version.ETCD_CLUSTER)
         .setBlob(Protos.bytes(Bytes.wrap(chunk)))
         .build();
   }

@@ -23,6 +23,7 @@ import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.RequestListener;
 import dev.balsa.server.rpc.StoreAccess;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One {@code Watch} call. Translates between etcd's messages and a {@link WatchStream}. */
 final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest>, WatchSink {
+  /** The memory of an element of {@link #compacted}, which is less than that of a watcher. */
+  private static final long COMPACTED_ID_BYTES = 64;
+
   private final Call call;
   private final WatchLoop loop;
   private final StoreAccess store;
@@ -40,6 +44,9 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
 
   /** The memory of the watchers, including one that is being created. */
   private final Reservation state;
+
+  /** The watchers that a compaction has ended. As in etcd, the client may still cancel them. */
+  private final Set<Long> compacted = new HashSet<>();
 
   /** The rest of a request, which waits until the sender is idle. */
   private @Nullable Runnable deferred;
@@ -77,7 +84,7 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     long canceledId = request.getCancelRequest().getWatchId();
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(translate(request.getCreateRequest()));
-      case CANCEL_REQUEST -> complete(() -> stream.cancel(canceledId));
+      case CANCEL_REQUEST -> complete(() -> cancel(canceledId));
       case PROGRESS_REQUEST -> complete(stream::requestProgress);
       case REQUESTUNION_NOT_SET -> serving = false;
     }
@@ -86,8 +93,20 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     }
   }
 
+  private void cancel(long watchId) {
+    if (compacted.remove(watchId)) {
+      call.send(withoutEvents(new WatchResponse.Canceled(watchId, store.header().getRevision())));
+    } else {
+      stream.cancel(watchId);
+    }
+  }
+
+  private long stateBytes() {
+    return stream.sizeBytes() + COMPACTED_ID_BYTES * compacted.size();
+  }
+
   private void create(WatchRequest request) {
-    if (!state.tryResize(stream.sizeBytes() + request.sizeBytes())) {
+    if (!state.tryResize(stateBytes() + request.sizeBytes())) {
       complete(() -> reject(WatchService.NO_MEMORY));
       return;
     }
@@ -100,7 +119,7 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
           KvError rejection = access.rejection(mayRead(request));
           if (rejection == null) {
             reader = access.admitted();
-            complete(() -> stream.create(request));
+            complete(() -> compacted.remove(stream.create(request)));
           } else {
             complete(() -> reject(reason(rejection)));
           }
@@ -127,7 +146,7 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
   }
 
   private void shrinkState() {
-    long bytes = stream.sizeBytes() + creatingBytes;
+    long bytes = stateBytes() + creatingBytes;
     if (bytes < state.bytes()) {
       state.forceResize(bytes);
     }
@@ -213,7 +232,7 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
     KvError rejection =
         sender.isAtStart() ? store.access(reader).rejection(mayRead(events.request())) : null;
     if (rejection != null) {
-      cancel(events, reason(rejection));
+      cancelWithReason(events, reason(rejection));
       return;
     }
     sentEvents.add(sender.mustMeasure(events) ? 0 : events.changes().size());
@@ -224,17 +243,20 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
         String reason = "the events of revision " + events.revision() + " exceed 2 GiB";
         limits.reached(
             Limit.WATCH_MESSAGE, call.client().name(), "canceled a watcher because " + reason);
-        cancel(events, "balsa: " + reason + "; set fragment on the watch");
+        cancelWithReason(events, "balsa: " + reason + "; set fragment on the watch");
       }
     }
   }
 
-  private void cancel(WatchResponse.Events events, String reason) {
+  private void cancelWithReason(WatchResponse.Events events, String reason) {
     cancelReason = reason;
     stream.cancel(events.watchId());
   }
 
   private void sendLast(WatchResponse response) {
+    if (response instanceof WatchResponse.Compacted) {
+      compacted.add(response.watchId());
+    }
     shrinkState();
     if (sender.end(response.watchId())) {
       call.send(withoutEvents(response));

@@ -9,6 +9,7 @@ import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.config.Version;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
@@ -20,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that Balsa responds like a real etcd, except for IDs, times and the {@link
- * KnownDifferences}. The system property {@code balsa.etcd} selects the etcd executable, and {@code
- * balsa.comparison.seed} the seed.
+ * KnownDifferences}. The system property {@code balsa.comparison.seed} selects the seed.
  */
 @SystemTest
 final class EtcdComparisonTest {
@@ -59,9 +59,8 @@ final class EtcdComparisonTest {
   }
 
   private static MemberCommand etcdCommand() {
-    String named = System.getProperty("balsa.etcd");
     return MemberCommand.etcd(
-        List.of(named != null ? named : Prerequisites.program("etcd").toString()),
+        List.of(Prerequisites.program("etcd").toString()),
         "--bcrypt-cost=4",
         "--unsafe-no-fsync",
         "--heartbeat-interval=20",
@@ -73,6 +72,9 @@ final class EtcdComparisonTest {
     try (LocalCluster etcd = LocalCluster.start(1, etcdCommand(), directory);
         RunningMember balsa = new RunningMember(directory.resolve("balsa"), settings);
         Comparison servers = new Comparison(etcd.member(1).clientAddress(), balsa.address())) {
+      Prerequisites.require(
+          servers.known.version.equals(Version.ETCD),
+          "the etcd on the PATH is not version " + Version.ETCD + "; see bin/install-etcd");
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
       workload.accept(servers, new RandomRequests(SEED, servers));
       int responses = servers.outcomes().values().stream().mapToInt(count -> count).sum();

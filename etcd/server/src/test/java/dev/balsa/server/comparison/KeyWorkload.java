@@ -52,7 +52,7 @@ final class KeyWorkload {
   private void history() {
     long revision = random.revision() + (random.chance(20) ? 2 : 0);
     int kind = random.below(5);
-    if (kind > 0 && servers.known.avoidsRevision(revision, compacted)) {
+    if ((kind == 1 || kind == 2) && servers.known.avoidsHash(revision, compacted)) {
       return;
     }
     switch (kind) {

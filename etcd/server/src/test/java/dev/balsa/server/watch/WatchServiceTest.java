@@ -114,9 +114,16 @@ class WatchServiceTest {
         "etcdserverpb.KV/Compact",
         CompactionRequest.newBuilder().setRevision(revision),
         CompactionResponse.getDefaultInstance());
-    WatchResponse end = next(client.watch(prefix("compacted").setStartRevision(revision - 1)));
+    var stream = client.watch(prefix("compacted").setStartRevision(revision - 1));
+    WatchResponse end = next(stream);
     assertThat(end.getCanceled()).isTrue();
     assertThat(end.getCompactRevision()).isEqualTo(revision);
+
+    stream.send(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(end.getWatchId()))
+            .build());
+    assertThat(next(stream).getCanceled()).isTrue();
   }
 
   @Test
