@@ -90,7 +90,11 @@ enum Flag {
 
   LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),
   LISTEN_CLIENT_HTTP_URLS(
-      PORTS, "URLS", "", "Additional URLs that serve only HTTP: health, metrics and the gateway."),
+      PORTS,
+      "URLS",
+      "",
+      "URLs that serve only HTTP: health, metrics and the gateway. If set, --listen-client-urls "
+          + "serves only gRPC."),
   LISTEN_METRICS_URLS(
       PORTS, "URLS", "", "Additional URLs that serve only /metrics and health checks."),
   LISTEN_PEER_URLS(PORTS, "URLS", "http://localhost:2380", "URLs to listen on for peers."),

@@ -72,11 +72,12 @@ class TlsFlagsTest {
   }
 
   @Test
-  void httpUrlServesNoBalsaPaths() throws Exception {
+  void httpUrlTakesOverOnlyEtcdPaths() throws Exception {
     int port = Ports.reserve();
     a.start("--listen-client-http-urls=http://127.0.0.1:" + port);
     assertThat(status(port, "/version")).isEqualTo(200);
     assertThat(status(port, "/balsa/members")).isEqualTo(404);
+    assertThat(status(a.clientPort, "/metrics")).isEqualTo(404);
   }
 
   private static int status(int port, String path) throws IOException {

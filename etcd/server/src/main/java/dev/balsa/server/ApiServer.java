@@ -120,6 +120,12 @@ public final class ApiServer implements AutoCloseable {
     return listen(address, security, router, grpc);
   }
 
+  /** Opens a port like {@link #listen} that serves no HTTP path. */
+  void listenForGrpc(SocketAddress address, Security security) {
+    requiresCertificates |= requiresCertificate(security);
+    listen(address, security, router(Router.Scope.NONE), grpc);
+  }
+
   /**
    * Listens on an address that serves only etcd's HTTP paths: health checks, metrics, the version
    * and the JSON gateway. The gateway is omitted if it would bypass the client certificates that an

@@ -27,6 +27,8 @@ final class Router implements Routes {
 
   /** The paths that a listener serves. Each value includes those of the values before it. */
   enum Scope {
+    /** No path. */
+    NONE,
     /** Health checks and metrics. */
     METRICS,
     /** Also the version. */
@@ -62,6 +64,9 @@ final class Router implements Routes {
       EtcdServices services,
       JsonLimits json) {
     this.services = services;
+    if (scope == Scope.NONE) {
+      return;
+    }
     new HealthService(member, settings).pages().forEach(this::addProbe);
     addProbe(
         "/metrics",

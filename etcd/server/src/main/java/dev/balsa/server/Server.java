@@ -11,6 +11,7 @@ import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.ServerConfig.Listener;
+import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.OpenFiles;
@@ -133,7 +134,13 @@ public final class Server implements AutoCloseable {
   private void listen(Listener listener) {
     try {
       switch (listener.serves()) {
-        case EVERYTHING -> ports.listen(listener.address(), listener.security());
+        case EVERYTHING -> {
+          if (config.listeners().stream().anyMatch(each -> each.serves() == Serves.HTTP)) {
+            ports.listenForGrpc(listener.address(), listener.security());
+          } else {
+            ports.listen(listener.address(), listener.security());
+          }
+        }
         case HTTP -> ports.listenForHttp(listener.address(), listener.security());
         case METRICS -> ports.listenForMetrics(listener.address(), listener.security());
       }

@@ -29,7 +29,7 @@ public record ServerConfig(
 
   /** The requests that a client port accepts. */
   public enum Serves {
-    /** gRPC and all HTTP paths. */
+    /** gRPC and, unless another listener serves {@link #HTTP}, all HTTP paths. */
     EVERYTHING,
     /** etcd's HTTP paths: health checks, metrics, the version and the JSON gateway. */
     HTTP,
