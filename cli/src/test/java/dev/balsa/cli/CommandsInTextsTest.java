@@ -39,7 +39,6 @@ class CommandsInTextsTest {
       Set.of(
           "--add-exports",
           "--add-modules",
-          "--peer-client-cert-file",
           "--processes",
           "--release",
           "--server",

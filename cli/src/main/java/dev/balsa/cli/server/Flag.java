@@ -137,6 +137,9 @@ enum Flag {
       "",
       "",
       "Require client certificates. Unless --id is set, the common name is the user."),
+  CLIENT_CERT_FILE(
+      SECURITY, "FILE", "", "Only validated: unlike etcd, a member never dials its client port."),
+  CLIENT_KEY_FILE(SECURITY, "FILE", "", "The private key of --client-cert-file."),
   CLIENT_CRL_FILE(SECURITY, "FILE", "", "The revocation list for client certificates."),
   CLIENT_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in client certificates."),
   AUTO_TLS(SECURITY, "", "", "Present a generated certificate to clients."),
@@ -146,6 +149,11 @@ enum Flag {
   PEER_TRUSTED_CA_FILE(
       SECURITY, "FILE", "", "CA for verifying peer certificates; peers must present one."),
   PEER_CLIENT_CERT_AUTH(SECURITY, "", "", "Require peer certificates."),
+  PEER_CLIENT_CERT_FILE(
+      SECURITY, "FILE", "", "The certificate for dialing peers (default: --peer-cert-file)."),
+  PEER_CLIENT_KEY_FILE(SECURITY, "FILE", "", "The private key of --peer-client-cert-file."),
+  PEER_SKIP_CLIENT_SAN_VERIFICATION(
+      SECURITY, "", "", "Accept a peer from an address that its certificate does not name."),
   PEER_CRL_FILE(SECURITY, "FILE", "", "The revocation list for peer certificates."),
   PEER_CERT_ALLOWED_CN(SECURITY, "NAMES", "", "Common names allowed in peer certificates."),
   PEER_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in peer certificates."),
@@ -291,6 +299,8 @@ enum Flag {
       "DETAIL",
       "basic",
       "Level of detail: basic, or extensive to include call durations."),
+  AUDIT_LOG(
+      MONITORING, "PLACE", "", "Log who made each write, as JSON, to a file, stdout or stderr."),
   LOG_LEVEL(MONITORING, "LEVEL", "info", "Log level: debug, info, warn or error."),
   LOG_OUTPUTS(MONITORING, "PLACES", "default", "Log destinations: stderr, stdout or file paths."),
   LOG_FORMAT(

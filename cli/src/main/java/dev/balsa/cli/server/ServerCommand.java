@@ -125,6 +125,8 @@ public final class ServerCommand implements Callable<Integer> {
     // The JVM would remember a member's old address for 30 seconds, and a missing one for 10.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    // The JDK would reject a client that dials a name with an underscore. No port depends on SNI.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     if (LabPreset.isSelected(arguments)) {
       return LabPreset.run(arguments, spec.commandLine());
     }

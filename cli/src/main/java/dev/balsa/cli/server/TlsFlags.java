@@ -1,5 +1,7 @@
 package dev.balsa.cli.server;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.SelfSignedCa;
@@ -17,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
@@ -156,8 +159,8 @@ enum TlsFlags {
                 + "; remove one of the two flags");
       }
       Path directory = generate(flags, urls);
-      certificateFile = directory.resolve("auto.crt");
-      keyFile = directory.resolve("auto.key");
+      certificateFile = directory.resolve("cert.pem");
+      keyFile = directory.resolve("key.pem");
     }
     if (certificateFile == null || keyFile == null) {
       throw new IllegalArgumentException(
@@ -174,6 +177,16 @@ enum TlsFlags {
               + trusted
               + ", any host that can reach the peer port can impersonate a member");
     }
+    if (this == PEER
+        && peerName == TlsRules.PeerName.HOST
+        && !flags.isOn(Flag.PEER_SKIP_CLIENT_SAN_VERIFICATION)) {
+      peerName = TlsRules.PeerName.HOST_AND_SOURCE;
+    }
+    Flag dialing = this == PEER ? Flag.PEER_CLIENT_CERT_FILE : Flag.CLIENT_CERT_FILE;
+    Flag dialingKey = this == PEER ? Flag.PEER_CLIENT_KEY_FILE : Flag.CLIENT_KEY_FILE;
+    if (flags.has(dialing) != flags.has(dialingKey)) {
+      throw new IllegalArgumentException(dialing + " and " + dialingKey + " must be set together");
+    }
     TlsRules rules =
         new TlsRules(
             protocols(flags),
@@ -182,12 +195,19 @@ enum TlsFlags {
             this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
             flags.list(hosts),
             FormDefault.REVOCATION.of(flags));
-    return new TlsFiles(certificateFile, keyFile, flags.path(trusted), flags.path(revoked), rules);
+    return new TlsFiles(
+        certificateFile,
+        keyFile,
+        flags.path(trusted),
+        flags.path(revoked),
+        rules,
+        Objects.requireNonNullElse(flags.path(dialing), certificateFile),
+        Objects.requireNonNullElse(flags.path(dialingKey), keyFile));
   }
 
   /**
    * Generates a self-signed certificate. It is never verified, so it is regenerated at every start
-   * and cannot expire on disk.
+   * and cannot expire on disk. The files have etcd's names, which scripts pass to etcdctl.
    */
   private Path generate(Flags flags, List<MemberUrl> urls) throws IOException {
     Instant now = Instant.now();
@@ -205,6 +225,8 @@ enum TlsFlags {
             "",
             urls.stream().map(url -> url.isUnix() ? "localhost" : url.host()).toList())
         .write(directory, "auto");
+    Files.move(directory.resolve("auto.crt"), directory.resolve("cert.pem"), REPLACE_EXISTING);
+    Files.move(directory.resolve("auto.key"), directory.resolve("key.pem"), REPLACE_EXISTING);
     return directory;
   }
 

@@ -19,7 +19,7 @@ final class UnusedFlags {
           """
           (?x) memory-mlock | pre-vote | strict-reconfig-check | initial-election-tick-advance | debug
           | enable-(v2|pprof|log-rotation|distributed-tracing) | socket-reuse-(port|address)
-          | discovery-insecure-(transport|skip-tls-verify) | peer-skip-client-san-verification
+          | discovery-insecure-(transport|skip-tls-verify)
           | unsafe-no-fsync | cluster-(active-size|remove-delay|sync-interval) | config | force | vv?
           | max-(result-buffer|retry-attempts) | peer-(heartbeat-interval|election-timeout) | snapshot
           | retry-interval | test\\.(coverprofile|outputdir)
@@ -38,7 +38,7 @@ final class UnusedFlags {
           """
           (?x) backend-bbolt-freelist-type | feature-gates | v2-deprecation | logger
           | log-(package-levels|rotation-config-json) | experimental-.+ | proxy(-.+)? | unsupported-arch
-          | distributed-tracing-(address|service-name|instance-id) | (peer-)?client-(cert|key)-file
+          | distributed-tracing-(address|service-name|instance-id)
           | discovery(-(srv|srv-name|token|endpoints|cert|key|cacert|user|password|fallback|proxy))?
           """);
 
@@ -60,9 +60,6 @@ final class UnusedFlags {
     }
     return switch (name) {
       case "proxy" -> "Balsa has no proxy mode; point clients directly at the members";
-      case "peer-client-cert-file", "peer-client-key-file" ->
-          "a member uses one certificate for both incoming and outgoing connections; "
-              + "set it with --peer-cert-file";
       default -> null;
     };
   }

@@ -169,20 +169,21 @@ class TlsFlagsTest {
 
   @Test
   void peerNeedsTrustedCaAllowedNameAndNoRevocation() throws Exception {
-    issue(authority, "good", "any");
-    issue(authority, "other", "any");
-    issue(ca(), "forged", "any");
+    issue(authority, "good", "localhost");
+    issue(authority, "other", "127.0.0.1");
+    issue(ca(), "forged", "127.0.0.1");
+    issue(authority, "far", "10.0.0.9");
     String pem =
         authority.revoke(
-            List.of(issue(authority, "revoked", "any").certificate()),
+            List.of(issue(authority, "revoked", "127.0.0.1").certificate()),
             now.minusSeconds(60),
             now.plusSeconds(3600));
     Path der =
         Files.write(
             directory.resolve("crl"),
             Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", "")));
-    startWithPeerTls("--peer-cert-allowed-cn=good,forged,revoked", "--peer-crl-file=" + der);
-    assertThat(Stream.of("good", "other", "forged", "revoked").filter(this::admits))
+    startWithPeerTls("--peer-cert-allowed-cn=good,forged,revoked,far", "--peer-crl-file=" + der);
+    assertThat(Stream.of("good", "other", "forged", "revoked", "far").filter(this::admits))
         .containsExactly("good");
     assertThat(admits("good", "localhost", TlsRules.TLS_1_3))
         .as("a host that the server's certificate lacks")
@@ -197,10 +198,10 @@ class TlsFlagsTest {
 
   @Test
   void expiredCrlRejectsOnlyListedCertificates() throws Exception {
-    issue(authority, "good", "any");
+    issue(authority, "good", "127.0.0.1");
     String pem =
         authority.revoke(
-            List.of(issue(authority, "revoked", "any").certificate()),
+            List.of(issue(authority, "revoked", "127.0.0.1").certificate()),
             now.minusSeconds(200_000),
             now.minusSeconds(100_000));
     startWithPeerTls("--peer-crl-file=" + Files.writeString(directory.resolve("crl"), pem));
@@ -224,7 +225,9 @@ class TlsFlagsTest {
     for (Map.Entry<String, String> each : hosts.entrySet()) {
       issue(authority, each.getKey(), each.getValue());
     }
-    startWithPeerTls("--peer-cert-allowed-hostname=a.example.org,10.0.0.1");
+    startWithPeerTls(
+        "--peer-cert-allowed-hostname=a.example.org,10.0.0.1",
+        "--peer-skip-client-san-verification");
     assertThat(hosts.keySet().stream().filter(this::admits))
         .containsExactlyInAnyOrder("exact", "wild", "address");
   }

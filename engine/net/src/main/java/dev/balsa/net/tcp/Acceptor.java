@@ -4,6 +4,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.SourceCheck;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import dev.balsa.node.admission.ExistingConnection;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -40,6 +43,7 @@ final class Acceptor {
   private final Set<Inbound> pending = new LinkedHashSet<>();
   private final Map<Long, Inbound> members = new ConcurrentHashMap<>();
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
+  private int lookups;
 
   private volatile PeerCalls.Handler calls =
       (caller, request) ->
@@ -105,6 +109,44 @@ final class Acceptor {
             }
           }));
     }
+  }
+
+  /** Holds back a connection's first frame while a separate thread looks up its names. */
+  void checkSource(Inbound inbound, X509Certificate certificate, InetAddress source) {
+    SourceCheck check;
+    try {
+      check = new SourceCheck(certificate, source);
+    } catch (CertificateException malformed) {
+      inbound.reject(0, new RejectionFrame(RejectionReason.NOT_TRUSTED, malformed.toString()));
+      return;
+    }
+    if (check.passesWithoutLookup()) {
+      return;
+    }
+    if (lookups >= net.limits().handshakes().handshakesMax()) {
+      inbound.reject(
+          0, new RejectionFrame(RejectionReason.TOO_MANY, "too many pending DNS lookups"));
+      return;
+    }
+    lookups++;
+    inbound.connection().suspend();
+    List<String> hosts =
+        net.peers().values().stream()
+            .map(peer -> peer.status(false).address().getHostString())
+            .toList();
+    Thread.ofPlatform()
+        .daemon()
+        .name("balsa-net-resolver")
+        .start(() -> {
+          String rejection = check.rejection(hosts);
+          net.execute(() -> {
+            lookups--;
+            if (rejection != null) {
+              inbound.reject(0, new RejectionFrame(RejectionReason.NOT_TRUSTED, rejection));
+            }
+            inbound.connection().resume();
+          });
+        });
   }
 
   private static BindException bindException(InetSocketAddress address, String cause) {

@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
+import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.tls.TlsFailure;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
@@ -9,6 +10,7 @@ import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -19,7 +21,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,9 @@ final class Connection extends ByteToMessageDecoder {
   interface Owner {
     /** Called when the connection is open. */
     void opened(Connection connection);
+
+    /** Called when the remote side has proven that it owns a trusted certificate. */
+    default void authenticated(Connection connection, X509Certificate certificate) {}
 
     /**
      * Called for each frame with a valid checksum.
@@ -76,6 +80,7 @@ final class Connection extends ByteToMessageDecoder {
   private @Nullable SocketAddress remote;
   private @Nullable String reason;
   private boolean closeReported;
+  private boolean suspended;
 
   private boolean active;
   private long lastActiveNanos;
@@ -113,6 +118,12 @@ final class Connection extends ByteToMessageDecoder {
     active = true;
     if (reason != null) {
       in.skipBytes(in.readableBytes());
+      return;
+    }
+    if (suspended) {
+      if (in.readableBytes() > Frame.HEADER_BYTES + bodyBytesMax) {
+        close("more than one frame before the handshake completed");
+      }
       return;
     }
     try {
@@ -160,17 +171,36 @@ final class Connection extends ByteToMessageDecoder {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-    if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
-      String untrusted = untrusted(done.cause());
+    if (event instanceof SslHandshakeCompletionEvent done) {
+      String untrusted = done.isSuccess() ? null : untrusted(done.cause());
       if (untrusted != null) {
         untrusted(untrusted);
+      } else if (done.isSuccess() && certificate() instanceof X509Certificate presented) {
+        owner.authenticated(this, presented);
       }
     }
     super.userEventTriggered(ctx, event);
   }
 
+  /** Buffers the first frame until {@link #resume}. */
+  void suspend() {
+    suspended = true;
+  }
+
+  void resume() {
+    suspended = false;
+    if (context != null && channel().isActive()) {
+      channel().pipeline().context(SslHandler.class).fireChannelRead(Unpooled.EMPTY_BUFFER);
+    }
+  }
+
   private @Nullable String untrusted(Throwable cause) {
-    return TlsFailure.text(cause, certificates == null ? null : certificates.current().own());
+    if (certificates == null) {
+      return TlsFailure.text(cause, null);
+    }
+    CurrentCertificates current = certificates.current();
+    boolean dialed = context != null && channel().parent() == null;
+    return TlsFailure.text(cause, dialed ? current.ownDialing() : current.own());
   }
 
   private void untrusted(String text) {
@@ -182,15 +212,19 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Returns the names in the peer's certificate, or null without TLS. */
   @Nullable Set<String> certifiedNames() {
-    SslHandler tls = channel().pipeline().get(SslHandler.class);
-    if (tls == null) {
+    if (channel().pipeline().get(SslHandler.class) == null) {
       return null;
     }
+    X509Certificate presented = certificate();
+    return presented == null ? Set.of() : CertificateNames.of(presented);
+  }
+
+  private @Nullable X509Certificate certificate() {
     try {
-      Certificate[] chain = tls.engine().getSession().getPeerCertificates();
-      return CertificateNames.of((X509Certificate) chain[0]);
+      SslHandler tls = channel().pipeline().get(SslHandler.class);
+      return (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException nameless) {
-      return Set.of();
+      return null;
     }
   }
 

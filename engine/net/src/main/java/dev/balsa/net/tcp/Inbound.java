@@ -6,6 +6,8 @@ import dev.balsa.core.Message;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsRules;
 import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
@@ -20,7 +22,9 @@ import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.Hello;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,15 @@ final class Inbound implements Connection.Owner {
                 new RejectionFrame(
                     RejectionReason.TIMEOUT, "no handshake within " + millis + " ms")));
     acceptor.opened(this);
+  }
+
+  @Override
+  public void authenticated(Connection from, X509Certificate certificate) {
+    if (net.settings().security() instanceof Security.Tls tls
+        && tls.files().rules().peerName() == TlsRules.PeerName.HOST_AND_SOURCE
+        && from.remote() instanceof InetSocketAddress remote) {
+      acceptor.checkSource(this, certificate, remote.getAddress());
+    }
   }
 
   @Override

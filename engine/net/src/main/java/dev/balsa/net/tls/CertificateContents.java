@@ -1,5 +1,7 @@
 package dev.balsa.net.tls;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.net.tls.CurrentCertificates.Own;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +16,10 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -28,33 +33,31 @@ final class CertificateContents {
   private static final int PROBE_BYTES = 32;
 
   private final TlsFiles files;
-  private final byte[] certificate;
-  private final byte[] key;
-  private final byte @Nullable [] trusted;
-  private final byte @Nullable [] revoked;
+  private final Map<Path, Bytes> contents = new HashMap<>();
 
-  private CertificateContents(
-      TlsFiles files,
-      byte[] certificate,
-      byte[] key,
-      byte @Nullable [] trusted,
-      byte @Nullable [] revoked) {
+  private CertificateContents(TlsFiles files) {
     this.files = files;
-    this.certificate = certificate;
-    this.key = key;
-    this.trusted = trusted;
-    this.revoked = revoked;
   }
 
   static CertificateContents read(TlsFiles files) throws CertificateFilesException {
-    Path trusted = files.trusted();
-    Path revoked = files.revoked();
-    return new CertificateContents(
-        files,
-        bytes(files.certificate()),
-        bytes(files.key()),
-        trusted == null ? null : bytes(trusted),
-        revoked == null ? null : bytes(revoked));
+    CertificateContents read = new CertificateContents(files);
+    for (Path file :
+        Arrays.asList(
+            files.certificate(),
+            files.key(),
+            files.dialingCertificate(),
+            files.dialingKey(),
+            files.trusted(),
+            files.revoked())) {
+      if (file != null && !read.contents.containsKey(file)) {
+        read.contents.put(file, Bytes.wrap(bytes(file)));
+      }
+    }
+    return read;
+  }
+
+  private byte[] of(Path file) {
+    return Objects.requireNonNull(contents.get(file)).toArray();
   }
 
   /** Reads a whole file, subject to the size limit. */
@@ -76,46 +79,36 @@ final class CertificateContents {
     }
   }
 
-  boolean isSameAs(@Nullable CertificateContents other) {
-    return other != null
-        && Arrays.equals(certificate, other.certificate)
-        && Arrays.equals(key, other.key)
-        && Arrays.equals(trusted, other.trusted)
-        && Arrays.equals(revoked, other.revoked);
+  boolean isSameAs(CertificateContents other) {
+    return contents.equals(other.contents);
   }
 
   /**
    * Validates the contents and builds the certificates for handshakes.
    *
-   * @param name the name required in the local certificate, or null for any
+   * @param name the name required in the local certificates, or null for any
    * @param clock supplies the time at which certificates must be valid
+   * @param starting whether there are no earlier certificates. Like etcd, a member without {@link
+   *     TlsRules.PeerName#MEMBER} starts even if its certificate is not valid at this time
    */
-  CurrentCertificates load(@Nullable String name, InstantSource clock)
+  CurrentCertificates load(@Nullable String name, InstantSource clock, boolean starting)
       throws CertificateFilesException {
-    List<X509Certificate> chain = Pem.certificates(files.certificate(), certificate);
-    X509Certificate own = chain.getFirst();
-    String validityError = validityError(own, clock.instant());
-    if (!validityError.isEmpty()) {
-      throw new CertificateFilesException(validityError, null);
-    }
-    PrivateKey secret = Pem.key(files.key(), key, own.getPublicKey());
-    checkPair(own, secret, files.certificate(), files.key());
-    if (name != null && !CertificateNames.of(own).contains(name)) {
-      throw new CertificateFilesException(
-          files.certificate()
-              + " is issued for "
-              + CertificateNames.of(own)
-              + "; this member's certificate must be issued for "
-              + name,
-          null);
-    }
-    Path trustedFile = files.trusted();
-    List<X509Certificate> cas =
-        trustedFile == null || trusted == null ? List.of() : Pem.certificates(trustedFile, trusted);
+    Path trusted = files.trusted();
     try {
+      Own listening = own(files.certificate(), files.key(), name);
+      Own dialing =
+          files.dialingCertificate().equals(files.certificate())
+              ? listening
+              : own(files.dialingCertificate(), files.dialingKey(), name);
+      List<X509Certificate> cas =
+          trusted == null ? List.of() : Pem.certificates(trusted, of(trusted));
       CurrentCertificates current =
-          new CurrentCertificates(
-              chain, cas, TlsSockets.keyManager(secret, chain), trust(cas, clock), files.rules());
+          new CurrentCertificates(listening, dialing, cas, trust(cas, clock), files.rules());
+      String validityError = validityError(current, clock.instant());
+      if (!validityError.isEmpty()
+          && (!starting || files.rules().peerName() == TlsRules.PeerName.MEMBER)) {
+        throw new CertificateFilesException(validityError, null);
+      }
       // Reports unsupported protocols and cipher suites now, not in every handshake.
       current.newSocket().close();
       return current;
@@ -126,30 +119,47 @@ final class CertificateContents {
     }
   }
 
+  private Own own(Path certificate, Path key, @Nullable String name)
+      throws GeneralSecurityException, IOException {
+    List<X509Certificate> chain = Pem.certificates(certificate, of(certificate));
+    X509Certificate own = chain.getFirst();
+    PrivateKey secret = Pem.key(key, of(key), own.getPublicKey());
+    checkPair(own, secret, certificate, key);
+    if (name != null && !CertificateNames.of(own).contains(name)) {
+      throw new CertificateFilesException(
+          certificate
+              + " is issued for "
+              + CertificateNames.of(own)
+              + "; this member's certificate must be issued for "
+              + name,
+          null);
+    }
+    return new Own(chain, TlsSockets.keyManager(secret, chain));
+  }
+
   /** Returns whether the revocation list file, if any, still has these contents. */
   boolean hasCurrentRevocationList() {
     Path lists = files.revoked();
     try {
-      return lists == null || Arrays.equals(revoked, bytes(lists));
+      return lists == null || Arrays.equals(of(lists), bytes(lists));
     } catch (CertificateFilesException unreadable) {
       return false;
     }
   }
 
-  /**
-   * Returns why the local certificate is invalid at the given time, or an empty string if it is
-   * valid.
-   */
-  String validityError(X509Certificate own, Instant now) {
+  /** Returns why a local certificate is invalid at the given time, or an empty string. */
+  String validityError(CurrentCertificates current, Instant now) {
+    String error = validityError(files.certificate(), current.own(), now);
+    return error.isEmpty()
+        ? validityError(files.dialingCertificate(), current.ownDialing(), now)
+        : error;
+  }
+
+  private static String validityError(Path file, X509Certificate own, Instant now) {
     Instant from = own.getNotBefore().toInstant();
     Instant until = own.getNotAfter().toInstant();
     return now.isBefore(from) || now.isAfter(until)
-        ? files.certificate()
-            + " is valid only from "
-            + from
-            + " to "
-            + until
-            + "; renew it or check the clock"
+        ? "%s is valid only from %s to %s; renew it or check the clock".formatted(file, from, until)
         : "";
   }
 
@@ -198,13 +208,11 @@ final class CertificateContents {
       return InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0];
     }
     Path lists = files.revoked();
-    ChainVerifier verifier =
-        new ChainVerifier(
-            cas.isEmpty() ? systemCas() : cas,
-            lists == null || revoked == null ? null : Pem.revoked(lists, revoked),
-            rules.revocation(),
-            clock);
-    return rules.restrictsNames() ? new AllowedNames(verifier, rules) : verifier;
+    return new ChainVerifier(
+        cas.isEmpty() ? systemCas() : cas,
+        lists == null ? null : Pem.revoked(lists, of(lists)),
+        rules,
+        clock);
   }
 
   private static List<X509Certificate> systemCas() throws GeneralSecurityException {

@@ -3,12 +3,11 @@ package dev.balsa.net.tls;
 import dev.balsa.node.admission.CertificateCheck;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateParsingException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -16,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and extracts the member names used in certificates. */
 public final class CertificateNames {
-  /** The subject alternative name type for URIs (RFC 5280, §4.2.1.6). */
-  private static final Integer URI_KIND = 6;
-
   private CertificateNames() {}
 
   /**
@@ -55,20 +51,14 @@ public final class CertificateNames {
 
   /** Returns the URIs among a certificate's subject alternative names. */
   public static Set<String> of(X509Certificate certificate) {
-    Set<String> names = new TreeSet<>();
     try {
-      Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
-      if (alternatives != null) {
-        for (List<?> alternative : alternatives) {
-          if (URI_KIND.equals(alternative.get(0))) {
-            names.add(String.valueOf(alternative.get(1)));
-          }
-        }
-      }
-    } catch (CertificateParsingException unreadable) {
+      return AlternativeName.of(certificate).stream()
+          .filter(name -> name.kind() == AlternativeName.URI_NAME)
+          .map(Object::toString)
+          .collect(Collectors.toCollection(TreeSet::new));
+    } catch (CertificateException unreadable) {
       return Set.of();
     }
-    return names;
   }
 
   /**

@@ -105,7 +105,7 @@ public final class Certificates implements AutoCloseable {
       InstantSource clock)
       throws CertificateFilesException {
     CertificateContents contents = CertificateContents.read(files);
-    CurrentCertificates current = contents.load(name, clock);
+    CurrentCertificates current = contents.load(name, clock, true);
     return new Certificates(files, name, watcher, readTimeoutMillis, clock, contents, current);
   }
 
@@ -185,14 +185,14 @@ public final class Certificates implements AutoCloseable {
     try {
       CertificateContents now = CertificateContents.read(files);
       if (!now.isSameAs(contents)) {
-        current = now.load(name, clock);
+        current = now.load(name, clock, false);
         contents = now;
         watcher.loaded(
             "loaded new certificates; the local certificate is valid until "
                 + current.own().getNotAfter().toInstant());
       }
       revocationListStale = false;
-      reportError(contents.validityError(current.own(), clock.instant()));
+      reportError(contents.validityError(current, clock.instant()));
     } catch (CertificateFilesException e) {
       revocationListStale = !contents.hasCurrentRevocationList();
       reportError(

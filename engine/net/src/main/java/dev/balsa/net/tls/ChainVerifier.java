@@ -1,65 +1,118 @@
 package dev.balsa.net.tls;
 
+import java.io.IOException;
+import java.net.Socket;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertPathBuilder;
+import java.security.MessageDigest;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidator;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
-import java.security.cert.PKIXBuilderParameters;
-import java.security.cert.PKIXCertPathBuilderResult;
-import java.security.cert.PKIXReason;
+import java.security.cert.PKIXParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
-import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies certificate chains by the rules of Go's {@code crypto/x509}, which etcd uses. Unlike the
- * JDK's trust manager, it checks the validity period and basic constraints of the trust anchor, and
- * it ignores the key usage of the leaf. Thread-safe.
- *
- * <p>This must not be an {@code X509ExtendedTrustManager}: the JDK adds host name verification and
- * algorithm constraints only to a plain one.
- *
- * @param revoked the revocation lists, or null to skip the revocation check
+ * Verifies certificate chains and host names by the rules of Go's {@code crypto/x509}, which etcd
+ * uses. See docs/decisions/0048 for how they differ from the JDK's. Thread-safe.
  */
-record ChainVerifier(
-    List<X509Certificate> cas,
-    @Nullable List<X509CRL> revoked,
-    TlsRules.Revocation revocation,
-    InstantSource clock)
-    implements X509TrustManager {
+final class ChainVerifier extends X509ExtendedTrustManager {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
+  private static final String POLICY_CONSTRAINTS = "2.5.29.36";
+  private static final String PSS = "RSASSA-PSS";
   private static final int KEY_CERT_SIGN = 5;
+  private static final int RSA_BITS_MIN = 1024;
+
+  /** Limits the search for a path, which a client could otherwise make exponential. */
+  private static final int ISSUERS_TRIED_MAX = 100;
+
+  /** The extensions of RFC 5280, §4.2.1, that may be critical. */
+  private static final Pattern KNOWN_EXTENSION =
+      Pattern.compile("2\\.5\\.29\\.(15|17|19|30|31|32|33|36|37|54)");
+
+  private static final Pattern STRONG_SIGNATURE =
+      Pattern.compile("SHA(256|384|512)with(RSA|ECDSA)|Ed25519");
+
+  private final List<X509Certificate> cas;
+  private final @Nullable List<X509CRL> revoked;
+  private final TlsRules rules;
+  private final InstantSource clock;
+
+  /** Creates a verifier. Without revocation lists, revocation is not checked. */
+  ChainVerifier(
+      List<X509Certificate> cas,
+      @Nullable List<X509CRL> revoked,
+      TlsRules rules,
+      InstantSource clock) {
+    this.cas = cas;
+    this.revoked = revoked;
+    this.rules = rules;
+    this.clock = clock;
+  }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    verify(List.of(chain), CLIENT_AUTH, "clientAuth");
+    new Verification(List.of(chain), CLIENT_AUTH, "clientAuth").run();
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    checkClientTrusted(chain, authType);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    verify(List.of(chain), SERVER_AUTH, "serverAuth");
+    new Verification(List.of(chain), SERVER_AUTH, "serverAuth").run();
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    checkServerTrusted(chain, authType);
+    SSLSocket tls = (SSLSocket) socket;
+    checkHost(chain[0], tls.getSSLParameters(), tls.getHandshakeSession());
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    checkServerTrusted(chain, authType);
+    checkHost(chain[0], engine.getSSLParameters(), engine.getHandshakeSession());
   }
 
   @Override
@@ -67,132 +120,211 @@ record ChainVerifier(
     return cas.toArray(X509Certificate[]::new);
   }
 
-  private void verify(List<X509Certificate> presented, String usage, String usageName)
+  private static void checkHost(X509Certificate leaf, SSLParameters parameters, SSLSession session)
       throws CertificateException {
-    Instant now = clock.instant();
-    X509Certificate leaf = presented.getFirst();
-    leaf.checkValidity(Date.from(now));
-    List<X509Certificate> path = cas.contains(leaf) ? List.of(leaf) : path(presented, now);
-    for (X509Certificate each : path) {
-      List<String> usages = each.getExtendedKeyUsage();
-      if (usages != null && !usages.contains(usage) && !usages.contains(ANY_USAGE)) {
-        throw new CertificateException(
-            "the extended key usage of " + subject(each) + " does not include " + usageName);
-      }
-    }
-    X509Certificate root = path.getLast();
-    if (root.getBasicConstraints() >= 0 && path.size() - 2 > root.getBasicConstraints()) {
-      throw new CertificateException("the chain exceeds the path length of " + subject(root));
+    String identification = parameters.getEndpointIdentificationAlgorithm();
+    String host = session.getPeerHost();
+    if (identification != null && !identification.isEmpty()) {
+      List<AlternativeName> names = AlternativeName.of(leaf);
+      require(
+          host != null && names.stream().anyMatch(name -> name.covers(host)),
+          leaf,
+          "is not valid for " + host + "; its subject alternative names are " + names);
     }
   }
 
-  /** Returns a valid path from the leaf to a trust anchor, both included. */
-  private List<X509Certificate> path(List<X509Certificate> presented, Instant now)
-      throws CertificateException {
-    // Filtering first lets a renewed CA certificate take over from an expired one in the same file.
-    Set<TrustAnchor> anchors =
-        cas.stream()
-            .filter(each -> isValid(each, now) && mayIssue(each))
-            .map(each -> new TrustAnchor(each, null))
-            .collect(Collectors.toSet());
-    try {
-      if (anchors.isEmpty()) {
-        throw new CertPathBuilderException("no trusted CA certificate is usable");
-      }
-      PKIXCertPathBuilderResult built = build(presented, parameters(presented, anchors, now));
-      List<X509Certificate> path = new ArrayList<>();
-      built.getCertPath().getCertificates().forEach(each -> path.add((X509Certificate) each));
-      path.add(built.getTrustAnchor().getTrustedCert());
-      return path;
-    } catch (GeneralSecurityException e) {
-      checkIssuerDates(presented, now);
-      throw new CertificateException(e.getMessage(), e);
-    }
-  }
+  /** The search for a valid path from one presented leaf to a trusted certificate. */
+  private final class Verification {
+    private final List<X509Certificate> presented;
+    private final String usage;
+    private final String usageName;
+    private final Instant now = clock.instant();
+    private int issuersTried;
+    private @Nullable GeneralSecurityException firstFailure;
 
-  private PKIXCertPathBuilderResult build(
-      List<X509Certificate> presented, PKIXBuilderParameters parameters)
-      throws GeneralSecurityException {
-    try {
-      return (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
-    } catch (CertPathBuilderException noPath) {
-      // The builder does not report why it found no path; the validator does.
-      List<X509Certificate> below =
-          presented.stream().takeWhile(each -> !cas.contains(each)).toList();
-      try {
-        CertPathValidator.getInstance("PKIX")
-            .validate(CertificateFactory.getInstance("X.509").generateCertPath(below), parameters);
-      } catch (CertPathValidatorException invalid) {
-        if (invalid.getReason() != PKIXReason.NO_TRUST_ANCHOR) {
-          throw invalid;
+    Verification(List<X509Certificate> presented, String usage, String usageName) {
+      this.presented = presented;
+      this.usage = usage;
+      this.usageName = usageName;
+    }
+
+    void run() throws CertificateException {
+      X509Certificate leaf = presented.getFirst();
+      leaf.checkValidity(Date.from(now));
+      check(leaf);
+      if (!cas.contains(leaf) && !completes(List.of(leaf))) {
+        GeneralSecurityException cause =
+            firstFailure != null ? firstFailure : new CertPathBuilderException("unknown issuer");
+        throw new CertificateException(cause.getMessage(), cause);
+      }
+      if (revoked != null && rules.revocation() == TlsRules.Revocation.NOT_LISTED) {
+        for (X509Certificate each : presented) {
+          require(
+              revoked.stream()
+                  .allMatch(list -> list.getRevokedCertificate(each.getSerialNumber()) == null),
+              each,
+              "was revoked; issue a new one");
         }
       }
-      throw noPath;
+      checkAllowedNames(leaf);
     }
-  }
 
-  private PKIXBuilderParameters parameters(
-      List<X509Certificate> presented, Set<TrustAnchor> anchors, Instant now)
-      throws GeneralSecurityException {
-    X509CertSelector target = new X509CertSelector();
-    target.setCertificate(presented.getFirst());
-    PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, target);
-    parameters.setDate(Date.from(now));
-    parameters.setRevocationEnabled(false);
-    parameters.addCertStore(store(presented));
-    if (revoked != null && revocation == TlsRules.Revocation.NOT_LISTED) {
-      parameters.addCertPathChecker(new RevocationListChecker(revoked));
-    } else if (revoked != null) {
-      PKIXRevocationChecker checker =
-          (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
-      // Use only the CRLs from the file, so that a handshake never accesses the network.
-      checker.setOptions(
-          EnumSet.of(
-              PKIXRevocationChecker.Option.PREFER_CRLS, PKIXRevocationChecker.Option.NO_FALLBACK));
-      parameters.addCertStore(store(revoked));
-      parameters.addCertPathChecker(checker);
-    }
-    return parameters;
-  }
-
-  private static CertStore store(List<?> contents) throws GeneralSecurityException {
-    return CertStore.getInstance("Collection", new CollectionCertStoreParameters(contents));
-  }
-
-  /** Throws if an issuer in the chain is outside its validity period and has no replacement. */
-  private void checkIssuerDates(List<X509Certificate> presented, Instant now)
-      throws CertificateException {
-    for (X509Certificate issued : presented) {
+    /** Returns whether issuers lead from a valid start of a path to a trusted certificate. */
+    private boolean completes(List<X509Certificate> below) {
+      X509Certificate issued = below.getLast();
       List<X509Certificate> issuers =
           Stream.concat(cas.stream(), presented.stream())
-              .filter(
-                  each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+              .filter(each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+              .filter(each -> !below.contains(each))
               .toList();
-      if (!issuers.isEmpty() && issuers.stream().noneMatch(each -> isValid(each, now))) {
-        X509Certificate issuer = issuers.getFirst();
-        throw new CertificateException(
-            "the CA certificate %s has expired or is not yet valid (valid from %s to %s); renew it"
-                .formatted(
-                    subject(issuer),
-                    issuer.getNotBefore().toInstant(),
-                    issuer.getNotAfter().toInstant()));
+      for (X509Certificate issuer : issuers) {
+        if (++issuersTried > ISSUERS_TRIED_MAX || !isSignedBy(issued, issuer)) {
+          continue;
+        }
+        try {
+          checkIssuer(issuer, below);
+          if (cas.contains(issuer)) {
+            checkPoliciesAndRevocation(below, issuer);
+            return true;
+          }
+          if (completes(Stream.concat(below.stream(), Stream.of(issuer)).toList())) {
+            return true;
+          }
+        } catch (GeneralSecurityException invalid) {
+          firstFailure = Objects.requireNonNullElse(firstFailure, invalid);
+        }
       }
+      return false;
+    }
+
+    private void check(X509Certificate each) throws CertificateException {
+      for (String id : Objects.requireNonNullElse(each.getCriticalExtensionOIDs(), Set.<String>of())) {
+        require(
+            KNOWN_EXTENSION.matcher(id).matches(), each, "has unknown critical extension " + id);
+      }
+      List<String> usages = each.getExtendedKeyUsage();
+      require(
+          usages == null || usages.contains(usage) || usages.contains(ANY_USAGE),
+          each,
+          "has an extended key usage that does not include " + usageName);
+      require(each.getSerialNumber().signum() >= 0, each, "has a negative serial number");
+      require(hasStrongKey(each), each, "has a weak or unsupported key; use RSA, EC or Ed25519");
+    }
+
+    private void checkIssuer(X509Certificate issuer, List<X509Certificate> below)
+        throws GeneralSecurityException {
+      Instant from = issuer.getNotBefore().toInstant();
+      Instant until = issuer.getNotAfter().toInstant();
+      require(
+          !now.isBefore(from) && !now.isAfter(until),
+          issuer,
+          "has expired or is not yet valid (valid from " + from + " to " + until + "); renew it");
+      check(issuer);
+      // Certificates before version 3 have no extensions, so they cannot be marked as a CA.
+      boolean isOldRoot = issuer.getVersion() < 3 && cas.contains(issuer);
+      int pathLength = isOldRoot ? Integer.MAX_VALUE : issuer.getBasicConstraints();
+      boolean[] keyUsage = issuer.getKeyUsage();
+      require(
+          pathLength >= 0 && (keyUsage == null || keyUsage[KEY_CERT_SIGN]),
+          issuer,
+          "may not issue certificates");
+      require(below.size() - 1 <= pathLength, issuer, "has a path length that the chain exceeds");
+      X509Certificate issued = below.getLast();
+      require(
+          hasStrongSignature(issued),
+          issued,
+          "has a weak or unsupported signature, " + issued.getSigAlgName());
+      for (X509Certificate each : below) {
+        AlternativeName violation = AlternativeName.violation(issuer, each);
+        require(violation == null, issuer, "has name constraints that do not allow " + violation);
+      }
+    }
+
+    /** Leaves these two rarely used checks to the JDK's validator. */
+    private void checkPoliciesAndRevocation(List<X509Certificate> path, X509Certificate root)
+        throws GeneralSecurityException {
+      boolean needsList = revoked != null && rules.revocation() == TlsRules.Revocation.CURRENT_LIST;
+      if (!needsList
+          && path.stream().allMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) == null)) {
+        return;
+      }
+      CertPathValidator validator = CertPathValidator.getInstance("PKIX");
+      PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(root, null)));
+      parameters.setDate(Date.from(now));
+      parameters.setRevocationEnabled(false);
+      parameters.setPolicyQualifiersRejected(false);
+      if (needsList) {
+        PKIXRevocationChecker checker = (PKIXRevocationChecker) validator.getRevocationChecker();
+        // Use only the lists from the file, so that a handshake never accesses the network.
+        checker.setOptions(
+            EnumSet.of(
+                PKIXRevocationChecker.Option.PREFER_CRLS,
+                PKIXRevocationChecker.Option.NO_FALLBACK));
+        parameters.addCertPathChecker(checker);
+        parameters.addCertStore(
+            CertStore.getInstance("Collection", new CollectionCertStoreParameters(revoked)));
+      }
+      validator.validate(
+          CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
     }
   }
 
-  private static boolean isValid(X509Certificate certificate, Instant now) {
-    return !now.isBefore(certificate.getNotBefore().toInstant())
-        && !now.isAfter(certificate.getNotAfter().toInstant());
+  private void checkAllowedNames(X509Certificate leaf) throws CertificateException {
+    List<String> commonNames = rules.commonNames();
+    require(
+        commonNames.isEmpty() || commonNames.contains(CertificateNames.commonName(leaf)),
+        leaf,
+        "has a common name that is not among the allowed names " + commonNames);
+    List<String> hosts = rules.hosts();
+    require(
+        hosts.isEmpty()
+            || AlternativeName.of(leaf).stream()
+                .anyMatch(name -> hosts.stream().anyMatch(name::covers)),
+        leaf,
+        "is not valid for any of the allowed hosts " + hosts);
   }
 
-  /** Certificates before version 3 have no extensions, so they cannot be marked as a CA. */
-  private static boolean mayIssue(X509Certificate certificate) {
-    boolean[] usage = certificate.getKeyUsage();
-    return (certificate.getVersion() < 3 || certificate.getBasicConstraints() >= 0)
-        && (usage == null || usage[KEY_CERT_SIGN]);
+  private static boolean isSignedBy(X509Certificate issued, X509Certificate issuer) {
+    try {
+      issued.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherKey) {
+      return false;
+    }
   }
 
-  private static String subject(X509Certificate certificate) {
-    return "'" + certificate.getSubjectX500Principal().getName() + "'";
+  private static boolean hasStrongKey(X509Certificate certificate) {
+    return switch (certificate.getPublicKey()) {
+      case RSAPublicKey key ->
+          !key.getAlgorithm().equals(PSS) && key.getModulus().bitLength() >= RSA_BITS_MIN;
+      case EdECPublicKey key -> key.getParams().getName().equals("Ed25519");
+      case ECPublicKey key -> true;
+      default -> false;
+    };
+  }
+
+  private static boolean hasStrongSignature(X509Certificate certificate)
+      throws GeneralSecurityException {
+    if (!certificate.getSigAlgName().equals(PSS)) {
+      return STRONG_SIGNATURE.matcher(certificate.getSigAlgName()).matches();
+    }
+    try {
+      AlgorithmParameters encoded = AlgorithmParameters.getInstance(PSS);
+      encoded.init(certificate.getSigAlgParams());
+      PSSParameterSpec pss = encoded.getParameterSpec(PSSParameterSpec.class);
+      return pss.getDigestAlgorithm().matches("SHA-(256|384|512)")
+          && pss.getSaltLength()
+              == MessageDigest.getInstance(pss.getDigestAlgorithm()).getDigestLength();
+    } catch (IOException malformed) {
+      return false;
+    }
+  }
+
+  private static void require(boolean condition, X509Certificate certificate, String problem)
+      throws CertificateException {
+    if (!condition) {
+      throw new CertificateException(
+          "the certificate '" + certificate.getSubjectX500Principal().getName() + "' " + problem);
+    }
   }
 }

@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -26,34 +27,38 @@ import javax.net.ssl.X509TrustManager;
  * session timeout.
  */
 public final class CurrentCertificates {
-  private final List<X509Certificate> chain;
+  /** A local certificate with the issuers in its file, and its key. */
+  record Own(List<X509Certificate> chain, KeyManager keys) {}
+
+  private final Own listening;
+  private final Own dialing;
   private final List<X509Certificate> cas;
-  private final KeyManager keys;
   private final TrustManager trust;
   private final TlsRules rules;
 
   /** Clients must present a certificate if there are {@code cas}. */
   CurrentCertificates(
-      List<X509Certificate> chain,
-      List<X509Certificate> cas,
-      KeyManager keys,
-      TrustManager trust,
-      TlsRules rules) {
-    this.chain = List.copyOf(chain);
+      Own listening, Own dialing, List<X509Certificate> cas, TrustManager trust, TlsRules rules) {
+    this.listening = listening;
+    this.dialing = dialing;
     this.cas = List.copyOf(cas);
-    this.keys = keys;
     this.trust = trust;
     this.rules = rules;
   }
 
-  /** Returns the local certificate. */
+  /** Returns the local certificate for accepted connections. */
   public X509Certificate own() {
-    return chain.getFirst();
+    return listening.chain().getFirst();
   }
 
-  /** Returns the local certificate, followed by the issuers in its file. */
+  /** Returns the local certificate for outgoing connections. */
+  public X509Certificate ownDialing() {
+    return dialing.chain().getFirst();
+  }
+
+  /** Returns the local certificates and the issuers in their files. */
   public List<X509Certificate> chain() {
-    return chain;
+    return Stream.concat(listening.chain().stream(), dialing.chain().stream()).distinct().toList();
   }
 
   /** Returns the certificates in the trusted CA file, or an empty list if there is no such file. */
@@ -63,7 +68,7 @@ public final class CurrentCertificates {
 
   /** Returns a handler for an accepted connection. The handler rejects renegotiation. */
   public SslHandler newServerHandler() {
-    SSLContext context = newContext();
+    SSLContext context = newContext(listening);
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setSSLParameters(parameters(context, false));
@@ -80,12 +85,9 @@ public final class CurrentCertificates {
     return handler;
   }
 
-  /**
-   * Returns a handler for an outgoing connection. It verifies the host name only under {@link
-   * TlsRules.PeerName#HOST}.
-   */
+  /** Returns a handler for an outgoing connection. See {@link TlsRules#peerName}. */
   public SslHandler newClientHandler(String host, int port) {
-    SSLContext context = newContext();
+    SSLContext context = newContext(dialing);
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     engine.setSSLParameters(parameters(context, true));
@@ -94,7 +96,7 @@ public final class CurrentCertificates {
 
   /** Returns an unconnected socket with the rules of {@link #newClientHandler}. */
   SSLSocket newSocket() throws IOException {
-    SSLContext context = newContext();
+    SSLContext context = newContext(dialing);
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
     socket.setSSLParameters(parameters(context, true));
     return socket;
@@ -102,13 +104,13 @@ public final class CurrentCertificates {
 
   /** Returns a copy that rejects every peer certificate with the given reason. */
   CurrentCertificates rejecting(String reason) {
-    return new CurrentCertificates(chain, cas, keys, new RejectAll(reason), rules);
+    return new CurrentCertificates(listening, dialing, cas, new RejectAll(reason), rules);
   }
 
-  private SSLContext newContext() {
+  private SSLContext newContext(Own own) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      context.init(new KeyManager[] {own.keys()}, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("TLS is not available", e);
@@ -129,8 +131,10 @@ public final class CurrentCertificates {
                 false)
             .newEngine(ByteBufAllocator.DEFAULT)
             .getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm(
-        client && rules.peerName() == TlsRules.PeerName.HOST ? "HTTPS" : null);
+    boolean verifiesHost =
+        rules.peerName() == TlsRules.PeerName.HOST
+            || rules.peerName() == TlsRules.PeerName.HOST_AND_SOURCE;
+    parameters.setEndpointIdentificationAlgorithm(client && verifiesHost ? "HTTPS" : null);
     return parameters;
   }
 

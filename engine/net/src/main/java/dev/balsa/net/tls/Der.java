@@ -1,15 +1,19 @@
 package dev.balsa.net.tls;
 
+import dev.balsa.core.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
-/** Encodes the subset of DER (X.690) needed for certificates. */
+/** Encodes and parses the subset of DER (X.690) needed for certificates. */
 final class Der {
   static final int OCTET_STRING = 0x04;
   static final int SEQUENCE = 0x30;
@@ -24,7 +28,37 @@ final class Der {
   private static final DateTimeFormatter GENERALIZED_TIME =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+  /** A parsed element. */
+  record Element(int tag, Bytes contents) {}
+
   private Der() {}
+
+  /** Parses consecutive elements with one-byte tags. */
+  static List<Element> parse(Bytes encoded) throws CertificateException {
+    List<Element> elements = new ArrayList<>();
+    try {
+      for (int at = 0; at < encoded.length(); ) {
+        int tag = encoded.at(at++) & 0xff;
+        int length = encoded.at(at++) & 0xff;
+        if (length >= 0x80) {
+          int end = at + length - 0x80;
+          length = new BigInteger(1, encoded.slice(at, end).toArray()).intValueExact();
+          at = end;
+        }
+        elements.add(new Element(tag, encoded.slice(at, at + length)));
+        at += length;
+      }
+    } catch (IndexOutOfBoundsException | ArithmeticException e) {
+      throw new CertificateException("a certificate has a malformed extension", e);
+    }
+    return elements;
+  }
+
+  static Element first(Bytes encoded) throws CertificateException {
+    return parse(encoded).stream()
+        .findFirst()
+        .orElseThrow(() -> new CertificateException("a certificate has an empty extension"));
+  }
 
   /** Encodes a tag, a length, and the concatenated parts. */
   static byte[] of(int tag, byte[]... parts) {

@@ -1,5 +1,6 @@
 package dev.balsa.net.tls;
 
+import dev.balsa.core.Bytes;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CRL;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -114,12 +116,10 @@ final class Pem {
   static PrivateKey key(Path file, byte[] text, PublicKey own) throws CertificateFilesException {
     String algorithm = own.getAlgorithm();
     for (Block block : blocks(file, text)) {
-      boolean isBare = block.label.equals("RSA " + KEY) || block.label.equals("EC " + KEY);
-      if (isBare || block.label.equals(KEY)) {
+      if (block.label.matches("((RSA|EC|ED25519) )?" + KEY)) {
         try {
           return KeyFactory.getInstance(algorithm)
-              .generatePrivate(
-                  new PKCS8EncodedKeySpec(isBare ? pkcs8(block.bytes, own) : block.bytes));
+              .generatePrivate(new PKCS8EncodedKeySpec(pkcs8(block.bytes, own)));
         } catch (GeneralSecurityException e) {
           throw new CertificateFilesException(
               file + " contains no " + algorithm + " key, which the certificate requires", e);
@@ -139,12 +139,18 @@ final class Pem {
         file + " contains no private key; expected PEM with BEGIN PRIVATE KEY", null);
   }
 
-  /** Wraps a PKCS #1 or SEC 1 key in PKCS #8, using the algorithm identifier of its public key. */
-  private static byte[] pkcs8(byte[] bare, PublicKey own) {
-    return Der.sequence(
-        Der.integer(BigInteger.ZERO),
-        Der.firstElement(own.getEncoded()),
-        Der.of(Der.OCTET_STRING, bare));
+  /**
+   * Wraps a PKCS #1 or SEC 1 key in PKCS #8, using the algorithm identifier of its public key. As in
+   * Go, the contents determine the format, and not the label.
+   */
+  private static byte[] pkcs8(byte[] key, PublicKey own) throws CertificateException {
+    List<Der.Element> fields = Der.parse(Der.first(Bytes.wrap(key)).contents());
+    return fields.size() > 1 && fields.get(1).tag() == Der.SEQUENCE
+        ? key
+        : Der.sequence(
+            Der.integer(BigInteger.ZERO),
+            Der.firstElement(own.getEncoded()),
+            Der.of(Der.OCTET_STRING, key));
   }
 
   static PublicKey publicKey(Path file, byte[] text, String algorithm)

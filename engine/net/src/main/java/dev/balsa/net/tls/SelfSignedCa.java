@@ -32,9 +32,6 @@ public final class SelfSignedCa {
   private static final byte[] SHA256_WITH_ECDSA = Der.sequence(Der.oid("1.2.840.10045.4.3.2"));
   private static final int KEY_CERT_SIGN_AND_CRL_SIGN = 0b0000_0110;
   private static final int DIGITAL_SIGNATURE = 0b1000_0000;
-  private static final int DNS_NAME = 0x82;
-  private static final int URI = 0x86;
-  private static final int IP_ADDRESS = 0x87;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** A certificate and its key. */
@@ -108,7 +105,7 @@ public final class SelfSignedCa {
       String subject, String uri, List<String> hosts, Instant notBefore, Instant notAfter) {
     List<byte[]> names = new ArrayList<>();
     if (!uri.isEmpty()) {
-      names.add(Der.ascii(URI, uri));
+      names.add(Der.ascii(AlternativeName.URI_NAME, uri));
     }
     for (String host : hosts) {
       names.add(host(host));
@@ -226,11 +223,11 @@ public final class SelfSignedCa {
   private static byte[] host(String host) {
     boolean numeric = host.indexOf(':') >= 0 || host.matches("[0-9.]+");
     if (!numeric) {
-      return Der.ascii(DNS_NAME, host);
+      return Der.ascii(AlternativeName.DNS_NAME, host);
     }
     try {
       // An address literal causes no DNS lookup.
-      return Der.of(IP_ADDRESS, InetAddress.getByName(host).getAddress());
+      return Der.of(AlternativeName.IP_ADDRESS, InetAddress.getByName(host).getAddress());
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException(host + " is not a valid IP address", e);
     }

@@ -2,7 +2,6 @@ package dev.balsa.net.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
-import java.security.SignatureException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -62,11 +61,6 @@ public final class TlsFailure {
               + revoked.getRevocationDate().toInstant()
               + "; issue a new one";
       case CertPathBuilderException untrusted when untrusted.getCause() == null -> UNTRUSTED;
-      // A different CA with the same name.
-      case SignatureException forged -> UNTRUSTED;
-      case CertPathValidatorException invalid
-          when invalid.getReason() == BasicReason.INVALID_SIGNATURE ->
-          UNTRUSTED;
       case CertPathValidatorException invalid
           when invalid.getReason() == BasicReason.UNDETERMINED_REVOCATION_STATUS ->
           "the revocation list does not cover the remote certificate, or is past its "
@@ -97,7 +91,7 @@ public final class TlsFailure {
           + "remote side trusts its CA";
     }
     if (message.contains("Empty client certificate chain")) {
-      return "the remote side presented no certificate; configure one";
+      return "the remote side presented no certificate; configure one from a trusted CA";
     }
     return "TLS failed: " + message;
   }

@@ -19,9 +19,17 @@ import org.jspecify.annotations.Nullable;
  * @param revoked the revocation lists, one per CA, or null. A list that is past its next update
  *     fails every handshake
  * @param rules the protocol versions, cipher suites, and allowed names
+ * @param dialingCertificate the certificate for outgoing connections; usually {@code certificate}
+ * @param dialingKey its private key
  */
 public record TlsFiles(
-    Path certificate, Path key, @Nullable Path trusted, @Nullable Path revoked, TlsRules rules) {
+    Path certificate,
+    Path key,
+    @Nullable Path trusted,
+    @Nullable Path revoked,
+    TlsRules rules,
+    Path dialingCertificate,
+    Path dialingKey) {
   /** Maximum size of each file, in bytes. */
   public static final int FILE_BYTES_MAX = 1 << 20;
 
@@ -40,6 +48,12 @@ public record TlsFiles(
       throw new IllegalArgumentException(
           "allowed names require a CA to verify them; specify a trusted CA file");
     }
+  }
+
+  /** Creates an instance that uses one certificate in both directions. */
+  public TlsFiles(
+      Path certificate, Path key, @Nullable Path trusted, @Nullable Path revoked, TlsRules rules) {
+    this(certificate, key, trusted, revoked, rules, certificate, key);
   }
 
   /**

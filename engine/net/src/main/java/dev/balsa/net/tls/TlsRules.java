@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param cipherSuites the IANA names of the TLS 1.2 cipher suites, or empty for the defaults. TLS
  *     1.3 suites are always enabled
  * @param peerName what a peer's certificate must identify
- * @param commonNames if not empty, the common names allowed in a client certificate
- * @param hosts if not empty, the host names or addresses for one of which a client certificate must
- *     be valid
+ * @param commonNames if not empty, the common names allowed in the remote certificate
+ * @param hosts if not empty, the host names or addresses for one of which the remote certificate
+ *     must be valid
  * @param revocation how revocation lists are applied, if there are any
  */
 public record TlsRules(
@@ -35,6 +35,8 @@ public record TlsRules(
     MEMBER,
     /** The dialed host, as in certificates issued for etcd. */
     HOST,
+    /** Like {@link #HOST}, and a peer that connects must pass the {@link SourceCheck}. */
+    HOST_AND_SOURCE,
     /** No verification: connections are encrypted, but any machine can impersonate a member. */
     UNCHECKED
   }

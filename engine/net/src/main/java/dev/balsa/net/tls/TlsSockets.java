@@ -40,7 +40,7 @@ public final class TlsSockets {
           new ChainVerifier(
               Pem.certificates(trusted, CertificateContents.bytes(trusted)),
               null,
-              TlsRules.Revocation.NOT_LISTED,
+              TlsRules.defaults(true),
               InstantSource.system());
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys(certificate, key), new TrustManager[] {trust}, null);
@@ -89,6 +89,6 @@ public final class TlsSockets {
    * @throws CertificateFilesException if the files cannot be used
    */
   public static SSLSocket forMember(TlsFiles files) throws IOException {
-    return CertificateContents.read(files).load(null, InstantSource.system()).newSocket();
+    return CertificateContents.read(files).load(null, InstantSource.system(), true).newSocket();
   }
 }

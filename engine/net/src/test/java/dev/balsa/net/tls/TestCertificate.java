@@ -24,7 +24,7 @@ record TestCertificate(
   static final byte[] KEY_ENCIPHERMENT = extension("2.5.29.15", Der.flags(0b0011_0000));
   static final byte[] CODE_SIGNING =
       extension("2.5.29.37", Der.sequence(Der.oid("1.3.6.1.5.5.7.3.3")));
-  static final byte[] HOST = extension("2.5.29.17", Der.sequence(Der.ascii(0x82, "member")));
+  static final byte[] HOST = host("member");
 
   private static final byte[] ALGORITHM = Der.sequence(Der.oid("1.2.840.10045.4.3.2"));
   private static final AtomicLong SERIAL = new AtomicLong();
@@ -66,6 +66,15 @@ record TestCertificate(
                 .generateCertificate(new ByteArrayInputStream(signed)),
         keys,
         issuer);
+  }
+
+  static byte[] host(String name) {
+    return extension("2.5.29.17", Der.sequence(Der.ascii(0x82, name)));
+  }
+
+  static byte[] permits(String domain) {
+    return extension(
+        "2.5.29.30", Der.sequence(Der.of(0xa0, Der.sequence(Der.ascii(0x82, domain)))));
   }
 
   private static byte[] extension(String oid, byte[] value) {

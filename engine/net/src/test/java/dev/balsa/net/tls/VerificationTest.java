@@ -5,7 +5,9 @@ import static dev.balsa.net.tls.TestCertificate.CA_WITHOUT_INTERMEDIATES;
 import static dev.balsa.net.tls.TestCertificate.CODE_SIGNING;
 import static dev.balsa.net.tls.TestCertificate.HOST;
 import static dev.balsa.net.tls.TestCertificate.KEY_ENCIPHERMENT;
+import static dev.balsa.net.tls.TestCertificate.host;
 import static dev.balsa.net.tls.TestCertificate.issue;
+import static dev.balsa.net.tls.TestCertificate.permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
@@ -15,8 +17,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests certificate verification in each role, using in-memory handshakes. */
@@ -118,7 +123,68 @@ class VerificationTest {
         .doesNotContain(ACCEPTED);
     TestCertificate signer = issue(root, "signer", tomorrow, CA, CODE_SIGNING);
     assertThat(verdicts(issue(signer, "leaf", tomorrow, HOST)))
-        .allMatch(text -> text.contains("extended key usage of 'CN=signer'"));
+        .allMatch(text -> text.contains("'CN=signer' has an extended key usage"));
+  }
+
+  @Test
+  void enforcesNameConstraintsOfTrustAnchor() throws Exception {
+    TestCertificate ours = trust(issue(null, "ours", tomorrow, CA, permits("member")));
+    assertThat(verdicts(issue(ours, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
+    TestCertificate theirs = trust(issue(null, "theirs", tomorrow, CA, permits("ember")));
+    assertThat(verdicts(issue(theirs, "leaf", tomorrow, HOST)))
+        .allMatch(text -> text.contains("name constraints that do not allow member"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a_b.test, A_b.test., true",
+    "*.b.test, a.b.test, true",
+    "*.test, a.b.test, false",
+    "a*.b.test, ab.b.test, false",
+    "other, common, false"
+  })
+  void hostNamesMatchAsInGo(String name, String host, boolean matches) throws Exception {
+    TestCertificate leaf = issue(root, "common", tomorrow, host(name));
+    CurrentCertificates both = load(leaf.write(directory, trusted, rules(TlsRules.TLS_1_3)));
+    assertThat(handshake(both.newClientHandler(host, 1), both.newServerHandler()))
+        .contains(matches ? ACCEPTED : "is not valid for " + host);
+  }
+
+  @Test
+  void sourceAddressMustBelongToAName() throws Exception {
+    X509Certificate local = issue(root, "leaf", tomorrow, host("localhost")).certificate();
+    InetAddress far = InetAddress.getByAddress(new byte[] {10, 0, 0, 9});
+    assertThat(new SourceCheck(local, InetAddress.getByName("localhost")).rejection(List.of()))
+        .isNull();
+    assertThat(new SourceCheck(local, far).rejection(List.of())).contains("comes from 10.0.0.9");
+    assertThat(new SourceCheck(root.certificate(), far).passesWithoutLookup()).isTrue();
+  }
+
+  @Test
+  void dialsWithSeparateCertificateAndStartsWithExpiredOne() throws Exception {
+    TlsFiles good = good();
+    TlsFiles old = issue(root, "old", past, HOST).write(directory, trusted, good.rules());
+    CurrentCertificates split =
+        load(
+            new TlsFiles(
+                old.certificate(),
+                old.key(),
+                trusted,
+                null,
+                good.rules(),
+                good.certificate(),
+                good.key()));
+    assertThat(handshake(split.newClientHandler("member", 1), load(good).newServerHandler()))
+        .isEqualTo(ACCEPTED);
+    assertThat(handshake(load(good).newClientHandler("member", 1), split.newServerHandler()))
+        .contains("has expired");
+  }
+
+  @Test
+  void contentsDetermineKeyFormat() throws Exception {
+    TlsFiles good = good();
+    Files.writeString(good.key(), Files.readString(good.key()).replace("PRIVATE", "EC PRIVATE"));
+    assertThat(load(good).chain()).hasSize(1);
   }
 
   @Test
@@ -131,12 +197,15 @@ class VerificationTest {
             List.of("good"),
             List.of(),
             TlsRules.Revocation.NOT_LISTED);
+    TlsFiles other = issue(root, "other", tomorrow, HOST).write(directory, trusted, named);
     CurrentCertificates both =
         load(issue(root, "good", tomorrow, HOST).write(directory, trusted, named));
     assertThat(handshake(both.newClientHandler("member", 1), both.newServerHandler()))
         .isEqualTo(ACCEPTED);
     assertThat(handshake(both.newClientHandler("other", 1), both.newServerHandler()))
         .contains("other");
+    assertThat(handshake(both.newClientHandler("member", 1), load(other).newServerHandler()))
+        .contains("not among the allowed names");
   }
 
   @ParameterizedTest

@@ -120,7 +120,8 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     if (reason != null) {
       // The reason can quote names that the client chose.
       String text =
-          "rejected a TLS connection from " + remote + ": " + reason.replaceAll("\\p{Cntrl}", "?");
+          "rejected connection on client endpoint from %s: %s"
+              .formatted(remote, reason.replaceAll("\\p{Cntrl}", "?"));
       String line = rejections.pass(text, System.nanoTime());
       if (line != null) {
         LOG.log(System.Logger.Level.WARNING, line);

@@ -9,6 +9,7 @@ import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.net.NetListener;
 import dev.balsa.node.admission.RejectionReason;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -91,7 +92,11 @@ final class ConnectionLog implements NetListener {
       // This happens in every restore, and must not use up the rate limit for real rejections.
       return;
     }
-    String key = rejected.direction() + " " + rejected.member();
+    Object peer =
+        rejected.member() == 0 && rejected.remote() instanceof InetSocketAddress remote
+            ? remote.getHostString()
+            : rejected.member();
+    String key = rejected.direction() + " " + peer;
     if (rejected.text().equals(rejections.get(key))) {
       return;
     }
@@ -120,6 +125,12 @@ final class ConnectionLog implements NetListener {
         rejected.byPeer()
             ? other + " rejected member " + self
             : "member " + self + " rejected " + other;
-    return who + ": " + rejected.text();
+    if (rejected.direction() == Direction.INBOUND
+        && rejected.reason() == RejectionReason.NOT_TRUSTED) {
+      // Operators search for etcd's words.
+      who = "rejected connection on peer endpoint: " + who;
+    }
+    // The reason can quote names that the remote side chose.
+    return who + ": " + rejected.text().replaceAll("\\p{Cntrl}", "?");
   }
 }

@@ -47,6 +47,16 @@ class ConnectionLogTest {
   }
 
   @Test
+  void sameRejectionIsLoggedForEachHost() {
+    for (String host : List.of("10.0.0.1", "10.0.0.1", "10.0.0.2")) {
+      InetSocketAddress remote = new InetSocketAddress(host, 1);
+      log.on(new Rejected(Direction.INBOUND, false, 0, remote, RejectionReason.NOT_TRUSTED, "a\n"));
+      nowNanos += TimeUnit.SECONDS.toNanos(60);
+    }
+    assertThat(lines).hasSize(2).allMatch(line -> line.endsWith(": a?"));
+  }
+
+  @Test
   void unidentifiedPeersDoNotHideMisconfiguredMember() {
     reject(Direction.INBOUND, 0, "noise");
     reject(Direction.INBOUND, 2, "another cluster");
