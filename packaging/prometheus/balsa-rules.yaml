@@ -73,3 +73,17 @@ groups:
         annotations:
           summary: "Clients of the member at {{ $labels.instance }} keep reaching the {{ $labels.limit }} limit."
           action: Check its log to identify the clients.
+      - alert: BalsaCertificateExpires
+        expr: balsa_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "Certificate {{ $labels.serial }} of the {{ $labels.port }} port at {{ $labels.instance }} expires within 14 days, or has expired."
+          action: Replace the file; no restart is needed. Remove an old CA from the trusted CA file once it is unused.
+      - alert: BalsaAuditLinesDropped
+        expr: increase(balsa_audit_lines_dropped_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The audit log of the member at {{ $labels.instance }} is incomplete."
+          action: Check its log for the cause. The audit logs of the other members have the same writes.

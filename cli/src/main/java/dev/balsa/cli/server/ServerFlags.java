@@ -8,6 +8,7 @@ import dev.balsa.server.Advertisement;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.ServerConfig.Listener;
 import dev.balsa.server.ServerConfig.Serves;
+import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import java.io.IOException;
@@ -51,6 +52,9 @@ public final class ServerFlags {
     if (flags.isOn(Flag.WITNESS)) {
       cluster = cluster.witness();
     }
+    if (flags.has(Flag.AUDIT_LOG)) {
+      cluster = cluster.observer(auditLog(flags));
+    }
     return new ServerConfig(
         cluster,
         identity.number(),
@@ -58,6 +62,15 @@ public final class ServerFlags {
         peerUrls.stream().map(MemberUrl::resolve).distinct().skip(1).toList(),
         settings,
         advertisement(flags));
+  }
+
+  private static AuditLog auditLog(Flags flags) {
+    try {
+      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.dataDirectory());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          Flag.AUDIT_LOG + " cannot be opened (" + e + "); check its directory and permissions", e);
+    }
   }
 
   private static List<Listener> listeners(Flags flags) throws IOException {

@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.server.metrics.WarningLog;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -30,6 +31,9 @@ public final class ServerLog extends Handler {
 
   /** Suppressed, because an untrusted client can trigger unlimited warnings from grpc-java. */
   private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
+
+  /** Suppressed in the lab, where students stop and pause members on purpose. */
+  private static final Logger WARNINGS = Logger.getLogger(WarningLog.class.getName());
 
   private static final long FLUSH_MILLIS_MAX = 200;
 
@@ -86,6 +90,7 @@ public final class ServerLog extends Handler {
     ServerLog log = new ServerLog(false);
     log.outputs.add(System.err);
     log.install(Level.INFO);
+    WARNINGS.setLevel(Level.OFF);
   }
 
   private void install(Level level) {

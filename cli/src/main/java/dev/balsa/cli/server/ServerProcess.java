@@ -1,9 +1,11 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.Server;
+import dev.balsa.server.audit.AuditLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +15,12 @@ final class ServerProcess implements Server.Lifecycle {
   private static final String READY = "ready to serve client requests";
 
   private static final @Nullable String NOTIFY_SOCKET = System.getenv("NOTIFY_SOCKET");
+  private static final long AUDIT_FLUSH_MILLIS_MAX = 1000;
 
   private final Flags flags;
   private final ServerLog log;
   private final SoftHeapLimit heap;
+  private volatile @Nullable CommandObserver observer;
 
   /** Must be called before the server starts, which restores a snapshot into the heap. */
   ServerProcess(Flags flags, ServerLog log) {
@@ -27,6 +31,7 @@ final class ServerProcess implements Server.Lifecycle {
 
   @Override
   public void started(Server server) throws InterruptedException {
+    observer = server.member().store().observer();
     heap.follow(server.member().store());
     describe(server.member());
     EtcdDirectory.markAsUsed(flags);
@@ -100,6 +105,9 @@ final class ServerProcess implements Server.Lifecycle {
 
   @Override
   public void stopped(boolean exiting) {
+    if (observer instanceof AuditLog audit) {
+      audit.flush(AUDIT_FLUSH_MILLIS_MAX);
+    }
     log.flush();
     if (exiting && NOTIFY_SOCKET != null) {
       System.out.close();

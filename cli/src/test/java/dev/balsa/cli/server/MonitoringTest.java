@@ -15,7 +15,9 @@ import dev.balsa.etcd.rpc.DefragmentResponse;
 import dev.balsa.etcd.rpc.DowngradeRequest;
 import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +89,7 @@ class MonitoringTest {
     assertThat(metrics.lines())
         .contains(
             "etcd_server_has_leader 1",
+            "etcd_network_active_peers{Local=\"1\",Remote=\"%x\"} 1".formatted(b.id()),
             "etcd_server_leader_changes_seen_total 1",
             "etcd_debugging_mvcc_keys_total 1",
             "etcd_server_quota_backend_bytes 1000000",
@@ -94,8 +97,28 @@ class MonitoringTest {
                 + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 2");
     assertThat(metrics)
         .containsPattern("wal_fsync_duration_seconds_bucket\\{le=\"8.192\"} [1-9]")
+        .containsPattern("process_open_fds [1-9]")
         .containsPattern("backend_commit_duration_seconds_count [1-9]")
         .containsPattern("peer_sent_bytes_total\\{To=\"" + Long.toHexString(b.id()) + "\"} [1-9]");
+  }
+
+  @Test
+  void auditLogOfEveryMemberNamesTheClient() throws Exception {
+    Path first = directory.resolve("a.log");
+    Path second = directory.resolve("b.log");
+    a.start("--audit-log=" + first).ready();
+    a.add(b.peerUrl(), true);
+    a.put("k", "secret");
+    b.start("--initial-cluster-state=existing", initialCluster(a, b), "--audit-log=" + second)
+        .ready();
+    String put = "\"address\":\"127.0.0.1\",\"put\":[\"k\"]}";
+    Await.until(
+        "both lines",
+        () -> Files.readString(first).contains(put) && Files.readString(second).contains(put));
+    assertThat(Files.readString(first))
+        .containsPattern("Cluster/MemberAdd.*\"address\":\"127.0.0.1\"")
+        .contains("\"learners\":[\"%x\"]".formatted(b.id()))
+        .doesNotContain("secret");
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
@@ -36,6 +37,12 @@ public final class Commands {
    * with the same format reject the same bytes.
    */
   static final int FORMAT = 4;
+
+  /**
+   * Replaces {@link #FORMAT} in a command whose {@link Origin} follows. Only members with an audit
+   * log record origins, so other commands stay small.
+   */
+  private static final int WITH_ORIGIN = 0x80 | FORMAT;
 
   private Commands() {}
 
@@ -64,11 +71,17 @@ public final class Commands {
    * @param waiterId the ID of a waiter registered with {@link Store#waiters}, or 0 for none
    */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller, long waiterId) {
+    return encode(request, limits, caller, waiterId, Origin.UNKNOWN);
+  }
+
+  /** Like {@link #encode(Request, StoreLimits, Caller, long)}, and records the origin. */
+  public static Bytes encode(
+      Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
     KvError error = limits.check(request);
     if (error != null) {
       throw new KvException(error);
     }
-    Bytes encoded = encode(command(request, limits, caller, waiterId));
+    Bytes encoded = encode(command(request, limits, caller, waiterId, origin));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -77,7 +90,14 @@ public final class Commands {
 
   static Bytes encode(Command command) {
     ByteWriter out = new ByteWriter(RequestCodec.sizeHint(command.request()));
-    out.octet(FORMAT);
+    Origin origin = command.origin();
+    if (origin.address().isEmpty()) {
+      out.octet(FORMAT);
+    } else {
+      out.octet(WITH_ORIGIN)
+          .bytes(Bytes.utf8(origin.address()))
+          .bytes(Bytes.utf8(origin.certificate()));
+    }
     out.varint(command.storeBytesMax());
     out.varint(command.responseBytesMax());
     out.varint(command.visitedKeysMax());
@@ -94,7 +114,15 @@ public final class Commands {
    * @throws MalformedBytesException if the bytes are not a valid command in this format
    */
   public static Command decode(Bytes encoded) {
-    ByteReader in = start("a command", encoded);
+    boolean hasOrigin = hasOrigin(encoded);
+    ByteReader in =
+        hasOrigin
+            ? new ByteReader("a command", encoded.slice(1, encoded.length()))
+            : start("a command", encoded);
+    Origin origin =
+        hasOrigin
+            ? new Origin(in.bytes("address").utf8(), in.bytes("certificate").utf8())
+            : Origin.UNKNOWN;
     Command command =
         new Command(
             in.varint("storeBytesMax"),
@@ -103,6 +131,7 @@ public final class Commands {
             in.varint("historyBytesMax"),
             in.varint("waiterId"),
             AuthCodec.readCaller(in),
+            origin,
             RequestCodec.read(in));
     in.end();
     return command;
@@ -157,7 +186,11 @@ public final class Commands {
 
   /** Returns whether the first byte is a different format version. */
   static boolean isOfAnotherFormat(Bytes encoded) {
-    return !encoded.isEmpty() && encoded.at(0) != FORMAT;
+    return !encoded.isEmpty() && encoded.at(0) != FORMAT && !hasOrigin(encoded);
+  }
+
+  private static boolean hasOrigin(Bytes encoded) {
+    return !encoded.isEmpty() && (encoded.at(0) & 0xff) == WITH_ORIGIN;
   }
 
   /** Encodes a response. */
@@ -190,7 +223,8 @@ public final class Commands {
     return in;
   }
 
-  static Command command(Request request, StoreLimits limits, Caller caller, long waiterId) {
+  static Command command(
+      Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
     return new Command(
         limits.storeBytesMax(),
         limits.responseBytesMax(),
@@ -198,6 +232,7 @@ public final class Commands {
         limits.historyBytesMax(),
         waiterId,
         caller,
+        origin,
         request);
   }
 }

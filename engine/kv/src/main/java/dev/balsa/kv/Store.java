@@ -37,6 +37,7 @@ public final class Store implements StateMachine {
   private final ResponseWaiters waiters = new ResponseWaiters();
   private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
+  private volatile @Nullable CommandObserver observer;
 
   /** Creates an empty store with unlimited capacity. */
   public Store() {
@@ -94,6 +95,10 @@ public final class Store implements StateMachine {
           && budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX
           && response instanceof ResponseOp large) {
         response = waiters.deliver(command.waiterId(), large);
+      }
+      CommandObserver current = observer;
+      if (current != null) {
+        current.applied(command, response, view, after);
       }
       view = after;
       for (BiConsumer<Request, Response> listener : resultListeners) {
@@ -188,6 +193,16 @@ public final class Store implements StateMachine {
   /** Removes a result listener. A call may still be in progress when this method returns. */
   public void removeResultListener(BiConsumer<Request, Response> listener) {
     resultListeners.remove(listener);
+  }
+
+  /** Sets the observer of all later commands. */
+  public void observer(CommandObserver newObserver) {
+    observer = newObserver;
+  }
+
+  /** Returns the observer, or null if there is none. */
+  public @Nullable CommandObserver observer() {
+    return observer;
   }
 
   private void notifyListeners() {

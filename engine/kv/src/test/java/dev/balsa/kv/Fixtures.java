@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -212,6 +213,6 @@ public final class Fixtures {
   }
 
   static Command command(Request request, StoreLimits limits) {
-    return Commands.command(request, limits, Caller.TRUSTED, 0);
+    return Commands.command(request, limits, Caller.TRUSTED, 0, Origin.UNKNOWN);
   }
 }

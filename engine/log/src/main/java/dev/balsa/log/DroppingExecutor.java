@@ -45,11 +45,12 @@ public final class DroppingExecutor {
    * Enqueues a task, or drops it if the queue is full. Never blocks.
    *
    * @param task the task; any exception it throws is ignored
+   * @return false if the task was dropped
    */
-  public synchronized void execute(long taskWeight, Runnable task) {
+  public synchronized boolean execute(long taskWeight, Runnable task) {
     if (weight > 0 && weight + taskWeight > weightMax) {
       dropped++;
-      return;
+      return false;
     }
     waiting.add(new Entry(task, taskWeight, dropped));
     weight += taskWeight;
@@ -61,6 +62,7 @@ public final class DroppingExecutor {
       thread.start();
       running = true;
     }
+    return true;
   }
 
   /** Waits up to the given time for all accepted tasks to complete. */

@@ -1,7 +1,11 @@
 package dev.balsa.server;
 
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.responses.Response;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.server.admin.AdminService;
+import dev.balsa.server.audit.AuditLog;
+import dev.balsa.server.audit.AuditedRequests;
 import dev.balsa.server.auth.AuthGate;
 import dev.balsa.server.auth.AuthService;
 import dev.balsa.server.cluster.ClusterService;
@@ -19,6 +23,7 @@ import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.metrics.EtcdMetrics;
 import dev.balsa.server.metrics.GrpcMetrics;
 import dev.balsa.server.metrics.MetricsService;
+import dev.balsa.server.metrics.WarningLog;
 import dev.balsa.server.migration.SnapshotService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
@@ -30,6 +35,7 @@ import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** Assembles the services of etcd's API, which all ports and protocols of a server share. */
 final class EtcdServices implements AutoCloseable {
@@ -73,15 +79,23 @@ final class EtcdServices implements AutoCloseable {
     WatchService watches = new WatchService(member, store, settings, clientLimits, memory);
     watches.addTo(methods);
     new AdminService(member, settings, cluster, watches).addTo(methods);
-    metrics =
-        new MetricsService(
-            member, clientLimits, new EtcdMetrics(member, store, watches, calls), certificates);
+    EtcdMetrics etcd = new EtcdMetrics(member, store, watches, calls);
+    BiConsumer<Request, Response> results = etcd::applied;
+    member.store().addResultListener(results);
+    closers.add(() -> member.store().removeResultListener(results));
+    metrics = new MetricsService(member, clientLimits, etcd, certificates);
     new LeaseService(member, store, reads).addTo(methods);
     LockContext locks = new LockContext(member, store, watches, workers);
     closers.add(locks::close);
     new LockService(locks).addTo(methods);
     new ElectionService(locks).addTo(methods);
     methods.intercept(new AuthGate(member, store, settings.services().auth(), workers));
+    if (member.store().observer() instanceof AuditLog audit) {
+      methods.intercept(new AuditedRequests(audit, member.store()));
+    }
+    WarningLog warnings = new WarningLog(member, store, certificates);
+    methods.intercept(warnings);
+    closers.add(warnings::close);
     AuthService auth =
         new AuthService(id, store, reads, settings.services().auth(), clientLimits.tracker());
     auth.addTo(methods);

@@ -5,6 +5,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientAccount;
@@ -189,6 +190,11 @@ final class DirectCall extends Call {
   @Override
   public boolean isJson() {
     return false;
+  }
+
+  @Override
+  public Origin origin() {
+    return Origin.UNKNOWN;
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
@@ -121,7 +122,9 @@ final class SimulatedServer {
       Transport.Session session, long number, long acknowledged, Transport.Operation operation) {
     return switch (operation) {
       case Transport.Operation.Write(Request request) ->
-          propose(sessions.write(id(session), number, acknowledged, request, Caller.TRUSTED));
+          propose(
+              sessions.write(
+                  id(session), number, acknowledged, request, Caller.TRUSTED, Origin.UNKNOWN));
       case Transport.Operation.Apply(String machine, Bytes bytes) -> {
         var command = new MachineCommand(machine, bytes);
         yield balsa

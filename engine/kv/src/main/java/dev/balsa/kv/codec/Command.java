@@ -1,6 +1,7 @@
 package dev.balsa.kv.codec;
 
 import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.Request;
 
 /**
@@ -14,6 +15,7 @@ import dev.balsa.kv.requests.Request;
  * @param waiterId the ID of the {@link dev.balsa.kv.responses.ResponseWaiters.Waiter} that receives
  *     a large response, which {@code responseBytesMax} then does not limit; or 0
  * @param caller the requester's credentials
+ * @param origin the connection on which the request arrived
  * @param request the request
  */
 public record Command(
@@ -23,4 +25,5 @@ public record Command(
     long historyBytesMax,
     long waiterId,
     Caller caller,
+    Origin origin,
     Request request) {}

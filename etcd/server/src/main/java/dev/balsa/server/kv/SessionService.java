@@ -150,7 +150,7 @@ public final class SessionService {
       return;
     }
     Request request = storeRequest(command);
-    Bytes entry = entries.write(id, number, below, request, call.caller());
+    Bytes entry = entries.write(id, number, below, request, call.caller(), store.origin(call));
     store.rejectIfCorrupt();
     propose(call, entry, request);
   }

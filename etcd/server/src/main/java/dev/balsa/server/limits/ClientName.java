@@ -1,5 +1,6 @@
 package dev.balsa.server.limits;
 
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.net.tls.CertificateNames;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -52,6 +53,12 @@ public final class ClientName {
     return channel instanceof NioDomainSocketChannel
         ? InetAddress.getLoopbackAddress()
         : ((InetSocketAddress) channel.remoteAddress()).getAddress();
+  }
+
+  /** Returns the client's address and, if it has a certificate, its name. */
+  public static Origin origin(Channel channel) {
+    return new Origin(
+        address(channel).getHostAddress(), certificate(channel) == null ? "" : of(channel));
   }
 
   /** Returns the common name in the client's certificate, or null. */

@@ -22,10 +22,22 @@ public final class OpenFiles {
 
   /** Returns the number of free file descriptors, or {@link Long#MAX_VALUE} if it is unknown. */
   public static long free() {
+    long max = max();
+    return max > 0 ? max - open() : Long.MAX_VALUE;
+  }
+
+  /** Returns the number of open file descriptors, or 0 if it is unknown. */
+  public static long open() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-            && unix.getMaxFileDescriptorCount() > 0
-        ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
-        : Long.MAX_VALUE;
+        ? unix.getOpenFileDescriptorCount()
+        : 0;
+  }
+
+  /** Returns the limit on file descriptors, or at most 0 if it is unknown. */
+  public static long max() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : 0;
   }
 
   /** Returns how many of the free file descriptors client connections may use; at least 1. */

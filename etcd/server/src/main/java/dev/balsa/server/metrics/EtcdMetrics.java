@@ -6,29 +6,50 @@ import static dev.balsa.server.metrics.PrometheusText.label;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.responses.TickResponse;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.timing.NodeTimings;
 import dev.balsa.server.config.Version;
+import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.watch.WatchService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.NavigableMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The metrics that etcd's dashboards and alerts use, with etcd's names, labels and buckets. */
-public record EtcdMetrics(
-    ServedMember member, StoreAccess store, WatchService watches, GrpcMetrics calls) {
-  /** The first bucket boundary above etcd's threshold of 100 ms. */
-  private static final long SLOW_APPLY_NANOS = 128_000_000;
+public final class EtcdMetrics {
+  private final ServedMember member;
+  private final StoreAccess store;
+  private final WatchService watches;
+  private final GrpcMetrics calls;
+  private final LongAdder expiredLeases = new LongAdder();
 
-  private static final Pattern RESIDENT_KIB = Pattern.compile("VmRSS:\\s*(\\d+) kB");
+  public EtcdMetrics(
+      ServedMember member, StoreAccess store, WatchService watches, GrpcMetrics calls) {
+    this.member = member;
+    this.store = store;
+    this.watches = watches;
+    this.calls = calls;
+  }
+
+  /** Counts expired leases. Register it as a result listener of the store. */
+  public void applied(Request request, Response response) {
+    if (response instanceof TickResponse tick
+        && !tick.expired().isEmpty()
+        && member.node().coreStatus().role() == RoleName.LEADER) {
+      expiredLeases.add(tick.expired().size());
+    }
+  }
 
   void writeTo(PrometheusText out) {
     server(out, member.node().status());
@@ -76,6 +97,14 @@ public record EtcdMetrics(
         "etcd_server_proposals_failed_total",
         "Client writes that failed or have an unknown outcome.",
         store.failedProposals());
+    out.counter(
+        "etcd_server_heartbeat_send_failures_total",
+        "Times that this member, as the leader, sent its heartbeats over one interval late.",
+        member.events().lateHeartbeats());
+    out.gauge(
+        "etcd_disk_wal_write_bytes_total",
+        "Payload bytes written to the log.",
+        member.node().count(Counter.LOG_BYTES));
     out.gauge(
         "etcd_server_quota_backend_bytes",
         "The storage quota in bytes.",
@@ -89,11 +118,10 @@ public record EtcdMetrics(
         "etcd_disk_backend_commit_duration_seconds",
         "Latency of applying a batch of entries.",
         timings.applies());
-    NavigableMap<Long, Long> applies = timings.applies().cumulativeCounts();
     out.counter(
         "etcd_server_slow_apply_total",
         "Batches of entries that took more than 128 ms to apply.",
-        applies.lastEntry().getValue() - applies.getOrDefault(SLOW_APPLY_NANOS, 0L));
+        Warnings.slower(timings.applies(), Warnings.SLOW_APPLY_NANOS));
   }
 
   private void state(PrometheusText out, StoreView view) {
@@ -105,6 +133,13 @@ public record EtcdMetrics(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
         "Size of the store in use; always equal to the total size.",
         view.sizeBytes());
+    out.gauge("etcd_disk_defrag_inflight", "Always 0, because no defragmentation is needed.", 0);
+    out.gauge(
+        "etcd_debugging_auth_revision", "The revision of users and roles.", view.auth().revision());
+    out.counter(
+        "etcd_debugging_server_lease_expired_total",
+        "Leases that expired while this member was the leader.",
+        expiredLeases.sum());
     out.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", view.keyCount());
     out.gauge("etcd_debugging_mvcc_current_revision", "The current revision.", view.revision());
     out.gauge(
@@ -131,6 +166,19 @@ public record EtcdMetrics(
   }
 
   private void peers(PrometheusText out) {
+    long self = member.identity().memberId();
+    String local = label("Local", Long.toHexString(self)) + ",";
+    out.family("etcd_network_known_peers", "gauge", "1 for each member of the cluster.");
+    for (long each : member.node().status().members().configuration().members()) {
+      out.sample("etcd_network_known_peers", local + label("Remote", Long.toHexString(each)), 1);
+    }
+    out.family("etcd_network_active_peers", "gauge", "1 if connected to the peer, otherwise 0.");
+    for (PeerConnectionStatus link : member.links().get()) {
+      out.sample(
+          "etcd_network_active_peers",
+          local + label("Remote", Long.toHexString(link.member())),
+          bool(link.state() == PeerConnectionStatus.State.CONNECTED));
+    }
     byPeer(
         out,
         "etcd_network_peer_sent_bytes_total",
@@ -186,11 +234,25 @@ public record EtcdMetrics(
                 "process_cpu_seconds_total",
                 "CPU time used by the process.",
                 PrometheusText.seconds(cpu.toNanos())));
-    out.family("process_resident_memory_bytes", "gauge", "Resident memory size of the process.");
+    long filesMax = OpenFiles.max();
+    if (filesMax > 0) {
+      long open = OpenFiles.open();
+      out.gauge("process_open_fds", "Open file descriptors.", open);
+      out.gauge("process_max_fds", "The limit on open file descriptors.", filesMax);
+      out.gauge("os_fd_used", "The same as process_open_fds.", open);
+      out.gauge("os_fd_limit", "The same as process_max_fds.", filesMax);
+    }
+    memory(out, "process_resident_memory_bytes", "Resident memory size of the process.", "VmRSS");
+    memory(out, "process_virtual_memory_bytes", "Virtual memory size of the process.", "VmSize");
+  }
+
+  private static void memory(PrometheusText out, String name, String help, String field) {
+    out.family(name, "gauge", help);
     try {
-      Matcher resident = RESIDENT_KIB.matcher(Files.readString(Path.of("/proc/self/status")));
-      if (resident.find()) {
-        out.sample("process_resident_memory_bytes", "", Long.parseLong(resident.group(1)) << 10);
+      String status = Files.readString(Path.of("/proc/self/status"));
+      Matcher kibibytes = Pattern.compile(field + ":\\s*(\\d+) kB").matcher(status);
+      if (kibibytes.find()) {
+        out.sample(name, "", Long.parseLong(kibibytes.group(1)) << 10);
       }
     } catch (IOException notLinux) {
       // Java has no portable source for this value, so omit the sample.

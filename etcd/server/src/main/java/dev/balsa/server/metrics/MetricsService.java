@@ -12,6 +12,7 @@ import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Limit;
@@ -65,6 +66,10 @@ public final class MetricsService {
     clients(out);
     limits(out);
     certificates(out);
+    out.counter(
+        "balsa_audit_lines_dropped_total",
+        "Lines of the audit log that could not be written.",
+        member.store().observer() instanceof AuditLog audit ? audit.dropped() : 0);
     etcd.writeTo(out);
     return out.toString();
   }

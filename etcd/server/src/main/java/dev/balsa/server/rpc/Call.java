@@ -6,6 +6,7 @@ import dev.balsa.kv.Access;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.memory.MemoryAccount;
@@ -89,6 +90,9 @@ public abstract class Call extends Exchange {
    * is a JSON call.
    */
   public abstract @Nullable String commonName();
+
+  /** Returns the client's address and certificate. */
+  public abstract Origin origin();
 
   /** Returns whether the call arrived through the JSON gateway. */
   public abstract boolean isJson();

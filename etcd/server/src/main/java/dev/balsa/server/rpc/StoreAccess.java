@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
@@ -77,7 +78,7 @@ public final class StoreAccess {
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
-    Bytes command = Commands.encode(request, member.limits(), call.caller());
+    Bytes command = Commands.encode(request, member.limits(), call.caller(), 0, origin(call));
     if (request instanceof RequestOp
         || request instanceof CompactionRequest
         || request instanceof LeaseGrantRequest
@@ -89,6 +90,11 @@ public final class StoreAccess {
         command,
         request,
         encoded -> complete(call, Commands.decodeResponse(encoded), type, then));
+  }
+
+  /** Returns the origin to record in a call's commands, which only an audit log needs. */
+  public Origin origin(Call call) {
+    return member.store().observer() == null ? Origin.UNKNOWN : call.origin();
   }
 
   private <R extends Response> void complete(
@@ -126,7 +132,7 @@ public final class StoreAccess {
       return;
     }
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    Bytes command = Commands.encode(request, member.limits(), call.caller(), id);
+    Bytes command = Commands.encode(request, member.limits(), call.caller(), id, origin(call));
     rejectIfCorrupt();
     reserve.chargeWrite(call, command);
     Waiter waiter = member.store().waiters().register(id);
@@ -240,7 +246,8 @@ public final class StoreAccess {
   }
 
   private CompletableFuture<Response> proposeTrusted(@Nullable Call call, Request request) {
-    Bytes command = Commands.encode(request, member.limits());
+    Origin origin = call == null ? Origin.UNKNOWN : origin(call);
+    Bytes command = Commands.encode(request, member.limits(), Caller.TRUSTED, 0, origin);
     return admission
         .prioritized(
             call,

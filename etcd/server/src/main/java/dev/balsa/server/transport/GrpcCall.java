@@ -7,6 +7,7 @@ import com.google.protobuf.Parser;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
@@ -207,6 +208,11 @@ final class GrpcCall extends Call {
   @Override
   public boolean isJson() {
     return false;
+  }
+
+  @Override
+  public Origin origin() {
+    return ClientName.origin(connection.client.channel);
   }
 
   @Override

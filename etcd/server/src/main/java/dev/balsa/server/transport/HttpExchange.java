@@ -1,6 +1,7 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;
@@ -270,6 +271,10 @@ public final class HttpExchange extends Exchange {
   private ByteBuf buffer(Bytes body) {
     client().spend(body.length());
     return Unpooled.wrappedBuffer(body.sharedArray(), body.sharedOffset(), body.length());
+  }
+
+  Origin origin() {
+    return ClientName.origin(context.channel());
   }
 
   boolean isLocal() {

@@ -7,6 +7,7 @@ import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.machine.CombinedMachine;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
+import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedLogException;
@@ -94,6 +95,11 @@ public record MemberAssembly(
           new Store(
               MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
               cluster.memberSettings().store());
+      for (NodeObserver each : observers) {
+        if (each instanceof CommandObserver commands) {
+          store.observer(commands);
+        }
+      }
       CombinedMachine machines = new CombinedMachine(store, cluster.part().machines());
       Sessions sessions = new Sessions(machines);
       RaftNode node =

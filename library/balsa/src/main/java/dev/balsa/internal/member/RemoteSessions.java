@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionCommand;
@@ -99,12 +100,14 @@ public final class RemoteSessions {
    *
    * @throws KvException if the request is invalid, exceeds a limit, or is not allowed in a session
    */
-  public Bytes write(Id id, long number, long acknowledgedBelow, Request request, Caller caller) {
+  public Bytes write(
+      Id id, long number, long acknowledgedBelow, Request request, Caller caller, Origin origin) {
     if (request instanceof ControlRequest
         && !(request instanceof LeaseGrantRequest || request instanceof LeaseRevokeRequest)) {
       throw new KvException(KvError.PERMISSION_DENIED);
     }
-    return numbered(id, number, acknowledgedBelow, Commands.encode(request, storeLimits, caller));
+    Bytes command = Commands.encode(request, storeLimits, caller, 0, origin);
+    return numbered(id, number, acknowledgedBelow, command);
   }
 
   /**
