@@ -10,7 +10,7 @@ one_run() {
   local outcome=passed log=$work/run-$1.log
   # shellcheck disable=SC2016 # expanded by the inner shell
   unshare --net --pid --fork --mount-proc --kill-child sh -c 'mkdir -p /run/netns && mount -t tmpfs none /run/netns && "$@"' sh \
-    "$work/robustness.test" -test.v -test.run '^TestRun$' -test.timeout 12m -number "$1" -directory "$work/run-$1" >"$log" 2>&1 &&
+    "$work/robustness.test" -test.v -test.run '^TestRun$' -test.timeout 20m -number "$1" -directory "$work/run-$1" >"$log" 2>&1 &&
     grep -q '^SUMMARY ' "$log" || outcome=failed
   record $outcome "run $1: $(sed -n 's/^NAME //p' "$log")"
   sed -n 's/^SUMMARY /    /p' "$log"
@@ -19,7 +19,8 @@ one_run() {
 
 run() {
   local number
-  export BALSA_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${BALSA_JAVA_OPTS:-}" # these members exit before C2 would pay off
+  # The members exit before C2 would pay off. Their process IDs, which name the performance data files, are not unique.
+  export BALSA_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:-UsePerfData ${BALSA_JAVA_OPTS:-}"
   check 'the driver rejects corrupted histories' "$work/robustness.test" -test.run '^TestCheck'
   for number in ${only:-$(seq "${ROBUSTNESS_RUNS:-5}")}; do
     while [ "$(jobs -rp | wc -l)" -ge "${ROBUSTNESS_JOBS:-1}" ]; do wait -n; done

@@ -136,21 +136,23 @@ func (c *cluster) endpoints() (urls []string) {
 	return urls
 }
 
-// await is member.Await, except that it also fails if a member exits by itself.
+// await polls a condition, and fails if a member exits by itself. It waits longer than member.Await,
+// because a client's delay before it reconnects grows with the time that a member was down.
 func (c *cluster) await(what string, condition func() bool) {
 	c.t.Helper()
-	member.Await(c.t, what, func() bool {
+	for deadline := time.Now().Add(3 * member.Timeout); ; time.Sleep(100 * time.Millisecond) {
 		for _, n := range c.nodes {
 			if !n.down && !n.Running() {
 				c.t.Fatalf("%s exited with code %d", n.Name, n.ExitCode())
 			}
 		}
 		if condition() {
-			return true
+			return
 		}
-		time.Sleep(80 * time.Millisecond) // some conditions are expensive for the members
-		return false
-	})
+		if time.Now().After(deadline) {
+			c.t.Fatalf("timed out waiting for %s", what)
+		}
+	}
 }
 
 // call repeats an administrative request until it succeeds. etcd rejects changes of membership for some

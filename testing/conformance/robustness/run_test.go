@@ -40,7 +40,7 @@ var profiles = []struct {
 
 const (
 	revisionsMin   = 800
-	trafficTimeout = 6 * time.Minute
+	trafficTimeout = 15 * time.Minute
 )
 
 // TestRun performs one run. It needs its own network namespace and its own /run/netns.
