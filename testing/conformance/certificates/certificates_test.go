@@ -48,6 +48,11 @@ func TestCertificates(t *testing.T) {
 		r.dialing(chains)
 		r.restricted()
 		r.expiredAtStartup()
+		for _, role := range []string{"client", "TLS 1.2 client", "dialing peer", "dialed peer"} {
+			if !strings.HasPrefix(r.verdicts[role+", leaf: nothing special"], accepted) || r.verdicts[role+", leaf: expired"] != rejected {
+				t.Errorf("the probe of the role %q cannot tell a good certificate from a bad one", role)
+			}
+		}
 		return r.verdicts
 	})
 }
@@ -114,7 +119,10 @@ func (r *run) dialing(chains cases) {
 			"m1.*.test", "*", "127.0.0.1 far.test", "CN=m1.peers.test")),
 	}
 	m := r.dial("dialed peer", peers, []chan input{shared, shared, shared, shared, shared})
-	r.logs(m, "dialed peer", `warn.*127\.0\.0\.1.*(x509|certificate)`)
+	// Whether etcd logs this depends on which of its connections gets a bad certificate.
+	if r.program != member.Oracle(r.T) && !regexp.MustCompile(`rejected member.*127\.0\.0\.1.*certificate`).MatchString(m.Log()) {
+		r.Error("the rejection of a dialed peer is not logged")
+	}
 }
 
 func (r *run) restricted() {
