@@ -28,6 +28,8 @@ class RangeStreamTest {
               ALL.toBuilder().setLimit(20),
               ALL.toBuilder().setRevision(15),
               ALL.toBuilder().setKeysOnly(true),
+              ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.MOD),
+              ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.CREATE).setKeysOnly(true),
               ALL.toBuilder().setCountOnly(true),
               ALL.toBuilder().clearRangeEnd(),
               RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k1")))) {

@@ -72,6 +72,14 @@ public final class KvService {
   private void rangeStream(Call call, RangeRequest request) {
     RangeStream.check(request);
     prepareRead(call, request, request.serializable());
+    if (request.sortTarget() != RangeRequest.SortTarget.KEY) {
+      // Sorting needs all pairs, so they form one chunk.
+      reads.respond(
+          call,
+          request.serializable(),
+          (view, budget) -> RangeStream.chunk(message(ranges.range(view, request, budget))));
+      return;
+    }
     reads.stream(
         call,
         request.serializable(),

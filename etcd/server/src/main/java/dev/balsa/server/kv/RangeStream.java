@@ -56,12 +56,12 @@ final class RangeStream implements Iterator<LazyMessage> {
         pairs.revision() == view.revision() ? view.liveBytes() : view.sizeBytes());
   }
 
-  /** Rejects requests that cannot be served in key order, with etcd's messages. */
+  /** Rejects the requests that etcd does not stream, with etcd's messages. */
   static void check(RangeRequest request) {
-    boolean ascending =
+    boolean byKey =
         request.sortTarget() == RangeRequest.SortTarget.KEY
-            && request.sortOrder() != RangeRequest.SortOrder.DESCEND;
-    if (!ascending) {
+            && request.sortOrder() == RangeRequest.SortOrder.ASCEND;
+    if (!byKey && request.sortOrder() != RangeRequest.SortOrder.NONE) {
       throw unsupported("custom sort orders");
     }
     if (request.minModRevision() != 0
@@ -95,13 +95,17 @@ final class RangeStream implements Iterator<LazyMessage> {
     if (ended) {
       others.setHeader(header).setCount(count).setMore(!request.countOnly() && sent < count);
     }
-    LazyMessage chunk =
+    return chunk(
         KvResponses.withPairs(
-            others, RangeResponse.KVS_FIELD_NUMBER, pairs.build(request.keysOnly(), false));
+            others, RangeResponse.KVS_FIELD_NUMBER, pairs.build(request.keysOnly(), false)));
+  }
+
+  /** Wraps a {@code RangeResponse} in a message of the stream. */
+  static LazyMessage chunk(LazyMessage range) {
     return LazyMessage.nesting(
         RangeStreamResponse.newBuilder(),
         RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,
-        List.of(chunk));
+        List.of(range));
   }
 
   private boolean add(KeyValue pair, PairList.Builder pairs) {
