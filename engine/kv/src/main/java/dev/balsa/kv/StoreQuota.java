@@ -3,6 +3,8 @@ package dev.balsa.kv;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.TakeRequest;
 
@@ -31,13 +33,24 @@ final class StoreQuota {
             || hasClientNoSpaceAlarm(before))) {
       return false;
     }
-    if (!(command.request() instanceof AlarmRequest) && bytes < quota / 100.0 * ALARM_PERCENT) {
+    if (hasSpace(bytes, quota) && !keepsAlarm(command)) {
       draft.control(draft.control().withAlarm(Alarm.QUOTA, false));
     }
     if (!keepsHistory && (adds || draft.revision() > before.revision())) {
       trimHistory(command, quota, before, draft);
     }
     return true;
+  }
+
+  /** In etcd's recovery procedure, a client compacts and then expects an alarm to disarm. */
+  private static boolean keepsAlarm(Command command) {
+    return command.request() instanceof AlarmRequest
+        || (command.request() instanceof CompactionRequest
+            && !(command.caller() instanceof Caller.Trusted));
+  }
+
+  static boolean hasSpace(long bytes, long quotaBytes) {
+    return bytes < quotaBytes / 100.0 * ALARM_PERCENT;
   }
 
   /** Returns the cluster's quota, or the command's quota if that is lower and not yet recorded. */

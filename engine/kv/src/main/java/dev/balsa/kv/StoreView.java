@@ -235,6 +235,14 @@ public final class StoreView implements FrozenState {
     return control.alarms();
   }
 
+  /**
+   * Returns whether an alarm is the quota alarm, and a client's compaction has since freed enough
+   * space. The next write clears such an alarm.
+   */
+  public boolean isResolved(Alarm alarm, StoreLimits limits) {
+    return alarm.equals(Alarm.QUOTA) && StoreQuota.hasSpace(sizeBytes(), quotaBytes(limits));
+  }
+
   /** Returns the attributes that members have published, by member ID. */
   public ImmutableTreeMap<Long, MemberAttributes> members() {
     return control.members();

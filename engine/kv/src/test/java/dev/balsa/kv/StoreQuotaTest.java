@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -53,6 +54,17 @@ class StoreQuotaTest {
     apply(new CompactionRequest(20));
     assertThat(log.store.view().alarms()).isEmpty();
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+  }
+
+  @Test
+  void clientCompactionResolvesAlarmAndNextWriteClearsIt() {
+    fillWith(PUT);
+    assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isFalse();
+    log.apply(Commands.command(new CompactionRequest(20), limits, Caller.ANONYMOUS, 0));
+    assertThat(log.store.view().alarms()).containsExactly(Alarm.QUOTA);
+    assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isTrue();
+    assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+    assertThat(log.store.view().alarms()).isEmpty();
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.balsa.server.health;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.config.ServerSettings;
@@ -81,8 +82,9 @@ public final class HealthService {
 
   /** Returns the reason why the member is unhealthy, or an empty string if it is healthy. */
   private CompletableFuture<String> unhealthyReason(HttpExchange exchange) {
-    for (Alarm alarm : member.alarms(member.store().view())) {
-      if (!isExcluded(exchange, alarm.type().name())) {
+    StoreView view = member.store().view();
+    for (Alarm alarm : member.alarms(view)) {
+      if (!isExcluded(exchange, alarm.type().name()) && !view.isResolved(alarm, member.limits())) {
         return CompletableFuture.completedFuture("ALARM " + alarm.type());
       }
     }
