@@ -3,11 +3,14 @@
 prepare() { build_etcd_tests common -tags e2e; }
 
 # Many tests have two variants: one member without TLS, and three members with TLS. The tests of membership, watches and lease
-# expiry run the second, and all others the first.
+# expiration run the second, and the others the first. Tests that start many clusters also omit the variants that add the least.
 omitted_variants() {
-  local variant=PeerTLS
-  case $1 in TestMember* | TestWaitLeader | TestWatch | TestLeaseGrantTimeToLiveExpired) variant=NoTLS ;; esac
-  echo "./^$variant|././^$variant|./././^$variant"
+  case $1 in
+    TestMemberAdd | TestMemberRemove) echo '/^Learner|/^Disable|//^Disable|//^Wait|///^(Wait|NoTLS)|////^NoTLS' ;;
+    TestMemberList | TestWaitLeader | TestWatch | TestLeaseGrantTimeToLiveExpired) echo '/^NoTLS' ;;
+    TestAuthority) echo '/Size:_3|/unix|/https|///address' ;;
+    *) echo '/^PeerTLS|//^PeerTLS|///^PeerTLS' ;;
+  esac
 }
 
 run() { run_etcd_tests; }

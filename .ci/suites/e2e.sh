@@ -2,6 +2,17 @@
 
 prepare() { build_etcd_tests e2e; }
 
-omitted_variants() { :; }
+# All variants of a test run, except where they repeat one procedure on several clusters.
+omitted_variants() {
+  case $1 in
+    TestCtlV3MemberAddAsLearnerWithOneMemberDown) echo '/of_[145]' ;;
+    TestCtlV3MoveLeaderScenarios) echo '/Insecure|/with_env' ;;
+    TestForceNewCluster | TestForceNewCluster_AddLearner_MemberCount) echo '/^no_snapshot' ;;
+    TestGracefulShutdown | TestLeaseRevoke_* | TestRuntimeReconfig*Size) echo '/5' ;;
+    TestNoErrorLogsDuringNormalOperations) echo '/peers|/client' ;;
+    TestNoMetricsMissing) echo '/of_3' ;;
+    TestWatchDelay*) echo '/^TLS|/^Separate' ;;
+  esac
+}
 
 run() { run_etcd_tests; }

@@ -43,7 +43,7 @@ run_etcd_test() {
   mkdir -p "$directory/tmp" &&
     TMPDIR=$directory/tmp EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
-      "$work/etcd.test" -bin-dir "$work/bin" -test.v -test.timeout 180s -test.run "^$1$" -test.skip "$(omitted_variants "$1")" \
+      "$work/etcd.test" -bin-dir "$work/bin" -test.v -test.timeout 120s -test.run "^$1$" -test.skip "$(omitted_variants "$1")" \
       >"$work/$1.log" 2>&1
   record "$(outcome "$work/$1.log")" "$1"
   rm -rf "$directory"
@@ -58,7 +58,7 @@ run_etcd_tests() {
     run_etcd_test "$test" &
     deadline=$((SECONDS + 15))
     while kill -0 $! 2>/dev/null && [ $SECONDS -lt $deadline ]; do sleep 0.1; done
-    [ "$(jobs -rp | wc -l)" -lt 4 ] || wait -n
+    while [ "$(jobs -rp | wc -l)" -ge 4 ]; do sleep 1; done
   done
   wait
 }
