@@ -3,7 +3,7 @@
 
 prepare() {
   packages python3-venv && /usr/bin/python3 -m venv "$cache/openstack" &&
-    "$cache/openstack/bin/pip" install -q etcd3gw==2.8.0 fixtures==4.3.2 oslotest==6.2.0 pytest==9.2.0 testtools==2.9.2 tooz==9.2.0
+    "$cache/openstack/bin/pip" install -q etcd3gw==2.8.0 fixtures==4.3.2 oslotest==6.2.0 pytest==9.2.0 sysv_ipc==1.2.0 testtools==2.9.2 tooz==9.2.0
 }
 
 run() {
