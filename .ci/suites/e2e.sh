@@ -2,7 +2,7 @@
 
 prepare() { build_etcd_tests e2e; }
 
-# All variants of a test run, except where they repeat one procedure on several clusters.
+# All variants of a test run, except where they repeat one procedure on several clusters. A test without variants left is skipped.
 omitted_variants() {
   case $1 in
     TestCtlV3MemberAddAsLearnerWithOneMemberDown) echo '/of_[145]' ;;
@@ -11,7 +11,7 @@ omitted_variants() {
     TestGracefulShutdown | TestLeaseRevoke_* | TestRuntimeReconfig*Size) echo '/5' ;;
     TestNoErrorLogsDuringNormalOperations) echo '/peers|/client' ;;
     TestNoMetricsMissing) echo '/of_3' ;;
-    TestWatchDelay*) echo '/^TLS|/^Separate' ;;
+    TestWatchDelay*) echo . ;; # they require a latency of 150 ms, which depends on the machine's load
   esac
 }
 

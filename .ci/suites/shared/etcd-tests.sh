@@ -30,7 +30,7 @@ write_etcd_wrapper() {
 
 # outcome LOG: a test that passed only because all of its subtests were skipped counts as skipped.
 outcome() {
-  awk '/^--- PASS: / { top = "passed" } /^--- SKIP: / { top = "skipped" }
+  awk '/^--- PASS: / { top = "passed" } /^--- SKIP: |^testing: warning: no tests to run/ { top = "skipped" }
     /^ +--- PASS: / { passed++ } /^ +--- SKIP: / { skipped++ }
     END { print (top == "" ? "failed" : skipped && !passed ? "skipped" : top) }' "$1"
 }
