@@ -93,7 +93,7 @@ run() {
   check 'an event expires with its lease' event_expires
   check 'a consistent list comes from the watch cache' lists_from_the_cache
   check 'a watch streams a list' streams_a_list
-  kill -KILL $apiserver
+  kill -KILL "$apiserver"
   check 'restart, without the watch cache' start_apiserver --watch-cache=false --etcd-compaction-interval 15s
   check 'the objects are still there' prints '^40$' value counter
   api $configmaps/counter -X DELETE >/dev/null

@@ -36,6 +36,7 @@ IP
 start_pod() {
   local command
   within 120 test -s "$(manifest "$@")" && mapfile -t command < <(pod_command "$(manifest "$@")") || return
+  # shellcheck disable=SC2016 # the inner shell expands them
   on "$1" sh -c 'echo $$ >"$0" && exec "$@"' "$work/$2$1.pid" "${command[@]}" >>"$2$1.log" 2>&1 &
   within 240 probe "$@" startup
 }

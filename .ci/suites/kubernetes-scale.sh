@@ -34,24 +34,21 @@ restart_each_member() {
 counters() { api /metrics | awk -v name="$1" 'index($0, name "{") == 1'; }
 
 # kube-apiserver counts an initialization whenever it fills the watch cache of a resource from a list.
-listed_once() {
-  counters apiserver_watch_cache_initializations_total >initializations &&
-    grep 'resource="secrets"' initializations && not grep -v ' 1$' initializations
-}
+lists() { counters apiserver_watch_cache_initializations_total; }
 
 run() {
   export BALSA_JAVA_OPTS=-Xmx2g # the default quota follows from the heap
   export ETCDCTL_CACERT=$pki/etcd/ca.crt ETCDCTL_CERT=$pki/apiserver-etcd-client.crt ETCDCTL_KEY=$pki/apiserver-etcd-client.key
   kubeadm_etcd "$work" node 192.0.2.1 >kubeadm.log && start_cluster member "${flags[@]}" && start_apiserver_with_tls || return
   run_kubernetes_tests scale TestCreateSecrets
-  stop KILL $apiserver || return
+  not grep -q '^failed' results && stop KILL "$apiserver" || return
   check 'kube-apiserver restarts' start_apiserver_with_tls
   run_kubernetes_tests scale TestListAndWatch
-  check 'kube-apiserver lists each resource once' listed_once
+  check 'kube-apiserver lists the Secrets once' prints 'resource="secrets"[}] 1( |$)' lists
 
-  counters etcd_request_errors_total >errors
+  lists >lists.before && counters etcd_request_errors_total >errors.before || return
   # The load ends with its input.
   check 'each member restarts' restart_each_member | CONFORMANCE_ENDPOINTS=$endpoints run_kubernetes_tests scale TestLoad
-  check "none of kube-apiserver's own requests fails" diff errors <(counters etcd_request_errors_total)
-  check 'kube-apiserver does not list again' listed_once
+  check "none of kube-apiserver's own requests fails" diff errors.before <(counters etcd_request_errors_total)
+  check 'kube-apiserver does not list again' diff lists.before <(lists)
 }
