@@ -37,7 +37,8 @@ final class MemberHost {
   private static void serve(SocketChannel client) {
     BufferedReader in = new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8));
     List<String> flags = in.lines().takeWhile(line -> !line.isEmpty()).toList();
-    PrintStream out = new PrintStream(Channels.newOutputStream(client), true, StandardCharsets.UTF_8);
+    PrintStream out =
+        new PrintStream(Channels.newOutputStream(client), true, StandardCharsets.UTF_8);
     try (Server server = Server.start(ServerFlags.config(Flags.of(flags, Map.of())))) {
       if (server.awaitReady()) {
         out.println("ready to serve client requests");
