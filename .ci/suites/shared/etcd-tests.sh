@@ -38,10 +38,10 @@ outcome() {
 # run_etcd_test TEST: the tests use fixed ports and may leave members behind, so each has its own namespaces.
 run_etcd_test() {
   local directory=$work/tests/$1
-  # One test looks for the address of the default route.
-  local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs tmp'
-  mkdir -p "$directory/tmp" &&
-    TMPDIR=$directory/tmp EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
+  # One test looks for the address of the default route, and another needs a short path for a socket.
+  local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs /dev/shm'
+  mkdir -p "$directory" &&
+    TMPDIR=/dev/shm EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
       "$work/etcd.test" -bin-dir "$work/bin" -test.v -test.timeout 120s -test.run "^$1$" -test.skip "$(omitted_variants "$1")" \
       >"$work/$1.log" 2>&1
