@@ -12,7 +12,6 @@ import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import java.io.IOException;
-import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -74,18 +73,18 @@ public final class ServerFlags {
   }
 
   private static List<Listener> listeners(Flags flags) throws IOException {
-    Map<SocketAddress, MemberUrl> api = byAddress(flags, Flag.LISTEN_CLIENT_URLS);
-    Map<SocketAddress, MemberUrl> http = byAddress(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
-    http.forEach((address, url) -> {
-      if (api.containsKey(address)) {
+    Collection<MemberUrl> api = distinct(flags, Flag.LISTEN_CLIENT_URLS);
+    Collection<MemberUrl> http = distinct(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
+    http.forEach(url -> {
+      if (api.stream().map(MemberUrl::socketAddress).anyMatch(url.socketAddress()::equals)) {
         throw new IllegalArgumentException(
             "%s and %s both use the address of %s; use a separate port for each"
                 .formatted(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, url));
       }
     });
     Map<Serves, Collection<MemberUrl>> urls = new EnumMap<>(Serves.class);
-    urls.put(Serves.EVERYTHING, api.values());
-    urls.put(Serves.HTTP, http.values());
+    urls.put(Serves.EVERYTHING, api);
+    urls.put(Serves.HTTP, http);
     urls.put(Serves.METRICS, flags.urls(Flag.LISTEN_METRICS_URLS));
     Map<MemberUrl, Security> security =
         TlsFlags.CLIENT.security(
@@ -101,21 +100,10 @@ public final class ServerFlags {
   }
 
   /** Deduplicates URLs by address, because lists often contain both localhost and 127.0.0.1. */
-  private static Map<SocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
-    Map<SocketAddress, MemberUrl> urls = new LinkedHashMap<>();
-    for (MemberUrl url : flags.urls(flag)) {
-      MemberUrl same = urls.putIfAbsent(url.socketAddress(), url);
-      if (same != null && same.isTls() != url.isTls()) {
-        throw new IllegalArgumentException(
-            flag
-                + " contains both "
-                + same
-                + " and "
-                + url
-                + "; use separate ports for http and https");
-      }
-    }
-    return urls;
+  private static Collection<MemberUrl> distinct(Flags flags, Flag flag) {
+    Map<List<?>, MemberUrl> urls = new LinkedHashMap<>();
+    flags.urls(flag).forEach(url -> urls.putIfAbsent(List.of(url.socketAddress(), url.isTls()), url));
+    return urls.values();
   }
 
   private static Security peerSecurity(Flags flags, List<MemberUrl> urls) throws IOException {

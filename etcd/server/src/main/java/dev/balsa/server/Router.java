@@ -1,9 +1,11 @@
 package dev.balsa.server;
 
+import dev.balsa.core.json.JsonWriter;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.Reply;
 import dev.balsa.server.health.HealthService;
+import dev.balsa.server.limits.OpenFiles;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RpcMethod;
@@ -43,15 +45,18 @@ final class Router implements Routes {
    * The handler of a path.
    *
    * @param methods the HTTP methods, in the format of the {@code Allow} header
+   * @param upgrades whether the path also accepts a WebSocket
    */
-  private record Page(String methods, Consumer<HttpExchange> handler) {
-    boolean accepts(String method) {
-      return List.of(methods.split(", ")).contains(method);
+  private record Page(String methods, boolean upgrades, Consumer<HttpExchange> handler) {
+    boolean accepts(HttpExchange exchange) {
+      return List.of(methods.split(", ")).contains(exchange.request().method())
+          || (upgrades && exchange.isUpgrade());
     }
   }
 
   private static final String GET = "GET, HEAD";
   private static final String POST = "POST";
+  private static final String ANY = "GET, HEAD, POST, PUT, PATCH, DELETE";
 
   private final Map<String, Page> pages = new HashMap<>();
   private final EtcdServices services;
@@ -67,12 +72,15 @@ final class Router implements Routes {
     if (scope == Scope.NONE) {
       return;
     }
-    new HealthService(member, settings).pages().forEach(this::addProbe);
+    new HealthService(member, settings).pages().forEach((path, page) -> addProbe(path, GET, page));
     addProbe(
         "/metrics",
+        ANY,
         exchange -> services.encoders.run(exchange, () -> services.metrics().metrics(exchange)));
     if (scope.compareTo(Scope.PROBES) >= 0) {
-      addProbe("/version", HealthService::version);
+      addProbe("/version", GET, HealthService::version);
+      String variables = new JsonWriter().number("file_descriptor_limit", OpenFiles.max()).end();
+      pages.put("/debug/vars", new Page(GET, false, each -> each.respond(Reply.ok(variables))));
     }
     // The method table applies the gates to these calls, as it does for gRPC.
     MethodTable methods = services.methods();
@@ -81,18 +89,21 @@ final class Router implements Routes {
           exchange -> new JsonCall(method, exchange, workers, json).start(methods);
       if (method.isAdmin() && scope == Scope.ALL) {
         AdminJson.Route route = AdminJson.route(method.name());
-        pages.put(route.path(), new Page(route.methods(), handler));
+        pages.put(route.path(), new Page(route.methods(), false, handler));
       } else if (scope.compareTo(Scope.GATEWAY) >= 0 && settings.services().gateway()) {
-        GatewayPaths.of(method.name()).forEach(path -> pages.put(path, new Page(POST, handler)));
+        Page page = new Page(POST, method.type() == RpcMethod.Type.BIDI_STREAM, handler);
+        GatewayPaths.of(method.name()).forEach(path -> pages.put(path, page));
       }
     }
   }
 
-  private void addProbe(String path, Consumer<HttpExchange> handler) {
+  private void addProbe(String path, String methods, Consumer<HttpExchange> handler) {
     pages.put(
         path,
         new Page(
-            GET, exchange -> services.gate.admit(path, exchange, () -> handler.accept(exchange))));
+            methods,
+            false,
+            exchange -> services.gate.admit(path, exchange, () -> handler.accept(exchange))));
   }
 
   /** Returns every path, with the first HTTP method that it accepts. */
@@ -121,17 +132,21 @@ final class Router implements Routes {
   @Override
   public void route(HttpExchange exchange) {
     Page page = pages.get(exchange.request().path());
-    if (page == null) {
+    if (exchange.request().method().equals("OPTIONS")) {
+      exchange.respond(Reply.ok(""));
+    } else if (page == null) {
       exchange.respond(
           ApiError.of(ApiError.NOT_FOUND, "balsa: unknown path " + exchange.request().path()));
-    } else if (exchange.isPreflight()) {
-      exchange.respond(Reply.ok(""));
-    } else if (!page.accepts(exchange.request().method())) {
+    } else if (!page.accepts(exchange)) {
+      boolean isGateway = exchange.request().path().startsWith("/v3");
       exchange.respond(
           ApiError.of(
                   ApiError.UNIMPLEMENTED,
                   "balsa: " + exchange.request().path() + " accepts only " + page.methods())
-              .with(HttpResponseStatus.METHOD_NOT_ALLOWED)
+              .with(
+                  isGateway
+                      ? HttpResponseStatus.NOT_IMPLEMENTED
+                      : HttpResponseStatus.METHOD_NOT_ALLOWED)
               .with("Allow", page.methods()));
     } else {
       page.handler().accept(exchange);

@@ -10,8 +10,15 @@ import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.SystemTest;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -128,7 +136,7 @@ class HttpTest {
           .isEqualTo("balsa: unknown path /v3/kv/nope");
       http.send(RawHttp.request("GET", RANGE, ""));
       RawHttp.Reply method = http.receive();
-      assertThat(method.status()).isEqualTo(405);
+      assertThat(method.status()).isEqualTo(501);
       assertThat(method.headers()).containsEntry("allow", "POST");
       assertThat(method.body()).contains("accepts only POST");
       http.send(RawHttp.request("DELETE", "/health", ""));
@@ -177,7 +185,9 @@ class HttpTest {
         "POST /v3/kv/put HTTP/1.1\r\nContent-Length: -5\r\n\r\n",
         "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\n",
         "POST /v3/kv/put HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
-        "GET /events?after=%zz HTTP/1.1\r\nHost: h\r\n\r\n",
+        "GET /%zz HTTP/1.1\r\nHost: h\r\n\r\n",
+        "GET version HTTP/1.1\r\nHost: h\r\n\r\n",
+        "POST /v3/kv/put HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\n{}\n0\n\n",
       })
   void rejectsMalformedHttpAndCloses(String bytes) {
     try (TestServer served = new TestServer();
@@ -338,6 +348,25 @@ class HttpTest {
           .hasMessageContaining("cannot listen for clients on")
           .hasMessageContaining("Address already in use");
     }
+  }
+
+  @Test
+  void replacesOnlyAStaleUnixSocketAndDeletesItsOwn(@TempDir Path directory) throws IOException {
+    var address = UnixDomainSocketAddress.of(directory.resolve("s"));
+    ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address).close();
+    Security plain = new Security.LoopbackOnly();
+    try (TestServer served = new TestServer()) {
+      served.server().listen(address, plain);
+      assertThatThrownBy(() -> served.server().listen(address, plain))
+          .hasMessageContaining("Address already in use");
+      try (SocketChannel client = SocketChannel.open(address)) {
+        client.write(StandardCharsets.UTF_8.encode("GET /balsa/status HTTP/1.0\r\n\r\n"));
+        assertThat(Channels.newInputStream(client))
+            .asString(StandardCharsets.UTF_8)
+            .startsWith("HTTP/1.1 200");
+      }
+    }
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test

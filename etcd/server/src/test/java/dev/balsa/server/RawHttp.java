@@ -110,7 +110,7 @@ public final class RawHttp implements AutoCloseable {
   }
 
   /** Reads the given number of bytes, or fewer if the connection ends. */
-  byte[] read(int count) {
+  public byte[] read(int count) {
     try {
       return in.readNBytes(count);
     } catch (IOException e) {

@@ -128,7 +128,7 @@ class RoutesTest {
                 "metrics",
                 server.listenForMetrics(ANY_PORT),
                 false,
-                route -> isProbe(route) && !route.name().equals("/version")));
+                route -> isProbe(route) && !route.name().matches("/version|/debug/vars")));
     for (String token : List.of("", "forged")) {
       expect(listeners, token, route -> isUngated(route) ? Verdict.SERVED : Verdict.NOT_LOADED);
     }
@@ -267,7 +267,7 @@ class RoutesTest {
   }
 
   private static boolean isProbe(Route route) {
-    return route.name().matches("/(health|metrics|version|(livez|readyz)(/[a-z_]+)?)");
+    return route.name().matches("/(health|metrics|version|debug/vars|(livez|readyz)(/[a-z_]+)?)");
   }
 
   /** The diagnostic paths need no login because the test runs on the member's machine. */

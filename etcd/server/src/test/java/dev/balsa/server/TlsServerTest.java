@@ -20,6 +20,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,6 +126,22 @@ class TlsServerTest {
             .isInstanceOf(UncheckedIOException.class);
         assertThat(known.put()).contains("\"revision\":\"3\"");
       }
+    }
+  }
+
+  @Test
+  void servesTlsAndPlaintextOnOnePort() throws Exception {
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.reserve());
+    Path certificate = issue("server", List.of("127.0.0.1"));
+    SSLContext tls = TlsSockets.context(directory.resolve("ca.crt"), null, null);
+    try (TestServer served = new TestServer();
+        HttpsClient secure = new HttpsClient(address, tls);
+        EtcdClient plain = new EtcdClient(address, TestSettings.CLIENT)) {
+      served.server().listen(address, new Security.LoopbackOnly());
+      TlsFiles files = new TlsFiles(certificate, key("server"), null, null, false);
+      served.server().listen(address, new Security.Tls(files));
+      assertThat(secure.put()).contains("\"revision\":\"2\"");
+      assertThat(put(plain)).isEqualTo(3);
     }
   }
 

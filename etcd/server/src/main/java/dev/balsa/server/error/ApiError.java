@@ -146,10 +146,17 @@ public record ApiError(
     return Bytes.utf8("{\"error\":" + error + "}\n");
   }
 
+  /** Returns the response for a JSON stream that fails before its first message. */
+  public Reply streamReply() {
+    return new Reply(status, Reply.JSON, streamLine(), reply("not-done").headers());
+  }
+
+  /** Clients of etcd 3.4, such as Patroni 3.0, read the message from the field {@code error}. */
   private Reply reply(String outcome) {
     String json =
         new JsonWriter().text("error", message).text("message", message).number("code", code).end();
-    return Reply.json(status, json).with(with(OUTCOME_HEADER, outcome).headers());
+    ApiError challenged = code == UNAUTHENTICATED ? with("WWW-Authenticate", message) : this;
+    return Reply.json(status, json).with(challenged.with(OUTCOME_HEADER, outcome).headers());
   }
 
   private static HttpResponseStatus status(int code) {

@@ -71,12 +71,15 @@ public final class HealthService {
         .thenAcceptAsync(
             reason ->
                 exchange.respond(
-                    Reply.json(
+                    new Reply(
                         status(reason.isEmpty()),
-                        new JsonWriter()
-                            .text("health", String.valueOf(reason.isEmpty()))
-                            .text("reason", reason)
-                            .end())),
+                        PLAIN, // as in etcd
+                        Bytes.utf8(
+                            new JsonWriter()
+                                .text("health", String.valueOf(reason.isEmpty()))
+                                .text("reason", reason)
+                                .end()),
+                        Map.of())),
             exchange.executor());
   }
 

@@ -20,15 +20,25 @@ import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.transport.HttpExchange;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
 
 /** Serves a member's metrics in the Prometheus text format. */
 public final class MetricsService {
   static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+
+  /** Matches the coding unless its weight is zero. */
+  private static final Pattern ACCEPTS_GZIP =
+      Pattern.compile("(^|[ ,])gzip *+(,|$|;(?! *+q=[0.]++ *+(,|$)))");
 
   private final ServedMember member;
   private final ClientLimits clientLimits;
@@ -52,7 +62,22 @@ public final class MetricsService {
   }
 
   public void metrics(HttpExchange exchange) {
-    exchange.respond(new Reply(HttpResponseStatus.OK, TEXT, Bytes.utf8(text()), Map.of()));
+    String accepted = exchange.header("Accept-Encoding");
+    exchange.respond(
+        accepted != null && ACCEPTS_GZIP.matcher(accepted).find()
+            ? new Reply(
+                HttpResponseStatus.OK, TEXT, gzip(text()), Map.of("Content-Encoding", "gzip"))
+            : new Reply(HttpResponseStatus.OK, TEXT, Bytes.utf8(text()), Map.of()));
+  }
+
+  private static Bytes gzip(String text) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Bytes.wrap(bytes.toByteArray());
   }
 
   private String text() {

@@ -58,7 +58,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
   @Nullable ApiError rejection(HttpRequest request) {
     return rejection(
         request.headers().getAll(HttpHeaderNames.HOST),
-        request.protocolVersion().equals(HttpVersion.HTTP_1_1));
+        !request.protocolVersion().equals(HttpVersion.HTTP_1_0));
   }
 
   /**
@@ -86,7 +86,8 @@ public record AllowedHosts(Set<String> names, boolean any) {
   }
 
   private boolean isAllowed(String name) {
-    return name.equals("localhost")
+    return name.isEmpty()
+        || name.equals("localhost")
         || names.contains(name)
         || NetUtil.isValidIpV4Address(name)
         || (name.startsWith("[")

@@ -6,9 +6,11 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects request bodies based on their headers, before they are read. */
+/** Rejects requests before their bodies are read. */
 public final class BodyRules {
   private BodyRules() {}
 
@@ -17,13 +19,24 @@ public final class BodyRules {
     if (HttpUtil.getContentLength(request, 0L) > bytesMax) {
       return tooLarge();
     }
-    String encoding = request.headers().get(HttpHeaderNames.CONTENT_ENCODING, "identity");
-    return encoding.equalsIgnoreCase("identity")
+    String expected = request.headers().get(HttpHeaderNames.EXPECT);
+    return expected == null || expected.equalsIgnoreCase("100-continue")
         ? null
-        : ApiError.of(
-                ApiError.INVALID_ARGUMENT,
-                "balsa: Content-Encoding " + encoding + " is not supported")
-            .with(HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE);
+        : ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: cannot meet Expect: " + expected)
+            .with(HttpResponseStatus.EXPECTATION_FAILED);
+  }
+
+  /** Returns the error for a request that cannot be decoded. */
+  static ApiError malformed(Throwable cause) {
+    return ApiError.of(
+            ApiError.INVALID_ARGUMENT, "balsa: malformed HTTP request: " + cause.getMessage())
+        .with(
+            switch (cause) {
+              case TooLongHttpLineException _ -> HttpResponseStatus.REQUEST_URI_TOO_LONG;
+              case TooLongHttpHeaderException _ ->
+                  HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+              default -> HttpResponseStatus.BAD_REQUEST;
+            });
   }
 
   public static ApiError tooLarge() {

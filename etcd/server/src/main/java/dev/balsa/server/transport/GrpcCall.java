@@ -169,9 +169,7 @@ final class GrpcCall extends Call {
   }
 
   private void malformed(IOException e) {
-    respond(
-        ApiError.of(
-            ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
+    respond(ApiError.of(ApiError.INTERNAL, "balsa: malformed protobuf request: " + e.getMessage()));
   }
 
   private void take(Message request) {

@@ -11,8 +11,6 @@ import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import io.grpc.Attributes;
-import io.grpc.Codec;
-import io.grpc.DecompressorRegistry;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -159,10 +157,6 @@ public final class GrpcServer implements AutoCloseable {
             // Unix sockets lack this option, and HttpPort has set it for TCP.
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
-            // No compression, as in etcd. With gzip, 1 KB from an untrusted client could expand to
-            // 1 MB on the event loop.
-            .decompressorRegistry(
-                DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
             .flowControlWindow(GrpcConnection.STREAM_WINDOW_BYTES)
             .handshakeTimeout(timeouts.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
             .maxInboundMetadataSize(settings.requests().headerBytesMax())

@@ -7,7 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,9 @@ final class GrpcStream {
 
   /** A request exists twice: first as bytes and as a message, then as a message and a command. */
   private static final int COPIES = 2;
+
+  /** The largest factor by which gzip can shrink data. */
+  private static final int GZIP_RATIO_MAX = 1032;
 
   private enum Wait {
     NOTHING,
@@ -55,6 +62,7 @@ final class GrpcStream {
   private Wait wait = Wait.NOTHING;
   private boolean rejected;
   private boolean wanted;
+  private boolean compressed;
   private boolean reading;
   private boolean ended;
 
@@ -255,6 +263,12 @@ final class GrpcStream {
       }
       return false;
     }
+    if (compressed) {
+      // One read can contain many messages that each expand to megabytes.
+      waitFor(Wait.MEMORY);
+      connection.client.later(this::decompress);
+      return false;
+    }
     waitFor(Wait.NOTHING);
     ByteString complete = UnsafeByteOperations.unsafeWrap(bytes);
     long overheadBytes = receiver.overheadBytes(complete);
@@ -272,15 +286,11 @@ final class GrpcStream {
       return null;
     }
     long length = in.getUnsignedInt(in.readerIndex() + 1);
-    if (in.getByte(in.readerIndex()) != 0) {
-      fail(ApiError.of(ApiError.UNIMPLEMENTED, "balsa: compressed messages are not supported"));
-    } else if (length > receiver.messageBytesMax()) {
-      fail(
-          ApiError.of(
-              ApiError.RESOURCE_EXHAUSTED,
-              "grpc: received message larger than max (%d vs. %d)"
-                  .formatted(length, receiver.messageBytesMax())));
-    } else if (reserve(COPIES * length)) {
+    compressed = in.getByte(in.readerIndex()) != 0;
+    long expanded = compressed ? Math.min(GZIP_RATIO_MAX * length, receiver.messageBytesMax()) : 0;
+    if (length > receiver.messageBytesMax()) {
+      failTooLarge(length, receiver);
+    } else if (reserve(COPIES * (length + expanded))) {
       in.skipBytes(PREFIX_BYTES);
       messageLength = (int) length;
       // Otherwise a few bytes of input could make the event loop allocate megabytes.
@@ -288,6 +298,37 @@ final class GrpcStream {
       messageBytes = 0;
     }
     return message;
+  }
+
+  private void decompress() {
+    GrpcCall receiver = call;
+    if (receiver == null || message == null) {
+      return;
+    }
+    try (InputStream in = new SingleGzipMember(message)) {
+      message = in.readNBytes(receiver.messageBytesMax() + 1);
+      messageLength = message.length;
+    } catch (IOException e) {
+      fail(ApiError.of(ApiError.INTERNAL, "balsa: the request is not valid gzip data"));
+      return;
+    }
+    compressed = false;
+    messageBytes = messageLength;
+    receiver.arrived(messageLength);
+    memory.shrink((long) COPIES * messageLength);
+    if (messageLength > receiver.messageBytesMax()) {
+      failTooLarge(messageLength, receiver);
+    } else {
+      granted();
+    }
+  }
+
+  private void failTooLarge(long length, GrpcCall receiver) {
+    fail(
+        ApiError.of(
+            ApiError.RESOURCE_EXHAUSTED,
+            "grpc: received message larger than max (%d vs. %d)"
+                .formatted(length, receiver.messageBytesMax())));
   }
 
   private boolean reserve(long bytes) {
@@ -316,6 +357,26 @@ final class GrpcStream {
     finish();
     if (receiver != null) {
       receiver.respond(error);
+    }
+  }
+
+  /** The superclass recurses for each concatenated member, which could overflow the stack. */
+  private static final class SingleGzipMember extends GZIPInputStream {
+    private boolean reading;
+
+    SingleGzipMember(byte[] bytes) throws IOException {
+      super(new ByteArrayInputStream(bytes));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (reading) {
+        throw new IOException("more than one gzip member");
+      }
+      reading = true;
+      int count = super.read(into, offset, length);
+      reading = false;
+      return count;
     }
   }
 }

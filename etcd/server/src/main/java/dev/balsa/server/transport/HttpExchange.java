@@ -29,13 +29,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP/1.1 request and its response, which may be chunked. */
+/** One HTTP/1.1 request and its response, which may be chunked or a {@link WebSocket}. */
 public final class HttpExchange extends Exchange {
   /**
    * An HTTP request.
@@ -56,9 +57,11 @@ public final class HttpExchange extends Exchange {
   private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
   private @Nullable ScheduledFuture<?> timeout;
   private @Nullable RequestMemory requestMemory;
-  private Executor turns;
+  private @Nullable ClientConnection connection;
+  private @Nullable WebSocket socket;
   private IntConsumer endListener = code -> {};
   private volatile boolean chunked;
+  private volatile boolean streamErrors;
   private @Nullable String allowedOrigin;
 
   /**
@@ -79,7 +82,6 @@ public final class HttpExchange extends Exchange {
     super(client, memory, context.executor());
     this.context = context;
     this.request = request;
-    this.turns = context.executor();
     this.version = version;
     this.keepAlive = keepAlive;
     this.onSent = onSent;
@@ -113,17 +115,17 @@ public final class HttpExchange extends Exchange {
   void dispatched(
       HttpHeaders newHeaders,
       @Nullable ScheduledFuture<?> newTimeout,
-      ClientConnection connection,
+      ClientConnection newConnection,
       RequestMemory memory) {
     headers = newHeaders;
     timeout = newTimeout;
-    turns = connection::later;
+    connection = newConnection;
     requestMemory = memory;
   }
 
   /** Runs a task in a later turn of the client. Must be called on the event loop. */
   void later(Runnable task) {
-    turns.execute(task);
+    Objects.requireNonNull(connection).later(task);
   }
 
   /** Runs a step once the request has the given memory. Must be called on the event loop. */
@@ -161,16 +163,46 @@ public final class HttpExchange extends Exchange {
         || AllowedHosts.isSameOrigin(origin, headers.get(HttpHeaderNames.HOST));
   }
 
-  /** Returns whether this is a CORS preflight request from an allowed origin. */
-  public boolean isPreflight() {
-    return allowedOrigin != null && request.method().equals("OPTIONS");
+  /** Returns whether the client asks for a WebSocket. */
+  public boolean isUpgrade() {
+    return request.method().equals("GET")
+        && request.body().length() == 0
+        && WebSocket.isRequested(headers);
+  }
+
+  /** Switches to the WebSocket protocol and returns the socket, or else fails the request. */
+  @Nullable WebSocket upgrade() {
+    socket = WebSocket.accept(context, Objects.requireNonNull(connection), headers);
+    chunked = socket != null;
+    if (socket == null) {
+      respond(
+          ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: a WebSocket needs a key and version 13")
+              .with("Sec-WebSocket-Version", "13"));
+    }
+    return socket;
+  }
+
+  /** Returns the client's token, or null. */
+  @Nullable String authorization() {
+    String token = socket == null ? null : WebSocket.token(headers);
+    return token == null ? headers.get(HttpHeaderNames.AUTHORIZATION) : token;
+  }
+
+  /** Releases the memory of the requests so far, when a WebSocket waits for more. */
+  void releaseRequest() {
+    Objects.requireNonNull(requestMemory).release();
+  }
+
+  /** Gives an error the form of a stream's last line even if it is the first. */
+  void useStreamErrors() {
+    streamErrors = true;
   }
 
   private void addCors(HttpHeaders responseHeaders) {
     if (allowedOrigin != null) {
       responseHeaders
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowedOrigin)
-          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET, POST")
+          .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization")
           .set(HttpHeaderNames.VARY, "Origin");
     }
@@ -203,7 +235,7 @@ public final class HttpExchange extends Exchange {
     if (chunked) {
       send(new DefaultLastHttpContent(buffer(error.streamLine())), error.code());
     } else {
-      send(response(error.reply(outcome)), error.code());
+      send(response(streamErrors ? error.streamReply() : error.reply(outcome)), error.code());
     }
   }
 
@@ -226,6 +258,9 @@ public final class HttpExchange extends Exchange {
    */
   ChannelFuture sendChunk(String contentType, Map<String, String> moreHeaders, ByteBuf chunk) {
     client().spend(chunk.readableBytes());
+    if (socket != null) {
+      return socket.send(chunk);
+    }
     if (!chunked) {
       chunked = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
@@ -256,6 +291,11 @@ public final class HttpExchange extends Exchange {
 
   private void send(LastHttpContent last, int code) {
     context.channel().closeFuture().removeListener(onDisconnect);
+    if (socket != null) {
+      socket.send(last.content());
+      socket.close(WebSocketCloseStatus.NORMAL_CLOSURE).addListener(_ -> endListener.accept(code));
+      return;
+    }
     context
         .writeAndFlush(last)
         .addListener(done -> {

@@ -9,7 +9,10 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Connections;
 import dev.balsa.server.memory.MemoryBudget;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -21,6 +24,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.SocketAddress;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
   private final MemoryBudget budget;
   private final @Nullable GrpcServer grpc;
   private final LogRateLimiter rejections = new LogRateLimiter();
+  private volatile @Nullable HttpPipeline shared;
 
   /**
    * Creates an initializer. TLS is enabled if {@code certificates} is not null, and gRPC if {@code
@@ -70,23 +75,54 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
     this.grpc = grpc;
   }
 
+  /**
+   * Lets another initializer serve this one's port, if exactly one of them uses TLS, and returns
+   * whether it does.
+   */
+  boolean share(HttpPipeline other) {
+    boolean differs = (certificates == null) != (other.certificates == null);
+    if (differs) {
+      shared = other;
+    }
+    return differs;
+  }
+
   @Override
   protected void initChannel(Channel channel) {
+    HttpPipeline other = shared;
     ClientConnection connection =
         new ClientConnection(
             channel,
-            certificates == null ? ClientConnection.PLAINTEXT_BYTES : ClientConnection.TLS_BYTES,
+            certificates == null && other == null
+                ? ClientConnection.PLAINTEXT_BYTES
+                : ClientConnection.TLS_BYTES,
             connections,
             ReadScheduler.of(channel.eventLoop()),
             budget,
             clientLimits);
     channel.pipeline().addLast(connection);
-    if (certificates == null) {
+    if (other != null) {
+      channel.pipeline().addLast(new TlsSwitch(connection, other));
+    } else if (certificates == null) {
       install(channel.pipeline(), connection);
     } else {
-      // Auto-read is off, so no data arrives before the handlers are installed.
-      certificates.refresh(
-          current -> connection.execute(() -> connection.later(() -> secure(connection, current))));
+      activate(connection, () -> {});
+    }
+  }
+
+  /** Installs the handlers of an active connection, which reads nothing until then. */
+  private void activate(ClientConnection connection, Runnable then) {
+    if (certificates == null) {
+      install(connection.channel.pipeline(), connection);
+      connection.channel.pipeline().fireChannelActive();
+      then.run();
+    } else {
+      certificates.refresh(current ->
+          connection.execute(() ->
+              connection.later(() -> {
+                secure(connection, current);
+                then.run();
+              })));
     }
   }
 
@@ -148,6 +184,8 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
             .setMaxInitialLineLength(settings.requests().headerBytesMax())
             .setMaxHeaderSize(settings.requests().headerBytesMax())
             .setMaxChunkSize(CHUNK_BYTES_MAX)
+            .setAllowDuplicateContentLengths(true)
+            .setStrictLineParsing(false)
             .setHeadersFactory(LIMITED_HEADERS)
             .setTrailersFactory(LIMITED_HEADERS);
     UnparsedInput unparsed = new UnparsedInput();
@@ -158,6 +196,53 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
             new IdleStateHandler(
                 true, 0, settings.timeouts().writeTimeoutMillis(), 0, TimeUnit.MILLISECONDS))
         .addLast(new RequestReader(settings, routes, clientLimits, hosts, connection, unparsed));
+  }
+
+  /** Chooses between two initializers by the first byte of a connection. */
+  private final class TlsSwitch extends ChannelInboundHandlerAdapter {
+    private static final byte TLS_HANDSHAKE = 22;
+
+    private final ClientConnection connection;
+    private final HttpPipeline other;
+    private final Future<?> timeout;
+
+    TlsSwitch(ClientConnection connection, HttpPipeline other) {
+      this.connection = connection;
+      this.other = other;
+      int millis = settings.timeouts().idleTimeoutMillis();
+      this.timeout =
+          connection.channel.eventLoop().schedule(connection::abort, millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+      ctx.read();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+      ctx.read();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+      ByteBuf first = (ByteBuf) bytes;
+      boolean isTls = first.getByte(first.readerIndex()) == TLS_HANDSHAKE;
+      ChannelHandlerContext socket = ctx.pipeline().context(connection);
+      ctx.pipeline().remove(this);
+      (isTls == (certificates != null) ? HttpPipeline.this : other)
+          .activate(connection, () -> socket.fireChannelRead(first).fireChannelReadComplete());
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+      timeout.cancel(false);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      ctx.close();
+    }
   }
 
   private static final class LimitedHeaders implements HttpHeadersFactory {

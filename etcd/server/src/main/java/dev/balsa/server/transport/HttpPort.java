@@ -39,6 +39,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +68,7 @@ public final class HttpPort implements AutoCloseable {
   private final Connections connections;
   private int openSockets;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+  private final Map<SocketAddress, HttpPipeline> pipelines = new ConcurrentHashMap<>();
 
   /** The JDK's Unix sockets cannot be registered with epoll loops. */
   private volatile @Nullable EventLoopGroup unixLoops;
@@ -83,13 +86,18 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /**
-   * Listens on an additional address, and returns the bound address.
+   * Listens on an additional address, and returns the bound address. An address may be given twice,
+   * with and without TLS.
    *
    * @param pipeline initializes each connection
    * @throws UncheckedIOException if the address cannot be bound
    */
   @SuppressWarnings("unchecked") // A channel is bound to an address of the requested type.
-  public <A extends SocketAddress> A listen(A address, ChannelHandler pipeline) {
+  public <A extends SocketAddress> A listen(A address, HttpPipeline pipeline) {
+    HttpPipeline first = pipelines.get(address);
+    if (first != null && first.share(pipeline)) {
+      return address;
+    }
     try {
       Channel listening =
           (address instanceof UnixDomainSocketAddress file ? unixBootstrap(file) : tcpBootstrap())
@@ -109,6 +117,9 @@ public final class HttpPort implements AutoCloseable {
               new AcceptErrors(
                   cause -> LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
       listeners.add(listening);
+      if (!(address instanceof InetSocketAddress tcp && tcp.getPort() == 0)) {
+        pipelines.put(address, pipeline);
+      }
       return (A) listening.localAddress();
     } catch (Exception e) {
       throw new UncheckedIOException(

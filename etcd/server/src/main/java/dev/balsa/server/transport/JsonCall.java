@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call through the JSON gateway. The body contains all of its requests, and a stream responds
- * with one {@code {"result":…}} line per message.
+ * A call through the JSON gateway. Its requests are in the body or arrive over a {@link WebSocket},
+ * and a stream responds with one {@code {"result":…}} line per message.
  */
 public final class JsonCall extends Call {
   /** Bodies larger than this are parsed on the worker pool. */
@@ -35,6 +35,11 @@ public final class JsonCall extends Call {
   private final WorkerPool workers;
   private final JsonLimits limits;
   private volatile Map<String, String> headers = Map.of();
+  private @Nullable WebSocket socket;
+
+  /** The body, or the latest messages from the WebSocket. */
+  private Bytes body;
+
   private int bodyOffset;
   private long unsentBytes;
   private boolean midMessage;
@@ -42,6 +47,7 @@ public final class JsonCall extends Call {
   public JsonCall(RpcMethod method, HttpExchange exchange, WorkerPool workers, JsonLimits limits) {
     super(method, exchange);
     this.exchange = exchange;
+    this.body = exchange.request().body();
     this.workers = workers;
     this.limits = limits;
   }
@@ -53,17 +59,25 @@ public final class JsonCall extends Call {
       clearTimeout();
     }
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
-      methods.start(this, method().prototype());
+      socket = exchange.isUpgrade() && isOpen() ? exchange.upgrade() : null;
+      start(methods, method().prototype());
     } else if (!exchange.request().method().equals("POST")) {
       run(() ->
           methods.start(this, AdminJson.request(method().prototype(), exchange.request().query())));
     } else {
-      run(() -> parse(exchange.request().body(), request -> methods.start(this, request)));
+      run(() -> parse(body, request -> start(methods, request)));
     }
   }
 
+  private void start(MethodTable methods, Message request) {
+    if (method().type() != RpcMethod.Type.UNARY) {
+      exchange.useStreamErrors();
+    }
+    methods.start(this, request);
+  }
+
   private void parse(Bytes json, Consumer<Message> then) {
-    long bytes = RequestBody.memoryBytes(exchange.request().body().length());
+    long bytes = RequestBody.memoryBytes(body.length());
     exchange.reserve(
         bytes + limits.fields().overheadBytes(json), () -> run(() -> parseReserved(json, then)));
   }
@@ -95,21 +109,38 @@ public final class JsonCall extends Call {
   }
 
   private void readNext() {
-    Bytes body = exchange.request().body();
     int end = limits.reader().objectEnd(body, bodyOffset);
     Bytes next = Bytes.wrap(body.sharedArray(), body.sharedOffset() + bodyOffset, end - bodyOffset);
     bodyOffset = end;
-    if (next.utf8().isBlank()) {
+    if (!next.utf8().isBlank()) {
+      parse(next, this::received);
+    } else if (socket == null) {
       halfClosed();
     } else {
-      parse(next, this::received);
+      exchange.releaseRequest();
+      replaceBody(Bytes.EMPTY);
+      socket.receive(messages -> {
+        client().spend(messages.length());
+        replaceBody(messages);
+        run(() -> exchange.reserve(RequestBody.memoryBytes(body.length()), this::keepBody));
+      });
     }
+  }
+
+  private void replaceBody(Bytes newBody) {
+    body = newBody;
+    bodyOffset = 0;
+  }
+
+  private void keepBody() {
+    exchange.keepRequest();
+    requestNext();
   }
 
   @Override
   public @Nullable String metadata(String name) {
     String value = exchange.header("grpc-metadata-" + name);
-    return value == null && name.equals("authorization") ? exchange.header(name) : value;
+    return value == null && name.equals("authorization") ? exchange.authorization() : value;
   }
 
   @Override

@@ -6,11 +6,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.json.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -28,6 +32,10 @@ import tools.jackson.core.json.JsonFactory;
 public final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
+  /** A JSON number, within bounds that keep its conversion cheap. */
+  private static final Pattern NUMBER =
+      Pattern.compile("-?(0|[1-9]\\d{0,40})(\\.\\d{1,40})?([eE][+-]?\\d{1,2})?");
+
   private final JsonFactory factory;
 
   /** Creates a reader that rejects JSON nested deeper than {@code depthMax}. */
@@ -41,32 +49,30 @@ public final class ProtoJson {
   }
 
   /**
-   * Merges a JSON object into a message. Blank input and {@code null} are the empty message.
+   * Merges a JSON object into a message. As in etcd, blank input is the empty message, and any text
+   * after the object is ignored.
    *
    * @throws InvalidProtocolBufferException if the input is not valid JSON for the message's type
    */
   void read(Bytes json, Message.Builder into) throws InvalidProtocolBufferException {
     String text = utf8(json);
-    boolean isEmpty;
-    List<Replacement> unwrapped = new ArrayList<>();
+    int end;
+    List<Replacement> replacements = new ArrayList<>();
     // JsonFormat accepts malformed JSON and has no configurable depth limit, so Jackson goes first.
     try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-      isEmpty = parser.nextToken() == null || parser.hasToken(JsonToken.VALUE_NULL);
-      if (!isEmpty) {
-        checkMessage(parser, into.getDescriptorForType(), unwrapped);
+      if (parser.nextToken() == null) {
+        return;
       }
-      if (parser.nextToken() != null) {
-        throw new InvalidProtocolBufferException("invalid JSON: more than one value");
-      }
+      checkMessage(parser, into.getDescriptorForType(), replacements);
+      end = (int) parser.currentLocation().getCharOffset();
     } catch (JacksonException e) {
       String where =
           e.getLocation() == null ? "" : " at character " + e.getLocation().getCharOffset();
       throw new InvalidProtocolBufferException(
           "invalid JSON" + where + ": " + e.getOriginalMessage());
     }
-    if (!isEmpty) {
-      PARSER.merge(unwrapped.isEmpty() ? text : replace(text, unwrapped), into);
-    }
+    String object = text.substring(0, end);
+    PARSER.merge(replacements.isEmpty() ? object : replace(object, replacements), into);
   }
 
   /** New text for the characters from {@code start}, inclusive, to {@code end}, exclusive. */
@@ -83,24 +89,28 @@ public final class ProtoJson {
   }
 
   /**
-   * Rejects input that {@link JsonFormat} accepts and etcd does not: unknown enum names, and arrays
-   * in the place of single values. Collects the base64 values with line breaks, which only etcd
-   * accepts.
+   * Rejects input that {@link JsonFormat} accepts and etcd does not, such as repeated fields and
+   * values of the wrong type, and collects the values that it would misread.
    */
-  private static void checkMessage(JsonParser parser, Descriptor type, List<Replacement> unwrapped)
+  private static void checkMessage(
+      JsonParser parser, Descriptor type, List<Replacement> replacements)
       throws InvalidProtocolBufferException {
     if (!parser.isExpectedStartObjectToken()) {
       throw new InvalidProtocolBufferException("expected an object for " + type.getName());
     }
+    Set<FieldDescriptor> seen = new HashSet<>();
     for (String name = parser.nextName(); name != null; name = parser.nextName()) {
       FieldDescriptor field = field(type, name);
+      if (field != null && !seen.add(field)) {
+        throw new InvalidProtocolBufferException("duplicate field " + field.getName());
+      }
       if (parser.nextToken() == JsonToken.VALUE_NULL || field == null) {
         parser.skipChildren();
       } else if (!field.isRepeated()) {
-        checkValue(parser, field, unwrapped);
+        checkValue(parser, field, replacements);
       } else if (parser.isExpectedStartArrayToken()) {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          checkValue(parser, field, unwrapped);
+          checkValue(parser, field, replacements);
         }
       } else {
         throw new InvalidProtocolBufferException("expected an array for " + field.getName());
@@ -109,28 +119,46 @@ public final class ProtoJson {
   }
 
   private static void checkValue(
-      JsonParser parser, FieldDescriptor field, List<Replacement> unwrapped)
+      JsonParser parser, FieldDescriptor field, List<Replacement> replacements)
       throws InvalidProtocolBufferException {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-      checkMessage(parser, field.getMessageType(), unwrapped);
+      checkMessage(parser, field.getMessageType(), replacements);
     } else if (parser.currentToken().isStructStart()) {
       throw new InvalidProtocolBufferException("expected a single value for " + field.getName());
-    } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM
-        && parser.hasToken(JsonToken.VALUE_STRING)
-        && field.getEnumType().findValueByName(parser.getString()) == null) {
-      throw new InvalidProtocolBufferException(
-          "unknown value \"" + parser.getString() + "\" for " + field.getName());
-    } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
-        && parser.hasToken(JsonToken.VALUE_STRING)) {
+    } else {
       int start = (int) parser.currentTokenLocation().getCharOffset();
       String value = parser.getString();
-      String joined = value.replace("\n", "").replace("\r", "");
-      // A quote or a backslash is invalid in base64, and would change the meaning of the JSON.
-      if (joined.length() < value.length() && !joined.contains("\"") && !joined.contains("\\")) {
+      boolean quoted = parser.hasToken(JsonToken.VALUE_STRING);
+      String meant = quoted ? meaning(field, value) : value;
+      if (!isValid(field, parser.currentToken(), meant)) {
+        throw new InvalidProtocolBufferException("invalid value for " + field.getName());
+      }
+      if (!meant.equals(value)) {
         int end = (int) parser.currentLocation().getCharOffset();
-        unwrapped.add(new Replacement(start, end, '"' + joined + '"'));
+        replacements.add(new Replacement(start, end, JsonWriter.quoted(meant)));
       }
     }
+  }
+
+  /** Returns the string that {@link JsonFormat} reads as etcd reads the given one. */
+  private static String meaning(FieldDescriptor field, String value) {
+    return switch (field.getJavaType()) {
+      case BYTE_STRING -> value.replace("\n", "").replace("\r", "");
+      // Both ignore an unknown name, but only JsonFormat accepts a number in quotes.
+      case ENUM -> field.getEnumType().findValueByName(value) == null ? "" : value;
+      default -> value;
+    };
+  }
+
+  private static boolean isValid(FieldDescriptor field, JsonToken token, String value) {
+    return switch (field.getJavaType()) {
+      case BOOLEAN -> token.isBoolean();
+      case BYTE_STRING -> token == JsonToken.VALUE_STRING;
+      case STRING ->
+          token == JsonToken.VALUE_STRING && StandardCharsets.UTF_8.newEncoder().canEncode(value);
+      case ENUM -> !token.isBoolean();
+      default -> NUMBER.matcher(value).matches();
+    };
   }
 
   private static @Nullable FieldDescriptor field(Descriptor type, String name) {

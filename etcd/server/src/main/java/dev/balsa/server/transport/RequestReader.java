@@ -3,13 +3,13 @@ package dev.balsa.server.transport;
 import dev.balsa.core.Bytes;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.Reply;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.transport.HttpExchange.Request;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -19,16 +19,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +72,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private ClientAccount client;
   private boolean rateLimited;
   private @Nullable HttpRequest head;
+  private @Nullable RequestTarget target;
   private @Nullable ScheduledFuture<?> deadline;
 
   RequestReader(
@@ -184,22 +182,31 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void begin(ChannelHandlerContext ctx, HttpRequest request) {
     if (!request.decoderResult().isSuccess()) {
-      malformed(ctx, request.decoderResult());
+      failAndClose(ctx, BodyRules.malformed(request.decoderResult().cause()));
       return;
     }
     HttpVersion version = request.protocolVersion();
-    if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
+    if (!version.text().startsWith("HTTP/1.")) {
       failAndClose(
           ctx,
           ApiError.of(ApiError.UNIMPLEMENTED, "balsa: " + version + " is not supported")
               .with(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED));
       return;
     }
+    try {
+      target = RequestTarget.parse(request.uri());
+    } catch (IllegalArgumentException e) {
+      failAndClose(ctx, BodyRules.malformed(e));
+      return;
+    }
+    if (target.authority() != null) {
+      request.headers().set(HttpHeaderNames.HOST, target.authority());
+    }
+    boolean limited = routes.isLimited(target.path()) || target.redirect() != null;
     head = request;
     state = State.BODY;
     connection.admitted.markIdle();
     arm(ctx, settings.timeouts().requestTimeoutMillis(), () -> onReadTimeout(ctx));
-    boolean limited = routes.isLimited(new QueryStringDecoder(request.uri()).rawPath());
     client = limited ? clientLimits.of(connection.clientName()) : clientLimits.exempt();
     ApiError rejected = clientLimits.checkRate(client);
     rateLimited = rejected != null;
@@ -222,7 +229,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void onContent(ChannelHandlerContext ctx, HttpContent content) {
     if (!content.decoderResult().isSuccess()) {
-      malformed(ctx, content.decoderResult());
+      failAndClose(ctx, BodyRules.malformed(content.decoderResult().cause()));
       return;
     }
     boolean last = content instanceof LastHttpContent;
@@ -247,17 +254,25 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void dispatch(ChannelHandlerContext ctx) {
     boolean keepAlive = HttpUtil.isKeepAlive(head()) && !routes.isDraining();
-    HttpExchange exchange;
-    try {
-      exchange = exchange(ctx, keepAlive, () -> next(ctx, keepAlive));
-    } catch (IllegalArgumentException e) {
-      failAndClose(ctx, ApiError.of(ApiError.INVALID_ARGUMENT, "balsa: " + e.getMessage()));
-      return;
-    }
+    RequestTarget to = Objects.requireNonNull(target);
+    Request request = new Request(head().method().name(), to.path(), to.query(), body.take(head()));
+    HttpExchange exchange =
+        new HttpExchange(
+            ctx,
+            request,
+            client,
+            connection.memory(),
+            head().protocolVersion(),
+            keepAlive,
+            () -> next(ctx, keepAlive));
     state = State.RESPOND;
     connection.admitted.markBusy();
     arm(ctx, settings.timeouts().responseTimeoutMillis(), exchange::expire);
     HttpHeaders headers = head().headers();
+    if (!waiting.isEmpty()) {
+      // The input that follows has been decoded as HTTP already.
+      headers.remove(HttpHeaderNames.UPGRADE);
+    }
     exchange.dispatched(headers, deadline, connection, body.memory);
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin != null && !exchange.admitOrigin(origin, settings.services())) {
@@ -265,6 +280,10 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
           ApiError.of(
               ApiError.PERMISSION_DENIED,
               "balsa: origin " + origin + " is not allowed; see --cors"));
+    } else if (to.redirect() != null) {
+      exchange.respond(
+          Reply.json(HttpResponseStatus.TEMPORARY_REDIRECT, "")
+              .with(Map.of("Location", to.redirect())));
     } else {
       routes.route(exchange);
     }
@@ -275,19 +294,6 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     state = State.DRAIN;
     body.release();
     blank(ctx, HttpUtil.isKeepAlive(head()), () -> {}).respond(error);
-  }
-
-  private void malformed(ChannelHandlerContext ctx, DecoderResult result) {
-    Throwable cause = result.cause();
-    ApiError error =
-        ApiError.of(
-            ApiError.INVALID_ARGUMENT, "balsa: malformed HTTP request: " + cause.getMessage());
-    if (cause instanceof TooLongHttpLineException) {
-      error = error.with(HttpResponseStatus.REQUEST_URI_TOO_LONG);
-    } else if (cause instanceof TooLongHttpHeaderException) {
-      error = error.with(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE);
-    }
-    failAndClose(ctx, error);
   }
 
   private void onReadTimeout(ChannelHandlerContext ctx) {
@@ -315,16 +321,6 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     Request nothing = new Request("", "", Map.of(), Bytes.EMPTY);
     return new HttpExchange(
         ctx, nothing, client, connection.memory(), HttpVersion.HTTP_1_1, keepAlive, onSent);
-  }
-
-  private HttpExchange exchange(ChannelHandlerContext ctx, boolean keepAlive, Runnable onSent) {
-    HttpRequest request = head();
-    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-    Map<String, String> query = new LinkedHashMap<>();
-    uri.parameters().forEach((name, values) -> query.put(name, String.join(",", values)));
-    Request parsed = new Request(request.method().name(), uri.rawPath(), query, body.take(request));
-    return new HttpExchange(
-        ctx, parsed, client, connection.memory(), request.protocolVersion(), keepAlive, onSent);
   }
 
   private HttpRequest head() {
@@ -357,6 +353,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     }
     connection.admitted.markIdle();
     head = null;
+    target = null;
     body.release();
     arm(ctx, settings.timeouts().idleTimeoutMillis(), ctx::close);
     resume(ctx, State.IDLE);

@@ -5,11 +5,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.util.Map;
 
 /**
- * Estimates the input that the next handler, Netty's HTTP/1.1 decoder, is buffering, by subtracting
- * what it has decoded from what it has received.
+ * Estimates the input that the next handler, Netty's HTTP/1.1 or WebSocket decoder, is buffering,
+ * by subtracting what it has decoded from what it has received.
  */
 final class UnparsedInput extends ChannelInboundHandlerAdapter {
   /** The two spaces and the version of the request line, its line break, and the empty line. */
@@ -37,9 +38,16 @@ final class UnparsedInput extends ChannelInboundHandlerAdapter {
   void parsed(Object object) {
     long size =
         (object instanceof HttpRequest head ? headBytes(head) : 0)
-            + (object instanceof HttpContent content ? content.content().readableBytes() : 0L);
+            + (object instanceof HttpContent content ? content.content().readableBytes() : 0L)
+            + (object instanceof WebSocketFrame frame ? frameBytes(frame) : 0);
     // The object ended in the last read, which bounds the error of the estimate.
     bytes = Math.clamp(bytes - size, 0, lastReadBytes);
+  }
+
+  /** Returns the size of a client's frame, with its mask and its length (RFC 6455, 5.2). */
+  private static int frameBytes(WebSocketFrame frame) {
+    int length = frame.content().readableBytes();
+    return length + (length < 126 ? 6 : length < 1 << 16 ? 8 : 14);
   }
 
   /** Returns the memory of the buffered input and of the given number of unprocessed objects. */

@@ -91,9 +91,14 @@ class ProtoJsonTest {
   }
 
   @Test
-  void rejectsSecondValue() {
-    assertRejected("{} {}", "more than one value");
-    assertRejected("null {}", "more than one value");
+  void ignoresTextAfterTheObject() throws InvalidProtocolBufferException {
+    assertThat(read("{\"limit\":1} {\"limit\":2} x").getLimit()).isEqualTo(1);
+  }
+
+  @Test
+  void ignoresUnknownEnumNames() throws InvalidProtocolBufferException {
+    assertThat(read("{\"sort_order\":\"UP\",\"sort_target\":\"2\"}"))
+        .isEqualTo(RangeRequest.getDefaultInstance());
   }
 
   @Test
@@ -104,8 +109,8 @@ class ProtoJsonTest {
 
   @Test
   void checksFieldsUnderBothOfTheirNames() {
-    assertRejected("{\"sort_order\":\"UP\"}", "unknown value \"UP\" for sort_order");
-    assertRejected("{\"sortOrder\":\"UP\"}", "unknown value \"UP\" for sort_order");
+    assertRejected("{\"sort_order\":true}", "invalid value for sort_order");
+    assertRejected("{\"sortOrder\":true}", "invalid value for sort_order");
   }
 
   @Test

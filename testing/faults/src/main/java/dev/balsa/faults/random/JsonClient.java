@@ -82,8 +82,7 @@ final class JsonClient {
           if (line == null) {
             throw new IOException("the stream ended");
           } else if (!line.startsWith(RESULT_PREFIX)) {
-            throw error(
-                parse(line, Struct.newBuilder()).getFieldsOrThrow("error").getStructValue());
+            throw error(line);
           }
           String result = line.substring(RESULT_PREFIX.length(), line.length() - 1);
           receiver.accept(parse(result, WatchResponse.newBuilder()).build());
@@ -125,7 +124,7 @@ final class JsonClient {
       if (error == null) {
         throw Status.UNKNOWN.withDescription("HTTP status " + status).asRuntimeException();
       }
-      throw error(parse(text(error), Struct.newBuilder()).build());
+      throw error(text(error));
     }
   }
 
@@ -142,7 +141,9 @@ final class JsonClient {
     }
   }
 
-  private static StatusRuntimeException error(Struct error) {
+  private static StatusRuntimeException error(String json) {
+    Struct body = parse(json, Struct.newBuilder()).build();
+    Struct error = body.containsFields("code") ? body : body.getFieldsOrThrow("error").getStructValue();
     return Status.fromCodeValue((int) error.getFieldsOrThrow("code").getNumberValue())
         .withDescription(error.getFieldsOrThrow("message").getStringValue())
         .asRuntimeException();
