@@ -186,7 +186,7 @@ func probeSyntax(v matrix.Verdicts, p port) {
 	v["stream: HTTP/1.0"] = p.send(strings.Replace(request("POST /v3/watch", watch), "1.1", "1.0", 1), 1, oneLine)
 	v["stream: keepalive"] = p.post("/v3/lease/keepalive", `{"ID":1}{"ID":2}`)
 	v["stream: empty keepalive"] = p.post("/v3/lease/keepalive", "")
-	v["stream: malformed keepalive"] = p.post("/v3/lease/keepalive", `{"ID":1} {`)
+	v["stream: malformed keepalive"] = p.post("/v3/lease/keepalive", "{")
 }
 
 func probeJSON(v matrix.Verdicts, p port) {
