@@ -246,7 +246,7 @@ class TlsFlagsTest {
 
   @Test
   void readsKeyWithoutPkcs8Envelope() throws Exception {
-    byte[] pkcs8 = issue(authority, "bare", "any").key().getEncoded();
+    byte[] pkcs8 = issue(authority, "bare", "127.0.0.1").key().getEncoded();
     // For P-256 the envelope is the first 28 bytes.
     String bare =
         Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(pkcs8, 28, pkcs8.length));
