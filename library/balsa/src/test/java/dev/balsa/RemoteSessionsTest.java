@@ -19,6 +19,7 @@ import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.LeaseRenewRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.RangeRequest;
@@ -82,14 +83,14 @@ class RemoteSessionsTest {
   }
 
   private Bytes write(RemoteSessions.Id id, long number, Request request) {
-    return member.write(id, number, 1, request, Caller.ANONYMOUS);
+    return member.write(id, number, 1, request, Caller.ANONYMOUS, Origin.UNKNOWN);
   }
 
   @Test
   void resendAtAnotherMemberIsAppliedOnce() {
     apply(open(A));
     Done first = (Done) apply(write(A, 1, ADD));
-    assertThat(apply(member(999_999).write(A, 1, 1, ADD, Caller.ANONYMOUS)))
+    assertThat(apply(member(999_999).write(A, 1, 1, ADD, Caller.ANONYMOUS, Origin.UNKNOWN)))
         .isEqualTo(new Done(first.result(), true));
     assertThat(store.revision()).isEqualTo(2);
   }
@@ -276,7 +277,7 @@ class RemoteSessionsTest {
       Bytes entry;
       try {
         Request request = Commands.decodeRequest(Bytes.wrap(bytes));
-        entry = member.write(A, number, number, request, Caller.ANONYMOUS);
+        entry = member.write(A, number, number, request, Caller.ANONYMOUS, Origin.UNKNOWN);
       } catch (MalformedBytesException | KvException rejected) {
         continue;
       }
