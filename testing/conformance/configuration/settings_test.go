@@ -25,6 +25,7 @@ initial-advertise-peer-urls: https://127.0.0.1:2380
 listen-client-urls: https://127.0.0.1:2379
 advertise-client-urls: https://127.0.0.1:2379
 listen-client-http-urls:
+enable-grpc-gateway: false # etcd's gateway fails with allowed-hostname
 cors: '*'
 host-whitelist: '*'
 feature-gates: InitialCorruptCheck=true
