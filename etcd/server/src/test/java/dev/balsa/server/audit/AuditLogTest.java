@@ -77,8 +77,10 @@ class AuditLogTest {
         Origin.UNKNOWN);
     apply(new LeaseGrantRequest(31, 1));
     apply(put("leased", 31));
+    // The first long tick restarts a new lease instead of charging it.
     apply(new TickRequest(0, 5000));
-    audit.on(new NodeEvent.Applied(Entry.of(12, 1, MEMBERS), Bytes.EMPTY));
+    apply(new TickRequest(5000, 5000));
+    audit.on(new NodeEvent.Applied(Entry.of(13, 1, MEMBERS), Bytes.EMPTY));
     assertThat(String.join("\n", lines()).replaceAll("\"time\":\"1970[^,]*,|(?<!\\\\)\"", ""))
         .isEqualTo(
             """
@@ -90,8 +92,8 @@ class AuditLogTest {
             {index:8,operation:delete-range,revision:3,user:root,key:a,range_end:b,deleted:[a/\\"1]}
             {index:9,operation:lease-grant,revision:3,internal:true,lease:1f,ttl:1}
             {index:10,operation:put,revision:4,internal:true,lease:1f,put:[leased]}
-            {index:11,operation:lease-expire,revision:5,lease:1f,deleted:[leased]}
-            {index:12,operation:membership,voters:[1,2,1a],learners:[]}\
+            {index:12,operation:lease-expire,revision:5,lease:1f,deleted:[leased]}
+            {index:13,operation:membership,voters:[1,2,1a],learners:[]}\
             """);
   }
 
