@@ -39,6 +39,8 @@ class CommandsInTextsTest {
       Set.of(
           "--add-exports",
           "--add-modules",
+          "--bump-revision",
+          "--mark-compacted",
           "--processes",
           "--release",
           "--server",

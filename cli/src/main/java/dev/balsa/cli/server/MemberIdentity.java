@@ -194,13 +194,8 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
         MemberConfig.of(members)
             .name(clusterName)
             .directory(flags.dataDirectory())
-            .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address());
-    cluster =
-        switch (security) {
-          case Security.Tls tls -> cluster.tls(tls.files());
-          case Security.UnsafePlaintext _ -> cluster.unsafeWithoutTls();
-          case Security.LoopbackOnly _ -> cluster;
-        };
+            .listen(flags.urls(Flag.LISTEN_PEER_URLS).getFirst().address())
+            .security(security);
     return joins ? cluster.joining() : cluster;
   }
 }

@@ -117,6 +117,10 @@ public final class ServerFlags {
     if (security instanceof Security.Tls tls) {
       // Load the files now, so that a problem with them is not reported as unresponsive peers.
       TlsSockets.forMember(tls.files()).close();
+    } else if (!flags.isNumbered()
+        && (flags.has(Flag.PEER_CERT_FILE) || flags.isOn(Flag.PEER_AUTO_TLS))) {
+      // As in etcd, these flags let a member with an http URL reach members with https URLs.
+      return new Security.OptionalTls(TlsFlags.PEER.files(flags, urls, ServerLog::warn));
     }
     return security;
   }

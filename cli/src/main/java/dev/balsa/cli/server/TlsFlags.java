@@ -139,7 +139,7 @@ enum TlsFlags {
         : Stream.of(requireCertificate, revoked, hosts);
   }
 
-  private TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
+  TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
       throws IOException {
     for (Flag each : flagsRequiringCa().toList()) {
       if (flags.has(each) && !flags.has(trusted)) {

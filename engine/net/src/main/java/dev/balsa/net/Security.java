@@ -21,6 +21,14 @@ public sealed interface Security {
   record Tls(TlsFiles files) implements Security {}
 
   /**
+   * Plaintext without authentication, but TLS with the peers that use it, so that a running cluster
+   * can switch to {@link Tls} one member at a time. Only for peer ports.
+   *
+   * @param files the certificate files
+   */
+  record OptionalTls(TlsFiles files) implements Security {}
+
+  /**
    * Checks that this setting permits listening on an address.
    *
    * @param users who connects to the port, such as "clients"; used in the error message

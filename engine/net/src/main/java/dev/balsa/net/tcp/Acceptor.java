@@ -104,7 +104,10 @@ final class Acceptor {
       certificates.refresh(current ->
           net.execute(() -> {
             if (channel.isActive() && !connection.isClosing()) {
-              channel.pipeline().addFirst(current.newServerHandler());
+              channel
+                  .pipeline()
+                  .addFirst(
+                      net.isTlsOptional() ? new TlsDetector(current) : current.newServerHandler());
               channel.config().setAutoRead(true);
             }
           }));

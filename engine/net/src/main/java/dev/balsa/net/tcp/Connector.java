@@ -22,9 +22,15 @@ final class Connector {
   private static final long UNSENT_BYTES = 128 << 10;
 
   private final NetContext net;
+  private boolean peerUsesTls;
 
   Connector(NetContext net) {
     this.net = net;
+  }
+
+  /** Records how the peer last connected. If TLS is optional, this member dials the same way. */
+  void peerUsesTls(boolean usesTls) {
+    peerUsesTls = usesTls;
   }
 
   /**
@@ -43,7 +49,7 @@ final class Connector {
   /** Reloads the certificates, if TLS is enabled, and then connects. */
   private void secure(InetSocketAddress to, Connection connection, Consumer<String> failed) {
     Certificates certificates = net.certificates();
-    if (certificates == null) {
+    if (certificates == null || (net.isTlsOptional() && !peerUsesTls)) {
       connect(to, null, connection, failed);
     } else {
       certificates.refresh(current -> net.execute(() -> connect(to, current, connection, failed)));

@@ -196,7 +196,7 @@ final class Inbound implements Connection.Owner {
     if (admitted.restarted()) {
       net.memberRestarted(other);
     }
-    net.memberAlive(claimed);
+    net.memberAlive(claimed, connection.certifiedNames() != null);
   }
 
   private void deliver(Identity from, Frame frame, byte[] body) throws WireFormatException {

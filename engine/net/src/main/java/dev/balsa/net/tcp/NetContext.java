@@ -8,6 +8,7 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.NetSettings;
+import dev.balsa.net.Security;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.wire.HelloFrame;
@@ -247,15 +248,19 @@ final class NetContext {
     return certificates;
   }
 
+  boolean isTlsOptional() {
+    return settings.security() instanceof Security.OptionalTls;
+  }
+
   HostResolver hostResolver() {
     return hostResolver;
   }
 
   /** Called when a member has connected, which shows that it is running. */
-  void memberAlive(long member) {
+  void memberAlive(long member, boolean usesTls) {
     Peer peer = peers.get(member);
     if (peer != null) {
-      peer.wake();
+      peer.wake(usesTls);
     }
   }
 

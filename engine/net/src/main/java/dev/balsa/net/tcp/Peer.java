@@ -162,7 +162,8 @@ public final class Peer implements Connection.Owner {
   }
 
   /** Skips the backoff because the member is known to be running. */
-  void wake() {
+  void wake(boolean usesTls) {
+    connector.peerUsesTls(usesTls);
     if (state == State.WAITING || state == State.REFUSED) {
       backoff.reset();
       dial();

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -57,6 +58,14 @@ public record PeerCalls(Security security, long caller) {
    * @throws IOException if no reply was received; the request may have been delivered
    */
   public Bytes call(String host, int port, Bytes request, int timeoutMillis) throws IOException {
+    if (security instanceof Security.OptionalTls optional) {
+      try {
+        return new PeerCalls(new Security.Tls(optional.files()), caller)
+            .call(host, port, request, timeoutMillis);
+      } catch (ConnectException | SSLHandshakeException notDelivered) {
+        // The member may accept only plaintext.
+      }
+    }
     // Set up TLS before connecting: in a new process, that can take longer than the handshake
     // timeout.
     try (Socket socket =

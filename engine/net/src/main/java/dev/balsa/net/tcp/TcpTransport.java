@@ -151,7 +151,11 @@ public final class TcpTransport implements Transport {
   }
 
   private @Nullable Certificates certificates() {
-    if (!(settings.security() instanceof Security.Tls tls)) {
+    Security security =
+        settings.security() instanceof Security.OptionalTls optional
+            ? new Security.Tls(optional.files())
+            : settings.security();
+    if (!(security instanceof Security.Tls tls)) {
       return null;
     }
     String own =

@@ -102,15 +102,12 @@ public final class Members {
 
   /** Returns the TLS settings of a member in the given cluster. */
   public NetSettings settings(long member, TlsFiles files, String cluster) {
+    return settings(member, new Security.Tls(files), cluster);
+  }
+
+  NetSettings settings(long member, Security security, String cluster) {
     return new NetSettings(
-        0,
-        identity(member, 1),
-        address(member),
-        addresses,
-        QUICK,
-        new Security.Tls(files),
-        cluster,
-        List.of());
+        0, identity(member, 1), address(member), addresses, QUICK, security, cluster, List.of());
   }
 
   /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */

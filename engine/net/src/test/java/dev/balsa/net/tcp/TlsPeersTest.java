@@ -3,9 +3,11 @@ package dev.balsa.net.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
+import dev.balsa.net.Security;
 import dev.balsa.net.TestCa;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.net.tls.TlsFailure;
@@ -25,6 +27,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests peers with an unsupported TLS version, an expired certificate, or a stalled handshake. */
 @SystemTest
@@ -91,6 +95,24 @@ class TlsPeersTest {
   private static void handshakeAndRead(SSLSocket socket) throws IOException {
     socket.startHandshake();
     assertThat(socket.getInputStream().read()).isNegative();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void optionalTlsReachesEitherKindOfPeer(boolean isTls) throws IOException {
+    Security optional = new Security.OptionalTls(ca.member(1));
+    try (Node one = new Node(members.settings(1, optional, TestCa.CLUSTER)).start();
+        Node two =
+            new Node(isTls ? members.settings(2, ca.member(2), TestCa.CLUSTER) : members.settings(2))
+                .start()) {
+      one.awaitConnected(2);
+      two.awaitConnected(1);
+      InetSocketAddress to = members.address(2);
+      PeerCalls calls = new PeerCalls(optional, 1);
+      Bytes id =
+          calls.call(to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Members.MINUTE_MILLIS);
+      assertThat(id.length()).isEqualTo(Long.BYTES);
+    }
   }
 
   @Test

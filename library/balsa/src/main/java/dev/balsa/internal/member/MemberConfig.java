@@ -215,7 +215,7 @@ public record MemberConfig(
     return new MemberConfig(name, members, directory, memberSettings, observers, newNetwork, part);
   }
 
-  private MemberConfig security(Security newSecurity) {
+  public MemberConfig security(Security newSecurity) {
     return network(new Network(network.listen(), newSecurity, network.listener()));
   }
 
