@@ -4,7 +4,7 @@
 prepare() { packages openssl; }
 
 peer() { echo "${scheme:-http}://127.0.0.$1:2380"; }
-at() { timeout 90 etcdctl --endpoints "127.0.0.$1:2379" "${@:2}"; }
+at() { timeout 90 etcdctl --command-timeout 60s --endpoints "127.0.0.$1:2379" "${@:2}"; }
 cluster=m1=$(peer 1),m2=$(peer 2),m3=$(peer 3)
 
 # launch N FLAG ...: starts member mN with the flags that the guide uses after a restore.
@@ -114,7 +114,7 @@ used_directory() (
 excluded() {
   launch 3
   check "$1 is rejected" within 120 grep -Eq 'cluster ID mismatch|another cluster|bootstrap id|another restore' m3.log
-  ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s check "$1 serves no read" not at 3 get key
+  check "$1 serves no read" not at 3 get key --dial-timeout 3s --command-timeout 3s
   halt 3
 }
 
@@ -184,7 +184,7 @@ force_new_cluster() {
 }
 
 run() {
-  export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
+  export ETCDCTL_DIAL_TIMEOUT=60s # also limits a login
   save || return
   for procedure in one_member used_directory three_members replace_member peer_tls force_new_cluster; do $procedure; done
 }
