@@ -120,7 +120,9 @@ final class ConfigFile {
       return value;
     }
     if (syntax == Syntax.BOOLEAN) {
-      return value.replaceFirst("(?i)^(y|yes|on)$", "true").replaceFirst("(?i)^(no?|off)$", "false");
+      return value
+          .replaceFirst("(?i)^(y|yes|on)$", "true")
+          .replaceFirst("(?i)^(no?|off)$", "false");
     }
     String number = value.replace("_", "").replaceFirst("^\\+", "");
     if (Syntax.integer(number) instanceof BigInteger integer) {

@@ -32,7 +32,8 @@ final class EtcdDirectory {
     Path wal = directory.resolve(NAME).resolve("wal");
     Path otherWal = flags.path(Flag.WAL_DIR);
     if (otherWal != null) {
-      ServerLog.warn(Flag.WAL_DIR + " is read only to import a restore; the log is in " + directory);
+      ServerLog.warn(
+          Flag.WAL_DIR + " is read only to import a restore; the log is in " + directory);
     }
     DirectoryConversion conversion = new DirectoryConversion(directory);
     try {

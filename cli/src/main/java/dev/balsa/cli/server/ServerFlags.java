@@ -102,7 +102,9 @@ public final class ServerFlags {
   /** Deduplicates URLs by address, because lists often contain both localhost and 127.0.0.1. */
   private static Collection<MemberUrl> distinct(Flags flags, Flag flag) {
     Map<List<?>, MemberUrl> urls = new LinkedHashMap<>();
-    flags.urls(flag).forEach(url -> urls.putIfAbsent(List.of(url.socketAddress(), url.isTls()), url));
+    flags
+        .urls(flag)
+        .forEach(url -> urls.putIfAbsent(List.of(url.socketAddress(), url.isTls()), url));
     return urls.values();
   }
 

@@ -32,7 +32,8 @@ enum Syntax {
   private static final Pattern DURATION_PART =
       Pattern.compile("\\G(\\d+\\.?\\d*|\\.\\d+)(ns|[uµμ]s|ms|s|m|h)");
   private static final Map<String, Double> UNIT_NANOS =
-      Map.of("ns", 1.0, "us", 1e3, "µs", 1e3, "μs", 1e3, "ms", 1e6, "s", 1e9, "m", 6e10, "h", 36e11);
+      Map.of(
+          "ns", 1.0, "us", 1e3, "µs", 1e3, "μs", 1e3, "ms", 1e6, "s", 1e9, "m", 6e10, "h", 36e11);
 
   /** Completes the sentence "it must be". */
   final String description;

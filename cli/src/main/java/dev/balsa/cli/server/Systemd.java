@@ -43,7 +43,13 @@ final class Systemd {
       int descriptor = call("socket", (int) AF_UNIX, SOCK_DGRAM, 0);
       int sent =
           call(
-              "sendto", descriptor, message, message.byteSize(), 0, address, (int) address.byteSize());
+              "sendto",
+              descriptor,
+              message,
+              message.byteSize(),
+              0,
+              address,
+              (int) address.byteSize());
       call("close", descriptor);
       if (sent < 0) {
         throw new IOException("cannot send to NOTIFY_SOCKET=" + socket);
@@ -65,7 +71,8 @@ final class Systemd {
   private static int call(String function, Object... arguments) throws IOException {
     MemoryLayout[] types =
         Arrays.stream(arguments)
-            .map(each -> each instanceof Integer ? JAVA_INT : each instanceof Long ? JAVA_LONG : ADDRESS)
+            .map(each ->
+                each instanceof Integer ? JAVA_INT : each instanceof Long ? JAVA_LONG : ADDRESS)
             .toArray(MemoryLayout[]::new);
     try {
       Linker linker = Linker.nativeLinker();

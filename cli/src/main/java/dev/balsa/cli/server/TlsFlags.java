@@ -139,8 +139,7 @@ enum TlsFlags {
         : Stream.of(requireCertificate, revoked, hosts);
   }
 
-  TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
-      throws IOException {
+  TlsFiles files(Flags flags, List<MemberUrl> urls, Consumer<String> warnings) throws IOException {
     for (Flag each : flagsRequiringCa().toList()) {
       if (flags.has(each) && !flags.has(trusted)) {
         throw new IllegalArgumentException(each + " requires " + trusted);

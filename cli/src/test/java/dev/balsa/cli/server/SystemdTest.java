@@ -43,7 +43,8 @@ final class SystemdTest {
     // Perl pads an abstract name with zeros, so this one fills the address.
     String socket = isAbstract ? ("@" + path + "-".repeat(108)).substring(0, 108) : path;
     Process receiver =
-        new ProcessBuilder(Prerequisites.program("perl").toString(), "-e", RECEIVER, socket).start();
+        new ProcessBuilder(Prerequisites.program("perl").toString(), "-e", RECEIVER, socket)
+            .start();
     try (BufferedReader output = receiver.inputReader()) {
       assertThat(output.readLine()).isEqualTo("bound");
       Systemd.notifyReady(socket);

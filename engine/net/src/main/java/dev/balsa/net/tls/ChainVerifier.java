@@ -174,7 +174,8 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       X509Certificate issued = below.getLast();
       List<X509Certificate> issuers =
           Stream.concat(cas.stream(), presented.stream())
-              .filter(each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+              .filter(
+                  each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
               .filter(each -> !below.contains(each))
               .toList();
       for (X509Certificate issuer : issuers) {
@@ -198,7 +199,8 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     }
 
     private void check(X509Certificate each) throws CertificateException {
-      for (String id : Objects.requireNonNullElse(each.getCriticalExtensionOIDs(), Set.<String>of())) {
+      for (String id :
+          Objects.requireNonNullElse(each.getCriticalExtensionOIDs(), Set.<String>of())) {
         require(
             KNOWN_EXTENSION.matcher(id).matches(), each, "has unknown critical extension " + id);
       }

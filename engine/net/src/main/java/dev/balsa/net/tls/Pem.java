@@ -140,8 +140,8 @@ final class Pem {
   }
 
   /**
-   * Wraps a PKCS #1 or SEC 1 key in PKCS #8, using the algorithm identifier of its public key. As in
-   * Go, the contents determine the format, and not the label.
+   * Wraps a PKCS #1 or SEC 1 key in PKCS #8, using the algorithm identifier of its public key. As
+   * in Go, the contents determine the format, and not the label.
    */
   private static byte[] pkcs8(byte[] key, PublicKey own) throws CertificateException {
     List<Der.Element> fields = Der.parse(Der.first(Bytes.wrap(key)).contents());

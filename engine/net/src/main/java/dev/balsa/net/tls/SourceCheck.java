@@ -44,7 +44,10 @@ public final class SourceCheck {
     List<String> hosts =
         names.stream().filter(name -> name.kind() == DNS_NAME).map(Object::toString).toList();
     List<String> suffixes =
-        hosts.stream().filter(host -> host.startsWith("*.")).map(host -> host.substring(1)).toList();
+        hosts.stream()
+            .filter(host -> host.startsWith("*."))
+            .map(host -> host.substring(1))
+            .toList();
     // Members come first, because the lookup of a name that does not exist can be slow.
     boolean passes =
         passesWithoutLookup()

@@ -103,14 +103,16 @@ class TlsPeersTest {
     Security optional = new Security.OptionalTls(ca.member(1));
     try (Node one = new Node(members.settings(1, optional, TestCa.CLUSTER)).start();
         Node two =
-            new Node(isTls ? members.settings(2, ca.member(2), TestCa.CLUSTER) : members.settings(2))
+            new Node(
+                    isTls ? members.settings(2, ca.member(2), TestCa.CLUSTER) : members.settings(2))
                 .start()) {
       one.awaitConnected(2);
       two.awaitConnected(1);
       InetSocketAddress to = members.address(2);
       PeerCalls calls = new PeerCalls(optional, 1);
       Bytes id =
-          calls.call(to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Members.MINUTE_MILLIS);
+          calls.call(
+              to.getHostString(), to.getPort(), PeerCalls.BOOTSTRAP_ID, Members.MINUTE_MILLIS);
       assertThat(id.length()).isEqualTo(Long.BYTES);
     }
   }

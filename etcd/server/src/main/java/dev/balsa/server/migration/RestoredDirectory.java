@@ -93,7 +93,11 @@ public record RestoredDirectory(
           namesById.put(id.utf8(), name);
           urls.put(
               name,
-              member.path("peerURLs").valueStream().map(url -> MemberUrl.parse(url.asString())).toList());
+              member
+                  .path("peerURLs")
+                  .valueStream()
+                  .map(url -> MemberUrl.parse(url.asString()))
+                  .toList());
         });
     String own = namesById.get(Long.toHexString(number(metadata, 1)));
     // Setting the applied index is the last step of a restore.

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The state counts as loaded once a linearizable read has succeeded. Until then, the store may
  * lack any write, including the one that enabled authentication (decision 0047).
  *
- * <p>The gate also steers gRPC clients to other members while this one is starting, is
- * unavailable or is stopping (decision 0080).
+ * <p>The gate also steers gRPC clients to other members while this one is starting, is unavailable
+ * or is stopping (decision 0080).
  */
 public final class CallGate implements Interceptor, AutoCloseable {
   private static final ApiError LEARNER =

@@ -43,7 +43,9 @@ record RequestTarget(
     }
     // An escaped slash does not separate segments, and a plus sign is a space only in the query.
     String decoded =
-        path.contains("%") ? decode(path.replace("+", "%2B").replaceAll("%(2[fF])", "%25$1")) : path;
+        path.contains("%")
+            ? decode(path.replace("+", "%2B").replaceAll("%(2[fF])", "%25$1"))
+            : path;
     return new RequestTarget(
         parts.group(1), decoded, query == null ? Map.of() : parameters(query), redirect);
   }
@@ -57,7 +59,9 @@ record RequestTarget(
         segments.add(segment);
       }
     }
-    return "/" + String.join("/", segments) + (path.endsWith("/") && !segments.isEmpty() ? "/" : "");
+    return "/"
+        + String.join("/", segments)
+        + (path.endsWith("/") && !segments.isEmpty() ? "/" : "");
   }
 
   private static Map<String, String> parameters(String query) {

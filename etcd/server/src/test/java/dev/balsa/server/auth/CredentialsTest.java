@@ -183,7 +183,8 @@ final class CredentialsTest {
               default -> "EC";
             });
     if (generator.getAlgorithm().equals("EC")) {
-      generator.initialize(new ECGenParameterSpec("secp" + method.substring(2).replace("512", "521") + "r1"));
+      generator.initialize(
+          new ECGenParameterSpec("secp" + method.substring(2).replace("512", "521") + "r1"));
     }
     if (generator.getAlgorithm().equals("RSA")) {
       generator.initialize(1024);

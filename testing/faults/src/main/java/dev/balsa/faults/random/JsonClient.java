@@ -143,7 +143,8 @@ final class JsonClient {
 
   private static StatusRuntimeException error(String json) {
     Struct body = parse(json, Struct.newBuilder()).build();
-    Struct error = body.containsFields("code") ? body : body.getFieldsOrThrow("error").getStructValue();
+    Struct error =
+        body.containsFields("code") ? body : body.getFieldsOrThrow("error").getStructValue();
     return Status.fromCodeValue((int) error.getFieldsOrThrow("code").getNumberValue())
         .withDescription(error.getFieldsOrThrow("message").getStringValue())
         .asRuntimeException();
