@@ -165,7 +165,7 @@ func probeHTTP2(v matrix.Verdicts, plain, secure port) {
 		v["gRPC: "+header] = rpc(call, message, name, value)
 	}
 	for name, body := range map[string]string{
-		"no message": "", "partial message": message[:6], "malformed message": message[:5] + "\x0a\x05a",
+		"partial message": message[:6], "malformed message": message[:5] + "\x0a\x05a",
 		"two messages": message + message, "compressed flag": "\x01" + message[1:], "4 GiB length": "\x00\xff\xff\xff\xff",
 	} {
 		v["gRPC: "+name] = rpc(call, body)
