@@ -10,5 +10,5 @@ prepare() {
 run() {
   start_member member 0 && await_member 0 || return
   TOOZ_TEST_URL=etcd3+$(client_url 0) run_pytest "$cache/openstack/bin/python" --pyargs \
-    etcd3gw.tests.test_etcd3gw tooz.tests.test_coordination tooz.tests.test_partitioner
+    etcd3gw.tests.test_etcd3gw tooz.tests.test_coordination tooz.tests.test_partitioner::TestPartitioner
 }

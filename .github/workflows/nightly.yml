@@ -35,7 +35,7 @@ jobs:
 
   acceptance:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     # The suites install Debian's binary and source packages as root, create namespaces and start containers.
     container:
       image: debian:bookworm
@@ -50,7 +50,7 @@ jobs:
         run: |
           apt-get -q update
           apt-get -q install -y --no-install-recommends \
-            binutils ca-certificates curl git iproute2 jq procps unzip xz-utils
+            binutils bzip2 ca-certificates curl git iproute2 jq procps unzip xz-utils
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
@@ -58,6 +58,10 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/conformance/go.mod
+      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/acceptance 2>&1 | tee acceptance.log
       - name: Fail if a part was skipped
         run: tail -n 1 acceptance.log | grep ', 0 skipped$'

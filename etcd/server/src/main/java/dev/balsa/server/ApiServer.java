@@ -171,10 +171,13 @@ public final class ApiServer implements AutoCloseable {
   void warmUp() throws IOException {
     InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     AllowedHosts hosts = AllowedHosts.of(loopback, new Security.LoopbackOnly(), Set.of());
-    WarmUp.run(
-        port,
-        new HttpPipeline(
-            settings, port.connections(), router, clientLimits, hosts, null, memory, grpc));
+    HttpPipeline pipeline = new HttpPipeline(
+            settings, port.connections(), router, clientLimits, hosts, null, memory, grpc);
+    if (WarmUp.run(port, pipeline)) {
+      methods().stream()
+          .filter(method -> method.name().equals("Watch/Watch"))
+          .forEach(RpcMethod::uncountCanceledCall);
+    }
   }
 
   /** Returns the gRPC methods. */

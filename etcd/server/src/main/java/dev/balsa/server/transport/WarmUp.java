@@ -32,8 +32,9 @@ public final class WarmUp {
    * Waits for the first response of a watch, which may be an error.
    *
    * @param pipeline serves plaintext gRPC
+   * @return true if the watch was created and then canceled, and false if it failed
    */
-  public static void run(HttpPort port, ChannelHandler pipeline) throws IOException {
+  public static boolean run(HttpPort port, ChannelHandler pipeline) throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       listener.setSoTimeout(TIMEOUT_MILLIS);
       port.connect(listener.getLocalSocketAddress(), pipeline);
@@ -41,12 +42,15 @@ public final class WarmUp {
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.getOutputStream().write(request().getBytes(ISO_8859_1));
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        for (boolean responded = false; !responded; ) {
+        while (true) {
           int lengthAndType = in.readInt();
           int flags = in.readUnsignedByte();
           int stream = in.readInt();
           in.skipNBytes(lengthAndType >>> 8);
-          responded = stream == 1 && ((lengthAndType & 0xff) == DATA || (flags & END_STREAM) != 0);
+          boolean isData = (lengthAndType & 0xff) == DATA;
+          if (stream == 1 && (isData || (flags & END_STREAM) != 0)) {
+            return isData;
+          }
         }
       }
     }
