@@ -47,6 +47,12 @@ public final class AuditLog implements NodeObserver, CommandObserver {
   /** A write whose keys have more characters continues on further lines. */
   static final int KEY_CHARS_MAX = 32 << 10;
 
+  /**
+   * Longer keys are abbreviated. Escaping can make a key six times as long, and the bounds of a
+   * range are repeated on each line, so a key of megabytes could stop the member.
+   */
+  private static final int KEY_BYTES_MAX = 4 << 10;
+
   private static final Pattern WORD_START = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
   private final AuditFile file;
@@ -217,7 +223,13 @@ public final class AuditLog implements NodeObserver, CommandObserver {
   }
 
   private static JsonWriter range(JsonWriter line, Bytes key, Bytes rangeEnd) {
-    return line.text("key", CommandText.key(key)).text("range_end", CommandText.key(rangeEnd));
+    return line.text("key", text(key)).text("range_end", text(rangeEnd));
+  }
+
+  private static String text(Bytes key) {
+    return key.length() <= KEY_BYTES_MAX
+        ? CommandText.key(key)
+        : CommandText.key(key.slice(0, KEY_BYTES_MAX)) + "... (" + key.length() + " bytes)";
   }
 
   private static JsonWriter who(JsonWriter line, Caller caller, Origin from, StoreView view) {
@@ -272,7 +284,7 @@ public final class AuditLog implements NodeObserver, CommandObserver {
       if (chars > KEY_CHARS_MAX) {
         end(0);
       }
-      String quoted = JsonWriter.quoted(CommandText.key(key));
+      String quoted = JsonWriter.quoted(text(key));
       (isDeleted ? deleted : put).add(quoted);
       chars += quoted.length();
     }

@@ -109,6 +109,18 @@ class AuditLogTest {
   }
 
   @Test
+  void longKeysAreAbbreviated() throws IOException {
+    String key = "k".repeat(60_000);
+    apply(put(key, 0));
+    apply(new DeleteRangeRequest(Bytes.utf8(key), Bytes.utf8(key + "z"), false));
+    assertThat(lines().stream().map(line -> line.replaceAll("k{4096,}+", "K")))
+        .hasSize(2)
+        .allMatch(line -> line.contains("[\"K... (60000 bytes)\"]"))
+        .anyMatch(line -> line.contains("\"range_end\":\"K... (60001 bytes)\""));
+    assertThat(Files.size(file)).isLessThan(20_000);
+  }
+
+  @Test
   void restartRepeatsNothingAndFollowsRotation() throws IOException {
     apply(put("logged", 0));
     assertThat(lines()).hasSize(1);
