@@ -81,6 +81,11 @@ record AlternativeName(int kind, Bytes value) {
     return kind == EMAIL || kind == DNS_NAME || kind == URI_NAME || kind == IP_ADDRESS;
   }
 
+  /** Returns whether this is an address or ASCII text. Other letters can match ASCII ones. */
+  boolean isAscii() {
+    return kind == IP_ADDRESS || value.utf8().chars().allMatch(each -> each < 0x80);
+  }
+
   /** Returns whether this name is valid for a host name or an IP address. */
   boolean covers(String host) {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);

@@ -22,6 +22,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.List;
@@ -133,9 +134,31 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     }
   }
 
+  /**
+   * Returns the trusted certificates, and the presented issuers that descend from them. No other
+   * key may be used, because a client can choose one with which a signature check takes minutes.
+   */
+  private List<X509Certificate> candidateIssuers(List<X509Certificate> presented) {
+    List<X509Certificate> found = new ArrayList<>(cas);
+    for (int i = 0; i < found.size(); i++) {
+      X509Certificate issuer = found.get(i);
+      boolean isCa = i < cas.size() || issuer.getBasicConstraints() >= 0;
+      for (X509Certificate each : presented.subList(1, presented.size())) {
+        if (isCa
+            && namesIssuer(each, issuer)
+            && !found.contains(each)
+            && isSignedBy(each, issuer)) {
+          found.add(each);
+        }
+      }
+    }
+    return found;
+  }
+
   /** The search for a valid path from one presented leaf to a trusted certificate. */
   private final class Verification {
     private final List<X509Certificate> presented;
+    private final List<X509Certificate> candidates;
     private final String usage;
     private final String usageName;
     private final Instant now = clock.instant();
@@ -144,6 +167,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
 
     Verification(List<X509Certificate> presented, String usage, String usageName) {
       this.presented = presented;
+      this.candidates = candidateIssuers(presented);
       this.usage = usage;
       this.usageName = usageName;
     }
@@ -173,9 +197,8 @@ final class ChainVerifier extends X509ExtendedTrustManager {
     private boolean completes(List<X509Certificate> below) {
       X509Certificate issued = below.getLast();
       List<X509Certificate> issuers =
-          Stream.concat(cas.stream(), presented.stream())
-              .filter(
-                  each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+          candidates.stream()
+              .filter(each -> namesIssuer(issued, each))
               .filter(each -> !below.contains(each))
               .toList();
       for (X509Certificate issuer : issuers) {
@@ -209,6 +232,10 @@ final class ChainVerifier extends X509ExtendedTrustManager {
           usages == null || usages.contains(usage) || usages.contains(ANY_USAGE),
           each,
           "has an extended key usage that does not include " + usageName);
+      require(
+          AlternativeName.of(each).stream().allMatch(AlternativeName::isAscii),
+          each,
+          "has a subject alternative name that is not ASCII");
       require(each.getSerialNumber().signum() >= 0, each, "has a negative serial number");
       require(hasStrongKey(each), each, "has a weak or unsupported key; use RSA, EC or Ed25519");
     }
@@ -284,6 +311,10 @@ final class ChainVerifier extends X509ExtendedTrustManager {
                 .anyMatch(name -> hosts.stream().anyMatch(name::covers)),
         leaf,
         "is not valid for any of the allowed hosts " + hosts);
+  }
+
+  private static boolean namesIssuer(X509Certificate issued, X509Certificate issuer) {
+    return issued.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
   }
 
   private static boolean isSignedBy(X509Certificate issued, X509Certificate issuer) {

@@ -1,5 +1,7 @@
 package dev.balsa.net.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -69,7 +71,7 @@ record TestCertificate(
   }
 
   static byte[] host(String name) {
-    return extension("2.5.29.17", Der.sequence(Der.ascii(0x82, name)));
+    return extension("2.5.29.17", Der.sequence(Der.of(0x82, name.getBytes(UTF_8))));
   }
 
   static byte[] permits(String domain) {

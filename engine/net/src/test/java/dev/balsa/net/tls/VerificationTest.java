@@ -111,6 +111,23 @@ class VerificationTest {
         .allMatch(text -> text.contains("path length"));
   }
 
+  /** One signature check with a key that the client chose can take minutes. */
+  @Test
+  void ignoresIssuersThatNoTrustedCaSigned() throws Exception {
+    TestCertificate forged = issue(issue(null, "root", tomorrow, CA), "forged", past, CA);
+    assertThat(verdicts(issue(forged, "leaf", tomorrow, HOST)))
+        .noneMatch(text -> text.equals(ACCEPTED) || text.contains("CN=forged"));
+    TestCertificate second = issue(issue(root, "first", tomorrow, CA), "second", tomorrow, CA);
+    assertThat(verdicts(issue(second, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
+  }
+
+  /** Java's case folding takes the long s for an s, but a name constraint does not. */
+  @Test
+  void rejectsNameThatIsNotAscii() throws Exception {
+    assertThat(verdicts(issue(root, "leaf", tomorrow, host("ſecret"))))
+        .allMatch(text -> text.contains("not ASCII"));
+  }
+
   @Test
   void keyUsageIsIgnored() throws Exception {
     assertThat(verdicts(issue(root, "leaf", tomorrow, HOST, KEY_ENCIPHERMENT)))
