@@ -9,7 +9,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -127,8 +126,11 @@ public final class HttpPort implements AutoCloseable {
     }
   }
 
-  /** Connects to an address, and serves the connection as if it had been accepted. */
-  void connect(SocketAddress address, ChannelHandler pipeline) {
+  /**
+   * Connects to an address, and serves the connection as if it had been accepted. Waits for the
+   * outcome, because a pending attempt could reach the next process that binds the address.
+   */
+  void connect(SocketAddress address, ChannelHandler pipeline) throws IOException {
     ChannelFuture connecting =
         new Bootstrap()
             .group(loops)
@@ -142,7 +144,9 @@ public final class HttpPort implements AutoCloseable {
                   }
                 })
             .connect(address);
-    connecting.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    if (!connecting.awaitUninterruptibly().isSuccess()) {
+      throw new IOException("cannot connect to " + address, connecting.cause());
+    }
   }
 
   private ServerBootstrap tcpBootstrap() {
