@@ -8,6 +8,7 @@ omitted_variants() {
   case $1 in
     TestMemberAdd | TestMemberRemove) echo '/^Learner|/^Disable|//^Disable|//^Wait|///^(Wait|NoTLS)|////^NoTLS' ;;
     TestMemberList | TestWaitLeader | TestWatch | TestLeaseGrantTimeToLiveExpired) echo '/^NoTLS' ;;
+    TestVerifyHashKVAfterTwoCompactsOnTombstone) echo '/^NoTLS' ;; # it skips a single member
     TestAuthority) echo '/Size:_3|/unix|/https|///address' ;;
     *) echo '/^PeerTLS|//^PeerTLS|///^PeerTLS' ;;
   esac

@@ -13,6 +13,7 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
+import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.Request;
@@ -60,7 +61,8 @@ class StoreQuotaTest {
   void clientCompactionResolvesAlarmAndNextWriteClearsIt() {
     fillWith(PUT);
     assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isFalse();
-    log.apply(Commands.command(new CompactionRequest(20), limits, Caller.ANONYMOUS, 0));
+    log.apply(
+        Commands.command(new CompactionRequest(20), limits, Caller.ANONYMOUS, 0, Origin.UNKNOWN));
     assertThat(log.store.view().alarms()).containsExactly(Alarm.QUOTA);
     assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isTrue();
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);

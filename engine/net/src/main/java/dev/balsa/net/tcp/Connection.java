@@ -175,8 +175,11 @@ final class Connection extends ByteToMessageDecoder {
       String untrusted = done.isSuccess() ? null : untrusted(done.cause());
       if (untrusted != null) {
         untrusted(untrusted);
-      } else if (done.isSuccess() && certificate() instanceof X509Certificate presented) {
-        owner.authenticated(this, presented);
+      } else if (done.isSuccess()) {
+        X509Certificate presented = certificate();
+        if (presented != null) {
+          owner.authenticated(this, presented);
+        }
       }
     }
     super.userEventTriggered(ctx, event);
