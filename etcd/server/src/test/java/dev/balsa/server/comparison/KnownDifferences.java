@@ -47,6 +47,11 @@ final class KnownDifferences {
             Stream.of(etcd, balsa)
                 .forEach(
                     response -> response.fields().keySet().removeIf(path -> path.matches(paths)));
+    if (occurred(
+        "Balsa repeats the message of a JSON error in the field of etcd 3.4",
+        !balsa.get("error").isEmpty() && balsa.get("error").equals(etcd.get("message")))) {
+      drop.accept("error");
+    }
     if (occurred("etcd omits the lease with keys_only", request.contains("keys_only:true"))) {
       balsa.fields().keySet().removeIf(path -> isLeaseOfRange(path) && etcd.get(path).isEmpty());
     }
