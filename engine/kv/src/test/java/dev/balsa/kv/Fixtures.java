@@ -109,8 +109,8 @@ public final class Fixtures {
         case 5 -> new LeaseRenewRequest(several(3, this::lease));
         default -> {
           // One tick in four is a duplicate of the previous one.
-          tickedMillis += random.nextInt(4) == 0 ? 0 : 500;
-          yield new TickRequest(tickedMillis, 500);
+          tickedMillis += random.nextInt(4) == 0 ? 0 : 250;
+          yield new TickRequest(tickedMillis, 250);
         }
       };
     }

@@ -172,7 +172,7 @@ final class Model {
   }
 
   private long start(long id, long ttl) {
-    leases.put(id, new Lease(id, ttl, logTimeMillis + 1000 * ttl + 500, logTimeMillis, 0));
+    leases.put(id, new Lease(id, ttl, logTimeMillis + 1000 * ttl + 250, logTimeMillis, 0));
     return ttl;
   }
 
