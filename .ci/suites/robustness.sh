@@ -19,8 +19,8 @@ one_run() {
 
 run() {
   local number
-  # The members exit before C2 would pay off. Their process IDs, which name the performance data files, are not unique.
-  export BALSA_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:-UsePerfData ${BALSA_JAVA_OPTS:-}"
+  mkdir bin && write_etcd_wrapper || return
+  export CONFORMANCE_SERVER=$work/bin/etcd
   check 'the driver rejects corrupted histories' "$work/robustness.test" -test.run '^TestCheck'
   for number in ${only:-$(seq "${ROBUSTNESS_RUNS:-5}")}; do
     while [ "$(jobs -rp | wc -l)" -ge "${ROBUSTNESS_JOBS:-1}" ]; do wait -n; done
