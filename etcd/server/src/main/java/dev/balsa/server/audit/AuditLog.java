@@ -237,8 +237,10 @@ public final class AuditLog implements NodeObserver, CommandObserver {
         switch (caller) {
           case Caller.Named named -> named.user();
           case Caller.Signed signed -> signed.user();
-          case Caller.Bearer(Bytes hash) ->
-              view.auth().token(hash) instanceof Token token ? token.user() : "";
+          case Caller.Bearer(Bytes hash) -> {
+            Token token = view.auth().token(hash);
+            yield token == null ? "" : token.user();
+          }
           case Caller.Trusted _, Caller.Anonymous _ -> "";
         };
     if (!user.isEmpty()) {

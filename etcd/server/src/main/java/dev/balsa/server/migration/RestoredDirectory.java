@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,8 @@ public record RestoredDirectory(
         });
     String own = namesById.get(Long.toHexString(number(metadata, 1)));
     // Setting the applied index is the last step of a restore.
-    boolean isApplied = EtcdSchema.number(entries).equals(meta.get(EtcdSchema.APPLIED_INDEX));
+    boolean isApplied =
+        Objects.equals(EtcdSchema.number(entries), meta.get(EtcdSchema.APPLIED_INDEX));
     return own != null && isApplied && urls.size() == entries
         ? new RestoredDirectory(number(metadata, 2), own, urls)
         : null;

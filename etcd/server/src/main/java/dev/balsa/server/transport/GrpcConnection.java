@@ -289,7 +289,8 @@ final class GrpcConnection {
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
         throws Http2Exception {
-      if (settings.maxHeaderListSize() instanceof Long bytes) {
+      Long bytes = settings.maxHeaderListSize();
+      if (bytes != null) {
         balsaClient = bytes == EtcdClient.HEADER_BYTES_MAX;
       }
       super.onSettingsRead(ctx, settings);

@@ -177,7 +177,7 @@ public final class HttpPort implements AutoCloseable {
     if (Files.exists(file) && !Files.isDirectory(file) && Files.size(file) == 0) {
       try {
         SocketChannel.open(address).close();
-      } catch (SocketException unused) {
+      } catch (SocketException notListening) {
         Files.delete(file);
       }
     }

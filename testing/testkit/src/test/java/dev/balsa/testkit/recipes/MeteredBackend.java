@@ -92,6 +92,7 @@ final class MeteredBackend {
     return switch (request) {
       case TxnRequest txn ->
           txn.compare().stream()
+                  .filter(each -> each.rangeEnd().length() > 0)
                   .mapToLong(each -> store.view().count(each.key(), each.rangeEnd()))
                   .sum()
               + Stream.concat(txn.success().stream(), txn.failure().stream())
