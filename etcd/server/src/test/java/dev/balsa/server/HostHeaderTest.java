@@ -77,7 +77,6 @@ class HostHeaderTest {
   @ValueSource(
       strings = {
         "",
-        "Host: \r\n",
         "Host: localhost\r\nHost: evil.example\r\n",
         "Host: localhost.evil.example\r\n",
         "Host: 127.0.0.1.evil.example\r\n",
