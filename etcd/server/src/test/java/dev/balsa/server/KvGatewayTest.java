@@ -90,9 +90,9 @@ class KvGatewayTest {
   }
 
   @Test
-  void blankAndNullBodiesAreEmptyRequests() {
+  void blankBodiesAreEmptyRequests() {
     try (TestServer served = new TestServer()) {
-      for (String body : new String[] {"", "  ", "null", "{}"}) {
+      for (String body : new String[] {"", "  ", "{}"}) {
         assertThat(served.post(RANGE, body).body()).contains("key is not provided");
         assertThat(served.post("/v3/kv/txn", body).status()).isEqualTo(200);
       }

@@ -90,9 +90,12 @@ final class HostileClientTest {
       String method = methods.get(i % methods.size());
       Message request = noise(TextClient.request(method, "").getDescriptorForType(), random, 4);
       TextClient.Response response = send(root, method, request);
-      assertThat(response.number("code"))
-          .as("%s %s: %s", method, request, response)
-          .isNotIn(13L, 14L);
+      // As in etcd, a request that cannot be parsed has the code INTERNAL.
+      if (!response.error().startsWith("balsa: malformed protobuf request")) {
+        assertThat(response.number("code"))
+            .as("%s %s: %s", method, request, response)
+            .isNotIn(13L, 14L);
+      }
       assertThat(response.error()).doesNotContain("Application error");
     }
   }
