@@ -125,7 +125,8 @@ final class ConfigFile {
           .replaceFirst("(?i)^(no?|off)$", "false");
     }
     String number = value.replace("_", "").replaceFirst("^\\+", "");
-    if (Syntax.integer(number) instanceof BigInteger integer) {
+    BigInteger integer = Syntax.integer(number);
+    if (integer != null) {
       number = integer.toString();
     } else if (number.matches("-?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,2})?")) {
       // Helm renders large integers as floating-point numbers, such as 8.589934592e+09.

@@ -95,7 +95,8 @@ public final class Flags {
     values.forEach((flag, value) -> all.put(flag.key(), value));
     List<String> errors = new ArrayList<>();
     all.forEach((name, value) -> {
-      if (syntax(name) instanceof Syntax syntax && !syntax.accepts(value)) {
+      Syntax syntax = syntax(name);
+      if (syntax != null && !syntax.accepts(value)) {
         errors.add(mustBe("--" + name, value, syntax.description));
       }
     });
@@ -106,7 +107,8 @@ public final class Flags {
 
   /** Returns the syntax of the flag with this name, or null if there is no such flag. */
   private static @Nullable Syntax syntax(String name) {
-    return Flag.named(name) instanceof Flag flag ? flag.syntax() : UnusedFlags.syntax(name);
+    Flag flag = Flag.named(name);
+    return flag != null ? flag.syntax() : UnusedFlags.syntax(name);
   }
 
   private void check() {
@@ -356,7 +358,8 @@ public final class Flags {
 
   /** Parses a duration that is part of a flag's value. */
   Duration duration(Flag flag, String text) {
-    if (Syntax.duration(text) instanceof Duration duration) {
+    Duration duration = Syntax.duration(text);
+    if (duration != null) {
       return duration;
     }
     throw invalid(flag, Syntax.DURATION.description);

@@ -46,7 +46,10 @@ enum Syntax {
     return switch (this) {
       case BOOLEAN -> TRUE.contains(text) || FALSE.contains(text);
       case UNSIGNED -> integer(text) != null && Character.isDigit(text.charAt(0));
-      case SIGNED -> integer(text) instanceof BigInteger number && number.bitLength() < Long.SIZE;
+      case SIGNED -> {
+        BigInteger number = integer(text);
+        yield number != null && number.bitLength() < Long.SIZE;
+      }
       case SIZE -> bytes(text) != null;
       case DURATION -> duration(text) != null;
       case TEXT -> true;
@@ -61,7 +64,8 @@ enum Syntax {
   static @Nullable BigInteger integer(String text) {
     Matcher literal = INTEGER.matcher(text.toLowerCase(Locale.ROOT));
     for (int i = 0; i < RADIXES.size() && literal.matches(); i++) {
-      if (literal.group(i + 2) instanceof String digits) {
+      String digits = literal.group(i + 2);
+      if (digits != null) {
         var number = new BigInteger(literal.group(1) + digits.replace("_", ""), RADIXES.get(i));
         return number.bitLength() <= Long.SIZE ? number : null;
       }

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.Caller;
@@ -13,7 +14,6 @@ import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
-import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
 import dev.balsa.kv.requests.Request;

@@ -171,7 +171,8 @@ public final class ApiServer implements AutoCloseable {
   void warmUp() throws IOException {
     InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     AllowedHosts hosts = AllowedHosts.of(loopback, new Security.LoopbackOnly(), Set.of());
-    HttpPipeline pipeline = new HttpPipeline(
+    HttpPipeline pipeline =
+        new HttpPipeline(
             settings, port.connections(), router, clientLimits, hosts, null, memory, grpc);
     if (WarmUp.run(port, pipeline)) {
       methods().stream()

@@ -5,7 +5,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import dev.balsa.kv.requests.Origin;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientAccount;

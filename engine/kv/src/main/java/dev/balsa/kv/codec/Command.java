@@ -1,7 +1,6 @@
 package dev.balsa.kv.codec;
 
 import dev.balsa.kv.requests.Caller;
-import dev.balsa.kv.requests.Origin;
 import dev.balsa.kv.requests.Request;
 
 /**

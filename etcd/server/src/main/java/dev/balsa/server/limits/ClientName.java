@@ -1,6 +1,6 @@
 package dev.balsa.server.limits;
 
-import dev.balsa.kv.requests.Origin;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.net.tls.CertificateNames;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;

@@ -1,7 +1,7 @@
 package dev.balsa.server.transport;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.requests.Origin;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.error.ApiError;

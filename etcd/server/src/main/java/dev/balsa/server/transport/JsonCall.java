@@ -6,7 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.admin.EventsResponse;
-import dev.balsa.kv.requests.Origin;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.server.error.ApiError;

@@ -7,6 +7,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.SystemTest;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 final class TerminationTest {
   @TempDir Path directory;
 

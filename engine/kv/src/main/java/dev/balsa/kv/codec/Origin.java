@@ -1,4 +1,6 @@
-package dev.balsa.kv.requests;
+package dev.balsa.kv.codec;
+
+import dev.balsa.kv.requests.Caller;
 
 /**
  * The connection on which a request arrived, for the audit logs of all members. Unlike a {@link
