@@ -14,7 +14,8 @@ module dev.balsa.kv {
       dev.balsa.simulator;
   exports dev.balsa.kv.codec to
       dev.balsa,
-      dev.balsa.simulator;
+      dev.balsa.simulator,
+      dev.balsa.testkit;
   exports dev.balsa.kv.duties to
       dev.balsa,
       dev.balsa.simulator;
