@@ -59,6 +59,7 @@ final class ReferenceTest {
                 .map(line -> line.replaceFirst("^difference:", "-").replaceFirst("^bug:", "- Bug:"))
                 .collect(joining("\n"));
         if (!items.isEmpty()) {
+          assertThat(lines.getFirst()).as("the title of %s", file).startsWith("# ");
           String title = lines.getFirst().substring(2);
           lists.append("\n## " + title + "\n\n" + items + "\n");
         }
