@@ -131,7 +131,8 @@ class TlsServerTest {
 
   @Test
   void servesTlsAndPlaintextOnOnePort() throws Exception {
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.reserve());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     Path certificate = issue("server", List.of("127.0.0.1"));
     SSLContext tls = TlsSockets.context(directory.resolve("ca.crt"), null, null);
     try (TestServer served = new TestServer();
