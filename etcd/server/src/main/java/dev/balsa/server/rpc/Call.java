@@ -187,6 +187,11 @@ public abstract class Call extends Exchange {
     return false;
   }
 
+  /** Returns whether the client is Balsa's, which decides by itself whether to resend a write. */
+  protected boolean isBalsaClient() {
+    return false;
+  }
+
   /** Tells the client to use another connection for new calls. Open calls continue. */
   protected void goAway() {}
 

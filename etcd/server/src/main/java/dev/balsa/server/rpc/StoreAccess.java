@@ -174,7 +174,8 @@ public final class StoreAccess {
     if (!first && !call.isOpen()) {
       return CompletableFuture.failedFuture(new CancellationException());
     }
-    CompletableFuture<Bytes> result = submit(call.executor(), command, call::isOpen);
+    CompletableFuture<Bytes> result =
+        submit(call.executor(), command, () -> call.isOpen() && !call.isBalsaClient());
     call.when(first ? result : result.exceptionally(StoreAccess::failedMidway), then);
     return result;
   }

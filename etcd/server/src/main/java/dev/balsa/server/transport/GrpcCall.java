@@ -323,7 +323,12 @@ final class GrpcCall extends Call {
 
   @Override
   protected boolean canRedirect() {
-    return !connection.isBalsaClient();
+    return !isBalsaClient();
+  }
+
+  @Override
+  protected boolean isBalsaClient() {
+    return connection.isBalsaClient();
   }
 
   @Override
