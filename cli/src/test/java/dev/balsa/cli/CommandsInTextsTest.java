@@ -40,10 +40,13 @@ class CommandsInTextsTest {
           "--add-exports",
           "--add-modules",
           "--bump-revision",
+          "--enable-pprof",
           "--mark-compacted",
           "--processes",
           "--release",
           "--server",
+          "--strict-reconfig-check",
+          "--warning-unary-request-duration",
           "--snapshot-count",
           "--unsafe-no-fsync");
 
