@@ -39,13 +39,16 @@ class CommandsInTextsTest {
       Set.of(
           "--add-exports",
           "--add-modules",
-          "--peer-client-cert-file",
+          "--bump-revision",
+          "--enable-pprof",
+          "--mark-compacted",
           "--processes",
           "--release",
           "--server",
+          "--strict-reconfig-check",
+          "--warning-unary-request-duration",
           "--snapshot-count",
-          "--unsafe-no-fsync",
-          "--wal-dir");
+          "--unsafe-no-fsync");
 
   /** Building it is expensive, so each test parses all of its commands with one instance. */
   private final CommandLine commandLine = Main.commandLine("");

@@ -64,6 +64,11 @@ enum Flag {
           + " address in --members)."),
 
   DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd; required with --id)."),
+  WAL_DIR(
+      GENERAL,
+      "DIR",
+      "",
+      "The --wal-dir of 'etcdutl snapshot restore'. Balsa's log is always in the data directory."),
   CONFIG_FILE(
       GENERAL,
       "FILE",
@@ -85,7 +90,11 @@ enum Flag {
 
   LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),
   LISTEN_CLIENT_HTTP_URLS(
-      PORTS, "URLS", "", "Additional URLs that serve only HTTP: health, metrics and the gateway."),
+      PORTS,
+      "URLS",
+      "",
+      "URLs that serve only HTTP: health, metrics and the gateway. If set, --listen-client-urls "
+          + "serves only gRPC."),
   LISTEN_METRICS_URLS(
       PORTS, "URLS", "", "Additional URLs that serve only /metrics and health checks."),
   LISTEN_PEER_URLS(PORTS, "URLS", "http://localhost:2380", "URLs to listen on for peers."),
@@ -128,6 +137,9 @@ enum Flag {
       "",
       "",
       "Require client certificates. Unless --id is set, the common name is the user."),
+  CLIENT_CERT_FILE(
+      SECURITY, "FILE", "", "Only validated: unlike etcd, a member never dials its client port."),
+  CLIENT_KEY_FILE(SECURITY, "FILE", "", "The private key of --client-cert-file."),
   CLIENT_CRL_FILE(SECURITY, "FILE", "", "The revocation list for client certificates."),
   CLIENT_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in client certificates."),
   AUTO_TLS(SECURITY, "", "", "Present a generated certificate to clients."),
@@ -137,6 +149,11 @@ enum Flag {
   PEER_TRUSTED_CA_FILE(
       SECURITY, "FILE", "", "CA for verifying peer certificates; peers must present one."),
   PEER_CLIENT_CERT_AUTH(SECURITY, "", "", "Require peer certificates."),
+  PEER_CLIENT_CERT_FILE(
+      SECURITY, "FILE", "", "The certificate for dialing peers (default: --peer-cert-file)."),
+  PEER_CLIENT_KEY_FILE(SECURITY, "FILE", "", "The private key of --peer-client-cert-file."),
+  PEER_SKIP_CLIENT_SAN_VERIFICATION(
+      SECURITY, "", "", "Accept a peer from an address that its certificate does not name."),
   PEER_CRL_FILE(SECURITY, "FILE", "", "The revocation list for peer certificates."),
   PEER_CERT_ALLOWED_CN(SECURITY, "NAMES", "", "Common names allowed in peer certificates."),
   PEER_CERT_ALLOWED_HOSTNAME(SECURITY, "HOSTS", "", "Host names allowed in peer certificates."),
@@ -153,12 +170,18 @@ enum Flag {
       SECURITY,
       "KIND",
       "simple",
-      "Token type: simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=5m."),
+      "Token type: simple, or jwt,priv-key=FILE,sign-method=RS256,ttl=5m."),
   AUTH_TOKEN_TTL(SECURITY, "SECONDS", "300", "How long an unused simple token stays valid."),
   BCRYPT_COST(SECURITY, "N", "10", "The bcrypt cost factor for password hashes."),
 
   HEARTBEAT_INTERVAL(TUNING, "MILLIS", "100", "Time between heartbeats."),
   ELECTION_TIMEOUT(TUNING, "MILLIS", "1000", "Minimum time without a leader before an election."),
+  LEADER_PRIORITY(
+      TUNING,
+      "N",
+      "10",
+      "From 0 to 10. A leader transfers leadership to an up-to-date member with a higher "
+          + "priority, so lower it on the members that should not lead."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
   MAX_SCANNED_KEYS(
       TUNING,
@@ -177,8 +200,8 @@ enum Flag {
       TUNING,
       "BYTES",
       "0",
-      "Maximum size of the store, such as 100MiB; 0 for 2GiB, or less with a small "
-          + "heap. The cluster uses the smallest quota of any member."),
+      "Maximum size of the store, such as 100MiB; 0 for 2GiB. Lowered if the heap is too "
+          + "small. The cluster uses the smallest quota of any member."),
   MEMORY_BUDGET_BYTES(
       TUNING,
       "BYTES",
@@ -250,7 +273,11 @@ enum Flag {
       "Maximum bytes per second per client, with bursts of twice that; 0 for no limit."),
   MAX_TXN_OPS(TUNING, "N", "128", "Maximum number of operations in a transaction."),
   MAX_REQUEST_BYTES(
-      TUNING, "BYTES", "1572864", "Maximum size of a write; must be the same on each member."),
+      TUNING,
+      "BYTES",
+      "1572864",
+      "Maximum size of a write; must be the same on each member. Lowered to 32MiB, or further if "
+          + "the heap is too small."),
   MAX_CONNECTIONS(
       TUNING,
       "N",
@@ -272,6 +299,8 @@ enum Flag {
       "DETAIL",
       "basic",
       "Level of detail: basic, or extensive to include call durations."),
+  AUDIT_LOG(
+      MONITORING, "PLACE", "", "Log who made each write, as JSON, to a file, stdout or stderr."),
   LOG_LEVEL(MONITORING, "LEVEL", "info", "Log level: debug, info, warn or error."),
   LOG_OUTPUTS(MONITORING, "PLACES", "default", "Log destinations: stderr, stdout or file paths."),
   LOG_FORMAT(
@@ -325,12 +354,23 @@ enum Flag {
     return null;
   }
 
-  private String key() {
+  String key() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   boolean isBoolean() {
     return label.isEmpty();
+  }
+
+  Syntax syntax() {
+    return switch (label) {
+      case "" -> Syntax.BOOLEAN;
+      case "N", "MILLIS", "YEARS" -> Syntax.UNSIGNED;
+      case "SECONDS" -> this == SCRUB_EVERY ? Syntax.TEXT : Syntax.UNSIGNED;
+      case "BYTES" -> Syntax.SIZE;
+      case "TIME" -> Syntax.DURATION;
+      default -> Syntax.TEXT;
+    };
   }
 
   @Override

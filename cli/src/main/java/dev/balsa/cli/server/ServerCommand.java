@@ -1,5 +1,7 @@
 package dev.balsa.cli.server;
 
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.node.RemovedException;
 import dev.balsa.server.Server;
 import dev.balsa.server.config.Version;
@@ -123,6 +125,8 @@ public final class ServerCommand implements Callable<Integer> {
     // The JVM would remember a member's old address for 30 seconds, and a missing one for 10.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    // The JDK would reject a client that dials a name with an underscore. No port depends on SNI.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     if (LabPreset.isSelected(arguments)) {
       return LabPreset.run(arguments, spec.commandLine());
     }
@@ -140,16 +144,23 @@ public final class ServerCommand implements Callable<Integer> {
     }
     ServerLog log = ServerLog.install(flags);
     try {
-      flags.warnings().forEach(ServerLog::warn);
       ServerProcess process = new ServerProcess(flags, log);
       Server.run(ServerFlags.config(flags), process);
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {
       if (stopped.reason() instanceof RemovedException
           && FormDefault.REMOVED.of(flags) == ExitCode.DONE) {
+        // Scripts wait for this text of etcd's.
+        log.announce("the member has been permanently removed from the cluster");
         return ExitCode.DONE.number();
       }
       throw stopped;
+    } catch (BalsaStartException failed) {
+      // Scripts replace a member that logs this level, so no other failure may use it.
+      if (failed.kind() == Kind.FENCED || failed.kind() == Kind.CORRUPT) {
+        log.fatal("this member cannot continue with the data in " + flags.dataDirectory());
+      }
+      throw failed;
     } finally {
       log.flush();
     }

@@ -8,10 +8,10 @@ import dev.balsa.server.Advertisement;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.ServerConfig.Listener;
 import dev.balsa.server.ServerConfig.Serves;
+import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.config.ServerSettings;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -28,14 +28,16 @@ public final class ServerFlags {
 
   /**
    * Returns the configuration that the flags describe. For a named member, this reads the data
-   * directory or queries the peers, and carries out {@code --force-new-cluster}.
+   * directory or queries the peers, imports a restore by etcdutl, and carries out {@code
+   * --force-new-cluster}.
    *
    * @throws IllegalArgumentException if a flag is invalid
    */
   public static ServerConfig config(Flags flags) throws IOException, InterruptedException {
-    MemberIdentity.rejectDirectoryOfEtcd(flags.dataDirectory());
+    EtcdDirectory.importIfRestored(flags);
     ServerSettings settings = FlagSettings.server(flags);
     MemberSettings limits = FlagSettings.member(flags);
+    flags.warnings().forEach(ServerLog::warn);
     List<Listener> listeners = listeners(flags);
     List<MemberUrl> peerUrls = flags.urls(Flag.LISTEN_PEER_URLS);
     Security peers = peerSecurity(flags, peerUrls);
@@ -49,6 +51,9 @@ public final class ServerFlags {
     if (flags.isOn(Flag.WITNESS)) {
       cluster = cluster.witness();
     }
+    if (flags.has(Flag.AUDIT_LOG)) {
+      cluster = cluster.observer(auditLog(flags));
+    }
     return new ServerConfig(
         cluster,
         identity.number(),
@@ -58,19 +63,28 @@ public final class ServerFlags {
         advertisement(flags));
   }
 
+  private static AuditLog auditLog(Flags flags) {
+    try {
+      return AuditLog.open(flags.text(Flag.AUDIT_LOG), flags.dataDirectory());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          Flag.AUDIT_LOG + " cannot be opened (" + e + "); check its directory and permissions", e);
+    }
+  }
+
   private static List<Listener> listeners(Flags flags) throws IOException {
-    Map<InetSocketAddress, MemberUrl> api = byAddress(flags, Flag.LISTEN_CLIENT_URLS);
-    Map<InetSocketAddress, MemberUrl> http = byAddress(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
-    http.forEach((address, url) -> {
-      if (api.containsKey(address)) {
+    Collection<MemberUrl> api = distinct(flags, Flag.LISTEN_CLIENT_URLS);
+    Collection<MemberUrl> http = distinct(flags, Flag.LISTEN_CLIENT_HTTP_URLS);
+    http.forEach(url -> {
+      if (api.stream().map(MemberUrl::socketAddress).anyMatch(url.socketAddress()::equals)) {
         throw new IllegalArgumentException(
             "%s and %s both use the address of %s; use a separate port for each"
                 .formatted(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, url));
       }
     });
     Map<Serves, Collection<MemberUrl>> urls = new EnumMap<>(Serves.class);
-    urls.put(Serves.EVERYTHING, api.values());
-    urls.put(Serves.HTTP, http.values());
+    urls.put(Serves.EVERYTHING, api);
+    urls.put(Serves.HTTP, http);
     urls.put(Serves.METRICS, flags.urls(Flag.LISTEN_METRICS_URLS));
     Map<MemberUrl, Security> security =
         TlsFlags.CLIENT.security(
@@ -79,28 +93,19 @@ public final class ServerFlags {
     urls.forEach((serves, own) -> {
       for (MemberUrl url : own) {
         listeners.add(
-            new Listener(serves, url.resolve(), Objects.requireNonNull(security.get(url))));
+            new Listener(serves, url.socketAddress(), Objects.requireNonNull(security.get(url))));
       }
     });
     return listeners;
   }
 
   /** Deduplicates URLs by address, because lists often contain both localhost and 127.0.0.1. */
-  private static Map<InetSocketAddress, MemberUrl> byAddress(Flags flags, Flag flag) {
-    Map<InetSocketAddress, MemberUrl> urls = new LinkedHashMap<>();
-    for (MemberUrl url : flags.urls(flag)) {
-      MemberUrl same = urls.putIfAbsent(url.resolve(), url);
-      if (same != null && same.isTls() != url.isTls()) {
-        throw new IllegalArgumentException(
-            flag
-                + " contains both "
-                + same
-                + " and "
-                + url
-                + "; use separate ports for http and https");
-      }
-    }
-    return urls;
+  private static Collection<MemberUrl> distinct(Flags flags, Flag flag) {
+    Map<List<?>, MemberUrl> urls = new LinkedHashMap<>();
+    flags
+        .urls(flag)
+        .forEach(url -> urls.putIfAbsent(List.of(url.socketAddress(), url.isTls()), url));
+    return urls.values();
   }
 
   private static Security peerSecurity(Flags flags, List<MemberUrl> urls) throws IOException {
@@ -114,6 +119,10 @@ public final class ServerFlags {
     if (security instanceof Security.Tls tls) {
       // Load the files now, so that a problem with them is not reported as unresponsive peers.
       TlsSockets.forMember(tls.files()).close();
+    } else if (!flags.isNumbered()
+        && (flags.has(Flag.PEER_CERT_FILE) || flags.isOn(Flag.PEER_AUTO_TLS))) {
+      // As in etcd, these flags let a member with an http URL reach members with https URLs.
+      return new Security.OptionalTls(TlsFlags.PEER.files(flags, urls, ServerLog::warn));
     }
     return security;
   }
@@ -127,7 +136,13 @@ public final class ServerFlags {
     Flag peers = Flag.INITIAL_ADVERTISE_PEER_URLS;
     return new Advertisement(
         flags.memberName(),
-        flags.list(hasUrls ? Flag.ADVERTISE_CLIENT_URLS : Flag.LISTEN_CLIENT_URLS),
-        flags.has(peers) ? flags.list(peers) : List.of());
+        hasUrls
+            ? sorted(flags.urls(Flag.ADVERTISE_CLIENT_URLS))
+            : sorted(MemberIdentity.reachable(flags.urls(Flag.LISTEN_CLIENT_URLS))),
+        flags.has(peers) ? sorted(flags.urls(peers)) : List.of());
+  }
+
+  private static List<String> sorted(List<MemberUrl> urls) {
+    return urls.stream().map(MemberUrl::toString).sorted().toList();
   }
 }

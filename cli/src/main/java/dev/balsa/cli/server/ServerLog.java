@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.server.metrics.WarningLog;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,9 @@ public final class ServerLog extends Handler {
   /** Suppressed, because an untrusted client can trigger unlimited warnings from grpc-java. */
   private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
 
+  /** Suppressed in the lab, where students stop and pause members on purpose. */
+  private static final Logger WARNINGS = Logger.getLogger(WarningLog.class.getName());
+
   private static final long FLUSH_MILLIS_MAX = 200;
 
   private final List<PrintStream> outputs = new ArrayList<>();
@@ -48,10 +53,19 @@ public final class ServerLog extends Handler {
    */
   public static ServerLog install(Flags flags) throws IOException {
     Level level =
-        switch (flags.oneOf(Flag.LOG_LEVEL, "debug", "info", "warn", "error", "panic", "fatal")) {
+        switch (flags.oneOf(
+            Flag.LOG_LEVEL,
+            "debug",
+            "info",
+            "warn",
+            "warning",
+            "error",
+            "dpanic",
+            "panic",
+            "fatal")) {
           case "debug" -> Level.FINE;
           case "info" -> Level.INFO;
-          case "warn" -> Level.WARNING;
+          case "warn", "warning" -> Level.WARNING;
           default -> Level.SEVERE;
         };
     ServerLog log =
@@ -76,6 +90,7 @@ public final class ServerLog extends Handler {
     ServerLog log = new ServerLog(false);
     log.outputs.add(System.err);
     log.install(Level.INFO);
+    WARNINGS.setLevel(Level.OFF);
   }
 
   private void install(Level level) {
@@ -115,12 +130,17 @@ public final class ServerLog extends Handler {
     publish(new LogRecord(Level.INFO, line));
   }
 
+  /** Reports that this member can never start with its data, at the level that etcd uses. */
+  void fatal(String line) {
+    AsyncLogger.flush(FLUSH_MILLIS_MAX);
+    write(Instant.now(), "fatal", line);
+  }
+
   @Override
   public void publish(LogRecord line) {
     String text =
         getFormatter().formatMessage(line)
             + (line.getThrown() == null ? "" : ": " + line.getThrown());
-    String time = line.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
     String level =
         switch (line.getLevel().getName()) {
           case "SEVERE" -> "error";
@@ -128,6 +148,11 @@ public final class ServerLog extends Handler {
           case "INFO" -> "info";
           default -> "debug";
         };
+    write(line.getInstant(), level, text);
+  }
+
+  private void write(Instant instant, String level, String text) {
+    String time = instant.truncatedTo(ChronoUnit.MILLIS).toString();
     String written =
         isJson
             ? new JsonWriter().text("level", level).text("ts", time).text("msg", text).end()

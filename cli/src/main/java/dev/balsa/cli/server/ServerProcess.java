@@ -1,19 +1,26 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.Server;
+import dev.balsa.server.audit.AuditLog;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Reports a server's lifecycle to the log and to systemd, and tunes the JVM for it. */
 final class ServerProcess implements Server.Lifecycle {
   /** Test suites and scripts wait for this exact text. */
   private static final String READY = "ready to serve client requests";
 
+  private static final @Nullable String NOTIFY_SOCKET = System.getenv("NOTIFY_SOCKET");
+  private static final long AUDIT_FLUSH_MILLIS_MAX = 1000;
+
   private final Flags flags;
   private final ServerLog log;
   private final SoftHeapLimit heap;
+  private volatile @Nullable CommandObserver observer;
 
   /** Must be called before the server starts, which restores a snapshot into the heap. */
   ServerProcess(Flags flags, ServerLog log) {
@@ -24,17 +31,25 @@ final class ServerProcess implements Server.Lifecycle {
 
   @Override
   public void started(Server server) throws InterruptedException {
+    observer = server.member().store().observer();
     heap.follow(server.member().store());
     describe(server.member());
+    EtcdDirectory.markAsUsed(flags);
     boolean isWitness = flags.isOn(Flag.WITNESS);
+    Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").unstarted(server::warmUp);
     if (!isWitness) {
-      WarmUp.start(flags, server.clientAddress());
+      warmUp.start();
     }
     boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
     if (!awaitsQuorum) {
       notifySystemd();
     }
     if (server.awaitReady()) {
+      warmUp.join();
+      if (server.member().raftNode().status().members().configuration().members().size() > 1) {
+        // Bitnami's scripts wait for this text of etcd's, as proof of membership.
+        log.announce("established TCP streaming connection with remote peer");
+      }
       log.announce(READY);
       if (awaitsQuorum) {
         notifySystemd();
@@ -71,18 +86,13 @@ final class ServerProcess implements Server.Lifecycle {
     }
   }
 
-  /**
-   * Runs {@code systemd-notify}, because Java cannot write to systemd's socket. The unit therefore
-   * needs {@code NotifyAccess=all}.
-   */
   private static void notifySystemd() {
-    if (System.getenv("NOTIFY_SOCKET") == null) {
-      return;
-    }
     try {
-      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
-    } catch (IOException missing) {
-      ServerLog.warn("cannot notify systemd that this member is ready: " + missing.getMessage());
+      if (NOTIFY_SOCKET != null) {
+        Systemd.notifyReady(NOTIFY_SOCKET);
+      }
+    } catch (IOException e) {
+      ServerLog.warn("cannot notify systemd that this member is ready: " + e.getMessage());
     }
   }
 
@@ -95,6 +105,18 @@ final class ServerProcess implements Server.Lifecycle {
 
   @Override
   public void stopped(boolean exiting) {
+    if (observer instanceof AuditLog audit) {
+      audit.flush(AUDIT_FLUSH_MILLIS_MAX);
+    }
     log.flush();
+    if (exiting && NOTIFY_SOCKET != null) {
+      System.out.close();
+      System.err.close();
+      try {
+        Systemd.terminate();
+      } catch (IOException e) {
+        // The JVM exits with code 143 instead.
+      }
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -108,8 +109,8 @@ public final class Fixtures {
         case 5 -> new LeaseRenewRequest(several(3, this::lease));
         default -> {
           // One tick in four is a duplicate of the previous one.
-          tickedMillis += random.nextInt(4) == 0 ? 0 : 500;
-          yield new TickRequest(tickedMillis, 500);
+          tickedMillis += random.nextInt(4) == 0 ? 0 : 250;
+          yield new TickRequest(tickedMillis, 250);
         }
       };
     }
@@ -212,6 +213,6 @@ public final class Fixtures {
   }
 
   static Command command(Request request, StoreLimits limits) {
-    return Commands.command(request, limits, Caller.TRUSTED, 0);
+    return Commands.command(request, limits, Caller.TRUSTED, 0, Origin.UNKNOWN);
   }
 }

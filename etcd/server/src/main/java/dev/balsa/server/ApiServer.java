@@ -23,12 +23,18 @@ import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.server.transport.HttpPort;
 import dev.balsa.server.transport.JsonLimits;
 import dev.balsa.server.transport.ProtoJson;
+import dev.balsa.server.transport.WarmUp;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +59,9 @@ public final class ApiServer implements AutoCloseable {
 
   /** A member warns if its file descriptors allow fewer connections than this. */
   private static final int CONNECTIONS_EXPECTED = 4096;
+
+  /** How long {@link #close} waits for calls to finish. */
+  private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int METRICS_BODY_BYTES_MAX = 1 << 10;
   private static final System.Logger LOG = AsyncLogger.of(ApiServer.class);
@@ -93,7 +102,7 @@ public final class ApiServer implements AutoCloseable {
     RequestFields fields = RequestFields.within(settings.memoryBytes());
     this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);
     this.router = router(Router.Scope.ALL);
-    this.grpc = new GrpcServer(member, settings, services.methods(), clientLimits);
+    this.grpc = new GrpcServer(member, settings, services.methods(), services.gate, clientLimits);
     this.port = new HttpPort(settings.threads(), "balsa-" + id + "-client", connections());
   }
 
@@ -106,9 +115,15 @@ public final class ApiServer implements AutoCloseable {
    *     CertificateFilesException} as the cause, the certificates cannot be used
    * @throws InsecureListenException if the security does not allow the address
    */
-  public InetSocketAddress listen(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listen(A address, Security security) {
     requiresCertificates |= requiresCertificate(security);
     return listen(address, security, router, grpc);
+  }
+
+  /** Opens a port like {@link #listen} that serves no HTTP path. */
+  void listenForGrpc(SocketAddress address, Security security) {
+    requiresCertificates |= requiresCertificate(security);
+    listen(address, security, router(Router.Scope.NONE), grpc);
   }
 
   /**
@@ -118,24 +133,23 @@ public final class ApiServer implements AutoCloseable {
    *
    * @return the bound address
    */
-  public InetSocketAddress listenForHttp(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listenForHttp(A address, Security security) {
     boolean bypasses = requiresCertificates && !requiresCertificate(security);
-    InetSocketAddress bound =
+    A bound =
         listen(
             address, security, router(bypasses ? Router.Scope.PROBES : Router.Scope.GATEWAY), null);
     if (bypasses && settings.services().gateway()) {
       LOG.log(
           Level.WARNING,
-          "port "
-              + bound.getPort()
+          (bound instanceof InetSocketAddress tcp ? "port " + tcp.getPort() : "socket " + bound)
               + " does not serve the JSON gateway, because clients must present a certificate;"
               + " use an https URL for it");
     }
     return bound;
   }
 
-  private InetSocketAddress listen(
-      InetSocketAddress address, Security security, Router paths, @Nullable GrpcServer rpc) {
+  private <A extends SocketAddress> A listen(
+      A address, Security security, Router paths, @Nullable GrpcServer rpc) {
     security.check(address, "clients");
     Certificates loaded = certificates(security);
     AllowedHosts hosts = AllowedHosts.of(address, security, settings.services().hosts());
@@ -151,6 +165,20 @@ public final class ApiServer implements AutoCloseable {
 
   private Router router(Router.Scope scope) {
     return new Router(scope, member, settings, workers, services, json);
+  }
+
+  /** See {@link Server#warmUp}. */
+  void warmUp() throws IOException {
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    AllowedHosts hosts = AllowedHosts.of(loopback, new Security.LoopbackOnly(), Set.of());
+    HttpPipeline pipeline =
+        new HttpPipeline(
+            settings, port.connections(), router, clientLimits, hosts, null, memory, grpc);
+    if (WarmUp.run(port, pipeline)) {
+      methods().stream()
+          .filter(method -> method.name().equals("Watch/Watch"))
+          .forEach(RpcMethod::uncountCanceledCall);
+    }
   }
 
   /** Returns the gRPC methods. */
@@ -233,7 +261,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /** Opens a port like {@link #listenForMetrics(InetSocketAddress)}, with the given security. */
-  public InetSocketAddress listenForMetrics(InetSocketAddress address, Security security) {
+  public <A extends SocketAddress> A listenForMetrics(A address, Security security) {
     security.check(address, "health checks");
     int limit =
         OpenFiles.atMost(METRICS_CONNECTIONS_MAX, OpenFiles.free(), OpenFiles.OTHERS_DIVISOR);
@@ -256,7 +284,7 @@ public final class ApiServer implements AutoCloseable {
             small, connections, pages, clientLimits, hosts, certificates(security), memory, null));
   }
 
-  /** Returns the address that the first client port is bound to. */
+  /** Returns the address of the first client port, which must not be a Unix socket. */
   public InetSocketAddress boundAddress() {
     return port.firstAddress();
   }
@@ -271,13 +299,30 @@ public final class ApiServer implements AutoCloseable {
     services.close();
   }
 
+  /** Moves the clients to other members without failing their calls. */
+  private void drain() throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + DRAIN_NANOS;
+    grpc.shutdown();
+    services.gate.drain(deadlineNanos);
+    services.gate.endStreams();
+    grpc.awaitDisconnected();
+    // An HTTP/1.1 connection may still deliver a request.
+    services.gate.close();
+    services.gate.drain(deadlineNanos);
+  }
+
   /**
-   * Stops listening, fails streams with "server stopped", lets other gRPC calls finish, and closes
-   * all connections. Blocks for at most a few seconds.
+   * Stops listening, sends GOAWAY, lets unary calls finish, fails streams with "server stopped",
+   * and closes all connections. Blocks for at most a few seconds.
    */
   @Override
   public void close() {
     port.stopListening();
+    try {
+      drain();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     stopServing();
     grpc.close();
     port.close();

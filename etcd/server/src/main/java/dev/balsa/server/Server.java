@@ -9,7 +9,9 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.ServerConfig.Listener;
+import dev.balsa.server.ServerConfig.Serves;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.limits.OpenFiles;
@@ -20,8 +22,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A member and its client ports. Use {@link #run} for a standalone process and {@link #start} to
@@ -129,7 +134,13 @@ public final class Server implements AutoCloseable {
   private void listen(Listener listener) {
     try {
       switch (listener.serves()) {
-        case EVERYTHING -> ports.listen(listener.address(), listener.security());
+        case EVERYTHING -> {
+          if (config.listeners().stream().anyMatch(each -> each.serves() == Serves.HTTP)) {
+            ports.listenForGrpc(listener.address(), listener.security());
+          } else {
+            ports.listen(listener.address(), listener.security());
+          }
+        }
         case HTTP -> ports.listenForHttp(listener.address(), listener.security());
         case METRICS -> ports.listenForMetrics(listener.address(), listener.security());
       }
@@ -148,13 +159,16 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  private BalsaStartException cannotListen(String users, InetSocketAddress address, Exception e) {
-    MemberUrl url = new MemberUrl(false, address.getHostString(), address.getPort());
+  private BalsaStartException cannotListen(String users, SocketAddress address, Exception e) {
+    String where =
+        address instanceof InetSocketAddress tcp
+            ? new MemberUrl(false, tcp.getHostString(), tcp.getPort()).address()
+            : address.toString();
     return new BalsaStartException(
         BalsaStartException.Kind.ADDRESS_IN_USE,
         ("Member %d cannot listen for %s on %s: %s."
                 + " Choose another address, or stop the process that uses it.")
-            .formatted(config.member(), users, url.address(), rootMessage(e)),
+            .formatted(config.member(), users, where, rootMessage(e)),
         e);
   }
 
@@ -163,7 +177,7 @@ public final class Server implements AutoCloseable {
     return member;
   }
 
-  /** Returns the address that the first listener is bound to. */
+  /** Returns the address of the first listener, which must not be a Unix socket. */
   public InetSocketAddress clientAddress() {
     return ports.boundAddress();
   }
@@ -191,6 +205,18 @@ public final class Server implements AutoCloseable {
       Thread.sleep(READY_POLL_MILLIS);
     }
     return false;
+  }
+
+  /**
+   * Loads the classes that serve gRPC, which would otherwise delay the first call by up to a
+   * second. Waits until the member serves clients, but only for a few seconds.
+   */
+  public void warmUp() {
+    try {
+      ports.warmUp();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "cannot preload the gRPC server: " + e);
+    }
   }
 
   private boolean isRunning() {
@@ -260,14 +286,36 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /** Closes the client ports and then the member, which first transfers leadership. Idempotent. */
+  /** Transfers leadership, drains the client ports, and closes the member. Idempotent. */
   @Override
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      CompletableFuture<?> followersMoved = transferLeadership();
       ports.close();
+      followersMoved.join();
       member.close();
     }
+  }
+
+  /**
+   * Transfers leadership, if this member has it.
+   *
+   * @return a future that completes once the followers have had time to learn of the new leader. A
+   *     write that they forward to a member that is closing has an unknown outcome
+   */
+  private CompletableFuture<?> transferLeadership() {
+    RaftNode node = member.raftNode();
+    boolean transferred =
+        node.transferBeforeClose()
+            .handle((leader, _) -> leader != null)
+            .completeOnTimeout(
+                false,
+                node.settings().limits().timeouts().transferTimeoutMillis(),
+                TimeUnit.MILLISECONDS)
+            .join();
+    int millis = transferred ? node.settings().consensus().electionTimeoutMillis() / 2 : 0;
+    return new CompletableFuture<>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
   }
 
   private static String rootMessage(Throwable thrown) {

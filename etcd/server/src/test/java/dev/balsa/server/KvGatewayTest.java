@@ -49,18 +49,19 @@ class KvGatewayTest {
       strings = {
         "{\"key\":",
         "{'key':'YQ=='}",
-        "{\"key\":\"YQ==\"} trailing",
+        "null",
+        "{\"key\":\"YQ==\",\"key\":\"YQ==\"}",
         "{\"key\":\"YQ==\",}",
         "[]",
         "\"YQ==\"",
-        "{\"key\":5}",
+        "{\"key\":1234}",
         "{\"key\":\"!!!!\"}",
         "{\"key\":\"YQ==\",\"limit\":\"abc\"}",
         "{\"key\":\"YQ==\",\"limit\":1.5}",
         "{\"key\":\"YQ==\",\"limit\":\"9223372036854775808\"}",
-        "{\"key\":\"YQ==\",\"sort_order\":\"DOWN\"}",
+        "{\"key\":\"YQ==\",\"limit\":\"+1\"}",
         "{\"key\":\"YQ==\",\"sort_target\":9}",
-        "{\"key\":\"YQ==\",\"serializable\":\"perhaps\"}",
+        "{\"key\":\"YQ==\",\"serializable\":\"true\"}",
         "{\"key\":[\"YQ==\"]}",
         "{\"key\":{\"a\":1}}",
         "\u0000",
@@ -89,9 +90,9 @@ class KvGatewayTest {
   }
 
   @Test
-  void blankAndNullBodiesAreEmptyRequests() {
+  void blankBodiesAreEmptyRequests() {
     try (TestServer served = new TestServer()) {
-      for (String body : new String[] {"", "  ", "null", "{}"}) {
+      for (String body : new String[] {"", "  ", "{}"}) {
         assertThat(served.post(RANGE, body).body()).contains("key is not provided");
         assertThat(served.post("/v3/kv/txn", body).status()).isEqualTo(200);
       }
@@ -263,7 +264,7 @@ class KvGatewayTest {
       assertThat(served.post("/v3/maintenance/status", "{}").body())
           .isEqualTo(
               "{\"header\":{\"cluster_id\":\"18446744073709551614\",\"member_id\":\"1\","
-                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.1\","
+                  + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.4\","
                   + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"5\",\"raftTerm\":\"3\","
                   + "\"raftAppliedIndex\":\"4\",\"dbSizeInUse\":\"202\","
                   + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"2147483648\","
@@ -271,7 +272,7 @@ class KvGatewayTest {
       served.local.heal();
       assertThat(served.get("/version").body())
           .startsWith(
-              "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
+              "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
           .doesNotContain("$");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").asLong()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");

@@ -20,6 +20,7 @@ import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.transport.HttpPipeline;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -129,6 +130,23 @@ class TlsServerTest {
   }
 
   @Test
+  void servesTlsAndPlaintextOnOnePort() throws Exception {
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    Path certificate = issue("server", List.of("127.0.0.1"));
+    SSLContext tls = TlsSockets.context(directory.resolve("ca.crt"), null, null);
+    try (TestServer served = new TestServer();
+        HttpsClient secure = new HttpsClient(address, tls);
+        EtcdClient plain = new EtcdClient(address, TestSettings.CLIENT)) {
+      served.server().listen(address, new Security.LoopbackOnly());
+      TlsFiles files = new TlsFiles(certificate, key("server"), null, null, false);
+      served.server().listen(address, new Security.Tls(files));
+      assertThat(secure.put()).contains("\"revision\":\"2\"");
+      assertThat(put(plain)).isEqualTo(3);
+    }
+  }
+
+  @Test
   void logsRejectedHandshakeWithAddressAndReason() throws Exception {
     CompletableFuture<String> logged = new CompletableFuture<>();
     AsyncLogger.flush(TestSettings.LONG_MILLIS);
@@ -140,7 +158,7 @@ class TlsServerTest {
             client(server, TlsSockets.context(directory.resolve("ca.crt"), null, null))) {
       assertThatThrownBy(() -> put(anonymous)).isInstanceOf(ClientException.class);
       assertThat(Await.result(logged))
-          .startsWith("rejected a TLS connection from /127.0.0.1:")
+          .startsWith("rejected connection on client endpoint from /127.0.0.1:")
           .contains("no certificate");
     } finally {
       logger.setFilter(null);

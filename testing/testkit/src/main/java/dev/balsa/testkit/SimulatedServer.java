@@ -11,6 +11,7 @@ import dev.balsa.internal.remote.TransportException.Kind;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KvError;
@@ -121,7 +122,9 @@ final class SimulatedServer {
       Transport.Session session, long number, long acknowledged, Transport.Operation operation) {
     return switch (operation) {
       case Transport.Operation.Write(Request request) ->
-          propose(sessions.write(id(session), number, acknowledged, request, Caller.TRUSTED));
+          propose(
+              sessions.write(
+                  id(session), number, acknowledged, request, Caller.TRUSTED, Origin.UNKNOWN));
       case Transport.Operation.Apply(String machine, Bytes bytes) -> {
         var command = new MachineCommand(machine, bytes);
         yield balsa

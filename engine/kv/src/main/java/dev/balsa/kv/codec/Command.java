@@ -14,6 +14,7 @@ import dev.balsa.kv.requests.Request;
  * @param waiterId the ID of the {@link dev.balsa.kv.responses.ResponseWaiters.Waiter} that receives
  *     a large response, which {@code responseBytesMax} then does not limit; or 0
  * @param caller the requester's credentials
+ * @param origin the connection on which the request arrived
  * @param request the request
  */
 public record Command(
@@ -23,4 +24,5 @@ public record Command(
     long historyBytesMax,
     long waiterId,
     Caller caller,
+    Origin origin,
     Request request) {}

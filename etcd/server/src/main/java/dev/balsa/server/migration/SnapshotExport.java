@@ -5,6 +5,7 @@ import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.server.config.Version;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
 import dev.balsa.server.rpc.Protos;
@@ -62,7 +63,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
    */
   private static Bucket meta(StoreView view) {
     Map<Bytes, Bytes> meta = new HashMap<>();
-    meta.put(Bytes.utf8("consistent_index"), EtcdSchema.number(view.appliedIndex()));
+    meta.put(EtcdSchema.APPLIED_INDEX, EtcdSchema.number(view.appliedIndex()));
     if (view.compactRevision() > 0) {
       Bytes compacted = KeyBucket.revisionKey(view.compactRevision(), 0, false);
       meta.put(EtcdSchema.SCHEDULED_COMPACTION, compacted);
@@ -103,6 +104,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     }
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(remainingBytes)
+        .setVersion(Version.ETCD_CLUSTER)
         .setBlob(Protos.bytes(Bytes.wrap(chunk)))
         .build();
   }

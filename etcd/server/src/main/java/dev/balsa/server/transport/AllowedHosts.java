@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -37,8 +38,10 @@ public record AllowedHosts(Set<String> names, boolean any) {
 
   /** Returns the allowed hosts for a port with the given address, security and configured names. */
   public static AllowedHosts of(
-      InetSocketAddress listening, Security security, Set<String> configured) {
-    boolean guarded = !configured.isEmpty() || listening.getAddress().isLoopbackAddress();
+      SocketAddress listening, Security security, Set<String> configured) {
+    boolean guarded =
+        !configured.isEmpty()
+            || (listening instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress());
     return new AllowedHosts(
         configured, configured.contains(ANY) || security instanceof Security.Tls || !guarded);
   }
@@ -55,7 +58,7 @@ public record AllowedHosts(Set<String> names, boolean any) {
   @Nullable ApiError rejection(HttpRequest request) {
     return rejection(
         request.headers().getAll(HttpHeaderNames.HOST),
-        request.protocolVersion().equals(HttpVersion.HTTP_1_1));
+        !request.protocolVersion().equals(HttpVersion.HTTP_1_0));
   }
 
   /**
@@ -83,7 +86,8 @@ public record AllowedHosts(Set<String> names, boolean any) {
   }
 
   private boolean isAllowed(String name) {
-    return name.equals("localhost")
+    return name.isEmpty()
+        || name.equals("localhost")
         || names.contains(name)
         || NetUtil.isValidIpV4Address(name)
         || (name.startsWith("[")

@@ -6,12 +6,15 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.HardState;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.limits.ClientName;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.RpcMethod;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -26,7 +29,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A call over gRPC. */
+/**
+ * A call over gRPC.
+ *
+ * <p>This class is long because it implements every operation of {@link Call}.
+ */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
   private static final Metadata.Key<String> ACCEPT_ENCODING = key("grpc-accept-encoding");
@@ -59,6 +66,7 @@ final class GrpcCall extends Call {
   private final GrpcStream stream;
   private final long term;
   private final int headerBytes;
+  private final @Nullable Deadline deadline = Context.current().getDeadline();
   private @Nullable ScheduledFuture<?> timeout;
   private volatile Map<String, String> responseMetadata = Map.of();
   private boolean started;
@@ -161,9 +169,7 @@ final class GrpcCall extends Call {
   }
 
   private void malformed(IOException e) {
-    respond(
-        ApiError.of(
-            ApiError.INVALID_ARGUMENT, "balsa: malformed protobuf request: " + e.getMessage()));
+    respond(ApiError.of(ApiError.INTERNAL, "balsa: malformed protobuf request: " + e.getMessage()));
   }
 
   private void take(Message request) {
@@ -200,6 +206,11 @@ final class GrpcCall extends Call {
   @Override
   public boolean isJson() {
     return false;
+  }
+
+  @Override
+  public Origin origin() {
+    return ClientName.origin(connection.client.channel);
   }
 
   @Override
@@ -311,6 +322,34 @@ final class GrpcCall extends Call {
   }
 
   @Override
+  protected boolean canRedirect() {
+    return !isBalsaClient();
+  }
+
+  @Override
+  protected boolean isBalsaClient() {
+    return connection.isBalsaClient();
+  }
+
+  @Override
+  protected void goAway() {
+    connection.goAway();
+  }
+
+  @Override
+  protected void redirect() {
+    if (lifecycle.answer()) {
+      connection.goAway();
+      connection.client.execute(stream::redirect);
+    }
+  }
+
+  @Override
+  protected long deadlineNanos() {
+    return deadline == null ? 0 : System.nanoTime() + deadline.timeRemaining(TimeUnit.NANOSECONDS);
+  }
+
+  @Override
   public boolean isReady() {
     return isOpen() && call.isReady();
   }
@@ -340,8 +379,15 @@ final class GrpcCall extends Call {
         };
     Metadata trailers = trailers(reported.headers());
     trailers.put(OUTCOME, outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    onLoop(() ->
-        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers));
+    boolean retryable = outcome == Outcome.NOT_DONE && reported.code() == ApiError.UNAVAILABLE;
+    onLoop(() -> {
+      if (retryable && headersSent && method().type() == RpcMethod.Type.UNARY && canRedirect()) {
+        // After part of a message, grpc-go reports any status as INTERNAL, which is not retried.
+        connection.client.execute(stream::redirect);
+      } else {
+        close(Status.fromCodeValue(reported.code()).withDescription(reported.message()), trailers);
+      }
+    });
   }
 
   private ApiError unknownOutcome() {

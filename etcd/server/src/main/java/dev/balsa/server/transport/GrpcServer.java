@@ -5,13 +5,12 @@ import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.limits.ClientLimits;
+import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RequestFields;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.rpc.ServedMember;
 import io.grpc.Attributes;
-import io.grpc.Codec;
-import io.grpc.DecompressorRegistry;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -31,12 +30,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.SocketAddress;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +62,22 @@ public final class GrpcServer implements AutoCloseable {
   private static final int DRAIN_MILLIS = 2000;
 
   final MethodTable methods;
+  final CallGate gate;
   final RaftNode node;
   final ClientLimits clientLimits;
   final RequestFields fields;
   final ServerSettings.Timeouts timeouts;
   final int messageBytesMax;
   private final ServerSettings settings;
-  private final Map<List<SocketAddress>, GrpcConnection> connections = new ConcurrentHashMap<>();
+
+  /** Keyed by the identity of the remote address, because those of Unix sockets are all equal. */
+  private final Map<SocketAddress, GrpcConnection> connections =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
   private final LocalServerChannel listener = new LocalServerChannel();
   private final AcceptLoop acceptLoop = new AcceptLoop();
   private @Nullable CompletableFuture<Server> server;
+  private volatile boolean stopping;
 
   /**
    * Creates the server. grpc-java is loaded lazily, because many members never receive a gRPC
@@ -81,8 +87,10 @@ public final class GrpcServer implements AutoCloseable {
       ServedMember member,
       ServerSettings settings,
       MethodTable methods,
+      CallGate gate,
       ClientLimits clientLimits) {
     this.methods = methods;
+    this.gate = gate;
     this.node = member.node();
     this.clientLimits = clientLimits;
     this.fields = RequestFields.within(settings.memoryBytes());
@@ -115,15 +123,16 @@ public final class GrpcServer implements AutoCloseable {
   private void install(ClientConnection client, Runnable installed) {
     Channel channel = client.channel;
     Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
-    if (http2 == null || !channel.isActive()) {
+    // A connection that is installed during shutdown could miss the GOAWAY.
+    if (http2 == null || !channel.isActive() || stopping) {
       client.abort();
       return;
     }
-    List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
+    SocketAddress remote = channel.remoteAddress();
     GrpcConnection connection =
         new GrpcConnection(client, http2, settings.requests().headerBytesMax());
-    connections.put(ends, connection);
-    channel.closeFuture().addListener(closed -> connections.remove(ends, connection));
+    connections.put(remote, connection);
+    channel.closeFuture().addListener(closed -> connections.remove(remote, connection));
     connection.install();
     installed.run();
   }
@@ -145,11 +154,9 @@ public final class GrpcServer implements AutoCloseable {
             .bossEventLoopGroup(acceptLoop)
             .workerEventLoopGroup(acceptLoop)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            // Unix sockets lack this option, and HttpPort has set it for TCP.
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
-            // No compression, as in etcd. With gzip, 1 KB from an untrusted client could expand to
-            // 1 MB on the event loop.
-            .decompressorRegistry(
-                DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
             .flowControlWindow(GrpcConnection.STREAM_WINDOW_BYTES)
             .handshakeTimeout(timeouts.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
             .maxInboundMetadataSize(settings.requests().headerBytesMax())
@@ -201,35 +208,35 @@ public final class GrpcServer implements AutoCloseable {
     return service.build();
   }
 
-  /** Sends GOAWAY to clients, and waits up to two seconds for open calls to finish. */
+  /** Sends GOAWAY to all clients. Their calls continue, including those that are on the way. */
+  public void shutdown() {
+    stopping = true;
+    running().ifPresent(Server::shutdown);
+  }
+
+  /** Waits up to two seconds until the clients have acknowledged GOAWAY and have no calls. */
+  public void awaitDisconnected() throws InterruptedException {
+    Optional<Server> running = running();
+    if (running.isPresent()) {
+      running.get().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private synchronized Optional<Server> running() {
+    return Optional.ofNullable(server).map(starting -> starting.exceptionally(_ -> null).join());
+  }
+
+  /** Cancels the remaining calls. */
   @Override
   public void close() {
-    CompletableFuture<Server> starting;
-    synchronized (this) {
-      starting = server;
-    }
-    try {
-      if (starting != null && !starting.isCompletedExceptionally()) {
-        Server running = starting.join().shutdown();
-        if (!running.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-          running.shutdownNow();
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      acceptLoop.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-    }
+    running().ifPresent(Server::shutdownNow);
+    acceptLoop.shutdownGracefully(0, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private final class ConnectionFilter extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes transport) {
-      GrpcConnection connection =
-          connections.get(
-              Arrays.asList(
-                  transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                  transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+      GrpcConnection connection = connections.get(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
       return transport.toBuilder().set(CONNECTION, connection).build();
     }
   }

@@ -4,9 +4,11 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
 import dev.balsa.server.limits.Connections;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -18,18 +20,30 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A set of listening addresses that share event loops and connection limits. */
 public final class HttpPort implements AutoCloseable {
@@ -47,11 +61,16 @@ public final class HttpPort implements AutoCloseable {
   private static final int TASKS_MILLIS = 5;
 
   private final String name;
+  private final int threads;
   private final EventLoopGroup acceptors;
   private final EventLoopGroup loops;
   private final Connections connections;
   private int openSockets;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+  private final Map<SocketAddress, HttpPipeline> pipelines = new ConcurrentHashMap<>();
+
+  /** The JDK's Unix sockets cannot be registered with epoll loops. */
+  private volatile @Nullable EventLoopGroup unixLoops;
 
   /**
    * Creates a port with the given number of event loops, whose thread names start with {@code
@@ -59,30 +78,29 @@ public final class HttpPort implements AutoCloseable {
    */
   public HttpPort(int threads, String name, Connections connections) {
     this.name = name;
-    this.acceptors = group(1, name + "-accept");
-    this.loops = group(threads, name);
+    this.threads = threads;
+    this.acceptors = group(1, name + "-accept", EventLoops.canUseEpoll());
+    this.loops = group(threads, name, EventLoops.canUseEpoll());
     this.connections = connections;
   }
 
   /**
-   * Listens on an additional address, and returns the bound address.
+   * Listens on an additional address, and returns the bound address. An address may be given twice,
+   * with and without TLS.
    *
    * @param pipeline initializes each connection
    * @throws UncheckedIOException if the address cannot be bound
    */
-  public InetSocketAddress listen(InetSocketAddress address, ChannelHandler pipeline) {
+  @SuppressWarnings("unchecked") // A channel is bound to an address of the requested type.
+  public <A extends SocketAddress> A listen(A address, HttpPipeline pipeline) {
+    HttpPipeline first = pipelines.get(address);
+    if (first != null && first.share(pipeline)) {
+      return address;
+    }
     try {
       Channel listening =
-          new ServerBootstrap()
-              .group(acceptors, loops)
-              .channel(
-                  EventLoops.canUseEpoll()
-                      ? EpollServerSocketChannel.class
-                      : NioServerSocketChannel.class)
-              .option(ChannelOption.SO_REUSEADDR, true)
+          (address instanceof UnixDomainSocketAddress file ? unixBootstrap(file) : tcpBootstrap())
               .option(ChannelOption.SO_BACKLOG, BACKLOG)
-              .childOption(ChannelOption.TCP_NODELAY, true)
-              .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.AUTO_READ, false)
               .childOption(
                   ChannelOption.RECVBUF_ALLOCATOR,
@@ -98,18 +116,78 @@ public final class HttpPort implements AutoCloseable {
               new AcceptErrors(
                   cause -> LOG.log(Level.WARNING, name + ": cannot accept connections: " + cause)));
       listeners.add(listening);
-      return (InetSocketAddress) listening.localAddress();
+      if (!(address instanceof InetSocketAddress tcp && tcp.getPort() == 0)) {
+        pipelines.put(address, pipeline);
+      }
+      return (A) listening.localAddress();
     } catch (Exception e) {
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
   }
 
-  private static EventLoopGroup group(int threads, String name) {
+  /**
+   * Connects to an address, and serves the connection as if it had been accepted. Waits for the
+   * outcome, because a pending attempt could reach the next process that binds the address.
+   */
+  void connect(SocketAddress address, ChannelHandler pipeline) throws IOException {
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loops)
+            .channel(EventLoops.canUseEpoll() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .option(ChannelOption.AUTO_READ, false)
+            .handler(
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelActive(ChannelHandlerContext ctx) {
+                    ctx.pipeline().remove(this).addLast(pipeline).fireChannelActive();
+                  }
+                })
+            .connect(address);
+    if (!connecting.awaitUninterruptibly().isSuccess()) {
+      throw new IOException("cannot connect to " + address, connecting.cause());
+    }
+  }
+
+  private ServerBootstrap tcpBootstrap() {
+    return new ServerBootstrap()
+        .group(acceptors, loops)
+        .channel(
+            EventLoops.canUseEpoll()
+                ? EpollServerSocketChannel.class
+                : NioServerSocketChannel.class)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true);
+  }
+
+  /** The channel deletes its file when it is closed. */
+  private synchronized ServerBootstrap unixBootstrap(UnixDomainSocketAddress address)
+      throws IOException {
+    deleteIfStale(address);
+    if (unixLoops == null) {
+      unixLoops = group(threads, name + "-unix", false);
+    }
+    return new ServerBootstrap().group(unixLoops).channel(NioServerDomainSocketChannel.class);
+  }
+
+  /** Deletes the socket of a process that has died, but no socket in use and no file with data. */
+  private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
+    Path file = address.getPath();
+    if (Files.exists(file) && !Files.isDirectory(file) && Files.size(file) == 0) {
+      try {
+        SocketChannel.open(address).close();
+      } catch (SocketException notListening) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static EventLoopGroup group(int threads, String name, boolean epoll) {
     return new MultiThreadIoEventLoopGroup(
         threads,
         new DefaultThreadFactory(name, true),
-        EventLoops.canUseEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {
         return new SingleThreadIoEventLoop(
@@ -133,6 +211,7 @@ public final class HttpPort implements AutoCloseable {
     return Math.max(memoryBytes / 3, 16L * ClientConnection.TLS_BYTES);
   }
 
+  /** Returns the address of the first listener, which must not be a Unix socket. */
   public InetSocketAddress firstAddress() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }
@@ -178,6 +257,9 @@ public final class HttpPort implements AutoCloseable {
     connections.closeAll();
     stop(acceptors);
     stop(loops);
+    if (unixLoops != null) {
+      stop(unixLoops);
+    }
   }
 
   private static void stop(EventLoopGroup group) {

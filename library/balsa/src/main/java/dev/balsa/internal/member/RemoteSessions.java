@@ -5,6 +5,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.KvError;
@@ -99,12 +100,14 @@ public final class RemoteSessions {
    *
    * @throws KvException if the request is invalid, exceeds a limit, or is not allowed in a session
    */
-  public Bytes write(Id id, long number, long acknowledgedBelow, Request request, Caller caller) {
+  public Bytes write(
+      Id id, long number, long acknowledgedBelow, Request request, Caller caller, Origin origin) {
     if (request instanceof ControlRequest
         && !(request instanceof LeaseGrantRequest || request instanceof LeaseRevokeRequest)) {
       throw new KvException(KvError.PERMISSION_DENIED);
     }
-    return numbered(id, number, acknowledgedBelow, Commands.encode(request, storeLimits, caller));
+    Bytes command = Commands.encode(request, storeLimits, caller, 0, origin);
+    return numbered(id, number, acknowledgedBelow, command);
   }
 
   /**
