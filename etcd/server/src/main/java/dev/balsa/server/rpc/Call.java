@@ -181,13 +181,13 @@ public abstract class Call extends Exchange {
 
   /**
    * Returns whether {@link #goAway} and {@link #redirect} have an effect, which requires gRPC.
-   * Balsa's own client is exempt: it fails over by itself, or is examining this member.
+   * Balsa's client is exempt, because it implements failover and may be diagnosing this member.
    */
   protected boolean canRedirect() {
     return false;
   }
 
-  /** Returns whether the client is Balsa's, which decides by itself whether to resend a write. */
+  /** Returns whether the caller is Balsa's client, which has a retry policy for writes. */
   protected boolean isBalsaClient() {
     return false;
   }
