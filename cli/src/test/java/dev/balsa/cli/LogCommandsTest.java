@@ -1,5 +1,6 @@
 package dev.balsa.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -22,6 +23,7 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,15 +124,16 @@ class LogCommandsTest {
     try (var files = Files.list(directory)) {
       segment =
           files
-              .max(java.util.Comparator.comparingLong(file -> file.toFile().length()))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
     }
     byte[] content = Files.readAllBytes(segment);
-    int at = new String(content, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("k") + 1;
-    content[at] ^= 4;
+    // A shorter pattern could also occur in the random IDs and checksums of the file.
+    String command = new String(put(2, 1, "a").payload().toArray(), ISO_8859_1);
+    content[new String(content, ISO_8859_1).indexOf(command)] ^= 4;
     Files.write(segment, content);
-    for (String command : List.of("verify", "cat")) {
-      Run run = Run.of("log", command, directory.toString());
+    for (String subcommand : List.of("verify", "cat")) {
+      Run run = Run.of("log", subcommand, directory.toString());
       assertThat(run.code()).as(run.out()).isEqualTo(5);
       assertThat(run.err())
           .contains("is corrupt: " + segment.getFileName() + " at byte ", ", starting at entry ")

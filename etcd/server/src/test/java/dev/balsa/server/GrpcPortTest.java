@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
-import dev.balsa.core.CoreStatus;
 import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
@@ -21,7 +20,6 @@ import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
 import dev.balsa.server.stepped.SteppedMember.Fault;
-import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -29,7 +27,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
@@ -132,28 +129,6 @@ class GrpcPortTest {
           new EtcdClient(port.served.address(), TestSettings.CLIENT.withExtensions())) {
         assertThat(extended.call(Rpc.RANGE, ALL).getCount()).isZero();
       }
-    }
-  }
-
-  @Test
-  @SystemTest
-  void writeThatLeaderChangeOverwroteIsAppliedOnce() throws Exception {
-    SteppedCluster cluster = new SteppedCluster(2 << 20, 1, 2, 3);
-    LongStream.of(1, 2, 3).forEach(id -> cluster.start(id, Kind.HIGH_PRIORITY));
-    cluster.elect(1);
-    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster))) {
-      port.local.inject(Fault.ISOLATED, Fault.CLOCK_STOPPED);
-      var put = port.client.callAsync(Rpc.PUT, GrpcTestServer.putRequest("a", 1), WAIT);
-      CoreStatus before = cluster.member(2).node().coreStatus();
-      Await.until(
-          "only member 1 has the write",
-          () -> port.local.node().coreStatus().lastIndex() > before.lastIndex());
-      cluster.elect(2);
-      port.local.heal();
-      cluster.elect(2);
-      cluster.advance(100);
-      assertThat(put.get().getHeader().getRevision()).isEqualTo(2);
-      assertThat(port.range(ALL).getKvs(0).getVersion()).isEqualTo(1);
     }
   }
 

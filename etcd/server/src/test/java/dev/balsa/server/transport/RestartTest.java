@@ -7,10 +7,13 @@ import static dev.balsa.server.transport.RawHttp2.RST_STREAM;
 import static dev.balsa.server.transport.RawHttp2.SETTINGS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import dev.balsa.etcd.admin.ExplainRequest;
 import dev.balsa.etcd.client.AdminRpc;
+import dev.balsa.etcd.client.ClientException;
+import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.LeaseKeepAliveRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
@@ -20,6 +23,7 @@ import dev.balsa.server.TestServer;
 import dev.balsa.server.rpc.RpcMethod;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
+import dev.balsa.server.stepped.SteppedMember;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.server.transport.RawHttp2.Frame;
 import dev.balsa.testing.Await;
@@ -27,6 +31,7 @@ import dev.balsa.testing.SystemTest;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a member that is starting, is unavailable or is stopping tells gRPC clients. */
@@ -83,6 +88,42 @@ class RestartTest {
           "every call has ended",
           () -> served.methods().stream().allMatch(each -> each.started() == ended(each)));
     }
+  }
+
+  @Test
+  @SystemTest
+  void overwrittenWriteIsProposedAgainExceptForBalsaClient() throws IOException {
+    SteppedCluster cluster = new SteppedCluster(2 << 20, 1, 2, 3);
+    LongStream.of(1, 2, 3).forEach(id -> cluster.start(id, Kind.HIGH_PRIORITY));
+    cluster.elect(1);
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      client.await(SETTINGS, 0);
+      port.local.inject(Fault.ISOLATED, Fault.CLOCK_STOPPED);
+      long lastIndex = port.local.node().coreStatus().lastIndex();
+      call(client, 1, "KV/Put", PUT);
+      awaitEntry(port.local, lastIndex + 1);
+      var reported =
+          port.client.callAsync(Rpc.PUT, GrpcTestServer.putRequest("b", 1), GrpcTestServer.WAIT);
+      awaitEntry(port.local, lastIndex + 2);
+      cluster.elect(2);
+      port.local.heal();
+      cluster.elect(2);
+      cluster.advance(100);
+
+      client.await(DATA, 1);
+      assertThatThrownBy(reported::get)
+          .cause()
+          .isInstanceOf(ClientException.NotDone.class)
+          .hasMessageEndingWith("leader changed");
+      assertThat(port.range(GrpcTestServer.ALL).getKvsList())
+          .extracting(each -> each.getKey().toStringUtf8() + each.getVersion())
+          .containsExactly("a1");
+    }
+  }
+
+  private static void awaitEntry(SteppedMember member, long index) {
+    Await.until("the write is in the log", () -> member.node().coreStatus().lastIndex() >= index);
   }
 
   private static long ended(RpcMethod method) {
