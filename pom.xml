@@ -51,6 +51,7 @@
     <module>testing/testkit</module>
     <module>testing/faults</module>
     <module>testing/contract</module>
+    <module>testing/fuzz</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>
@@ -97,6 +98,7 @@
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
+    <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
     <version.maven-dependency-plugin>3.11.0</version.maven-dependency-plugin>
