@@ -120,10 +120,10 @@ final class FuzzRun {
     if (mode.equals("minimize")) {
       command.add("-XX:TieredStopAtLevel=1");
     }
+    command.addAll(List.of("-Dbalsa.fuzz=" + name, "-Dbalsa.fuzz.mode=" + mode));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add("com.code_intelligence.jazzer.Jazzer");
     command.add("--target_class=" + JazzerEntry.class.getName());
-    command.add("--target_args=" + name + " " + mode);
     command.add("--instrumentation_includes=dev.balsa.**");
     command.add("--custom_hook_includes=dev.balsa.**");
     command.add("--reproducer_path=" + directory);

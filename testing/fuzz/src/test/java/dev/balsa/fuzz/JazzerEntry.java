@@ -22,11 +22,10 @@ public final class JazzerEntry {
 
   private JazzerEntry() {}
 
-  /** Takes the name of the target, and {@code fuzz} or {@code minimize}. */
-  public static void fuzzerInitialize(String[] arguments) throws Exception {
-    corpus = Corpus.read(arguments[0]);
+  public static void fuzzerInitialize() throws Exception {
+    corpus = Corpus.read(System.getProperty("balsa.fuzz"));
     target = corpus.target();
-    records = arguments[1].equals("fuzz");
+    records = System.getProperty("balsa.fuzz.mode").equals("fuzz");
   }
 
   public static void fuzzerTestOneInput(byte[] input) throws IOException {
