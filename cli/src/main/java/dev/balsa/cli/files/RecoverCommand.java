@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,9 @@ public final class RecoverCommand implements Callable<Integer> {
           "invalid --as: must differ from the name of the former cluster; choose a "
               + "name that has never been used");
     }
-    DirectorySummary look = QuorumRecovery.look(name, directory, id);
+    NewCluster.Survivor survivor =
+        QuorumRecovery.survivor(name, Objects.requireNonNullElse(newName, name), directory, id);
+    DirectorySummary look = survivor.data();
     if (look.members().isNone()) {
       throw new Failure(
           ExitCode.USAGE, "Member " + id + " never joined a cluster, so it has no data.");
@@ -128,7 +131,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
     MemberConfig cluster = MemberConfig.of(List.of(self)).name(chosen).directory(directory);
-    NewCluster.createMember(new NewCluster.Survivor(name, look), cluster, id, force);
+    NewCluster.createMember(survivor, cluster, id, force);
     if (!json) {
       out.println(
           "Member "

@@ -5,6 +5,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.server.migration.EtcdImport;
@@ -86,7 +87,7 @@ final class EtcdDirectory {
   static void markAsUsed(Flags flags) {
     try {
       if (!flags.isNumbered()) {
-        Files.createDirectories(flags.dataDirectory().resolve(NAME));
+        DataDirectory.createDirectory(flags.dataDirectory().resolve(NAME).toAbsolutePath());
       }
     } catch (IOException e) {
       ServerLog.warn("cannot create the directory '" + NAME + "', which scripts look for: " + e);

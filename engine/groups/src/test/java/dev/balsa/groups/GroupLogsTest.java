@@ -14,6 +14,9 @@ import dev.balsa.log.disk.CachedFreeSpace;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.Workload;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.files.CrashPoints;
+import dev.balsa.testing.files.CrashPoints.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +31,19 @@ class GroupLogsTest {
   @TempDir Path temporary;
 
   private GroupLogs open() throws IOException {
-    return new GroupLogs(DataDirectory.open(temporary, 0xc1, 3, Bootstrap.JOINING));
+    return open(temporary);
+  }
+
+  private static GroupLogs open(Path directory) throws IOException {
+    return new GroupLogs(DataDirectory.open(directory, 0xc1, 3, Bootstrap.JOINING));
   }
 
   private void write(int group, long term) throws IOException {
-    try (GroupLogs data = open();
+    write(temporary, group, term);
+  }
+
+  private static void write(Path directory, int group, long term) throws IOException {
+    try (GroupLogs data = open(directory);
         SegmentedLog log = data.openLog(group, Workload.SETTINGS)) {
       log.append(new HardState(term, 2), List.of());
       log.sync();
@@ -40,7 +51,11 @@ class GroupLogsTest {
   }
 
   private long term(int group) throws IOException {
-    try (GroupLogs data = open();
+    return term(temporary, group);
+  }
+
+  private static long term(Path directory, int group) throws IOException {
+    try (GroupLogs data = open(directory);
         SegmentedLog log = data.openLog(group, Workload.SETTINGS)) {
       return log.recovered().hardState().term();
     }
@@ -56,6 +71,15 @@ class GroupLogsTest {
         Files.delete(file);
       }
     }
+  }
+
+  @Test
+  @FaultsTest
+  void creationOfGroupCanBeInterruptedAtAnyStep() throws IOException {
+    CrashPoints.check(
+        root -> {},
+        root -> write(root, 7, 1),
+        root -> term(root, 7) == 1 ? Result.IN_USE : Result.ABSENT);
   }
 
   @Test

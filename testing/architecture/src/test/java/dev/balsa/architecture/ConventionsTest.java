@@ -57,6 +57,29 @@ final class ConventionsTest {
   }
 
   @Test
+  void onlyListedClassesWriteFiles() {
+    String withCrashPoints =
+        "FileDisk|DataDirectory|Directory(Archive|Conversion|Lock)|StagedDirectory|LogBackup";
+    // Logs, temporary files, and files that can be generated again.
+    String notDurable =
+        "AsyncOutputStream|AuditFile|ServerLog|EtcdMirror|HttpPort|InstanceConfiguration"
+            + "|DoctorCommand|TrainingRun|CheckFaultsCommand|HostileCheck"
+            + "|PageCommand|CertCommand|SelfSignedCa|TlsFlags";
+    classes()
+        .that(in("engine", "library", "etcd", "cli"))
+        .and()
+        .haveNameNotMatching(".*\\.(" + withCrashPoints + "|" + notDurable + ")(\\$.*)?")
+        .should(
+            avoid(
+                "durable files need crash points; use Disk, or test the class with CrashPoints",
+                "java.nio.file.Files#(write|create|copy|move|delete).*",
+                "java.nio.file.Files#new(OutputStream|BufferedWriter|ByteChannel)",
+                "java.nio.channels.FileChannel#(write|truncate|force|map|transferFrom)",
+                "java.io.(FileOutputStream|FileWriter|RandomAccessFile)"))
+        .check(MAIN);
+  }
+
+  @Test
   void aMemberNeverBlocksOnALogger() {
     classes()
         .that(in("engine", "library/balsa", "etcd/server"))

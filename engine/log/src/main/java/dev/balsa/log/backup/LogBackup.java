@@ -1,11 +1,14 @@
 package dev.balsa.log.backup;
 
+import static dev.balsa.log.directory.StagedDirectory.MANIFEST;
+
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
+import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
@@ -51,7 +54,6 @@ public record LogBackup(
    * and retried if verification fails. The snapshot is linked last, so that it is at least as
    * recent as the start of the copied log.
    */
-  private static final String MANIFEST = "backup.properties";
   private static final int FORMAT = 1;
   private static final int ATTEMPTS_MAX = 10;
 
@@ -70,6 +72,7 @@ public record LogBackup(
    * @throws IOException if an I/O error occurs; no partial backup is left behind
    */
   public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
+    DataDirectory.requireFinished(directory);
     FileFormats.check(directory);
     if (segments(directory).isEmpty()) {
       throw new IllegalArgumentException(

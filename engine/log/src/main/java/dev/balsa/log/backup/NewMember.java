@@ -11,6 +11,7 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;

@@ -11,10 +11,14 @@ import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The directory that holds all durable data of one member. Only one process can open it at a time.
@@ -96,7 +100,7 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Moves a member's own files to a subdirectory named {@code lost-1}, {@code lost-2}, and so on.
    * The next member to open the directory is a replacement; see {@link MemberId}. If this call is
-   * interrupted, the directory cannot be opened until it is repeated.
+   * interrupted, the directory is either intact or cannot be opened until the call is repeated.
    *
    * @return the subdirectory
    * @throws DataDirectoryException if the directory is in use
@@ -170,14 +174,15 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Makes this member the only member of a new cluster, whose {@link Bootstrap#id} is generated at
-   * the next start. Thread-safe.
+   * Moves this member to a new cluster that no other member belongs to. Thread-safe.
    *
+   * @param voters the initial voters; if this member is the only one, the {@link Bootstrap#id} is
+   *     generated at the next start
    * @throws IOException if an I/O error occurs; the member then belongs to either the old or the
    *     new cluster
    */
-  public void recover(long newClusterId) throws IOException {
-    identityFile.recover(newClusterId, new SecureRandom()::nextLong);
+  public void recover(long newClusterId, List<Long> voters) throws IOException {
+    identityFile.recover(newClusterId, voters, new SecureRandom()::nextLong);
   }
 
   /**
@@ -249,31 +254,56 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
+   * Checks that a directory does not contain an incomplete restore or import.
+   *
+   * @throws DataDirectoryException if it does
+   */
+  public static void requireFinished(Path directory) throws DataDirectoryException {
+    DirectoryLock.requireFinished(directory, "");
+  }
+
+  /**
    * Durably creates a directory with access for the current user only, unless it exists. The path
    * must be absolute.
    */
   public static void createDirectory(Path directory) throws IOException {
-    if (Files.isDirectory(directory)) {
-      return;
-    }
-    Path parent = directory.getParent();
-    Path existing = parent;
-    while (existing != null && !Files.isDirectory(existing)) {
-      existing = existing.getParent();
-    }
-    if (parent == null || existing == null) {
-      throw new IOException("no parent directory exists");
-    }
-    Files.createDirectories(parent);
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createDirectory(
+      create(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     } else {
-      Files.createDirectory(directory);
+      create(directory);
     }
-    for (Path path = parent; path != null; path = path.equals(existing) ? null : path.getParent()) {
-      FileDisk.at(path).sync();
+  }
+
+  private static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
+    Path parent = directory.getParent();
+    if (parent == null) {
+      return;
+    }
+    if (Files.isDirectory(directory)) {
+      try {
+        // The process that created the directory may have ended without syncing it.
+        FileDisk.at(parent).sync();
+      } catch (IOException notOurs) {
+        // The parent of a mount point can be unreadable or read-only.
+      }
+    } else {
+      create(parent);
+      Files.createDirectories(directory, attributes);
+      FileDisk.at(parent).sync();
+    }
+  }
+
+  /** Durably deletes a subdirectory and its contents, if it exists. */
+  static void deleteTree(Path root) throws IOException {
+    if (Files.exists(root)) {
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+      FileDisk.at(Objects.requireNonNull(root.toAbsolutePath().getParent())).sync();
     }
   }
 }

@@ -96,8 +96,7 @@ public final class DataDirectoryException extends IOException {
                   + "log: check the path, or use an empty directory.",
               wrong.actual(), wrong.expected());
       case Problem.Unfinished unfinished ->
-          "contains an incomplete restore or import. If it was interrupted, empty the "
-              + "directory and run it again.";
+          "contains an incomplete restore or import. Run the interrupted command again.";
       case Problem.Empty() ->
           "contains no member data. Check the path and that the volume is mounted.";
       case Problem.Damaged damaged ->

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -17,7 +18,8 @@ final class DirectoryArchive {
    * The MARK file is created first and never removed: a directory that has it is given a
    * replacement identity. The identity is moved before the log, because a log without an identity
    * is always rejected, whereas an identity with a partial log could pass for a complete member.
-   * The operation can therefore be interrupted at any point and repeated.
+   * The segments are moved last, so that no replacement starts beside an old snapshot. The
+   * operation can therefore be interrupted at any point and repeated.
    */
   static final String MARK = "successor";
   private static final String DIRECTORY = "lost-";
@@ -48,15 +50,14 @@ final class DirectoryArchive {
     disk.sync();
     List<String> names = new ArrayList<>(disk.list());
     names.removeIf(name -> !isData(name));
-    names.sort((a, b) -> Boolean.compare(IdentityFile.isSlot(b), IdentityFile.isSlot(a)));
+    names.sort(
+        Comparator.comparing((String name) -> !IdentityFile.isSlot(name))
+            .thenComparing(name -> SegmentHeader.idOf(name) > 0));
     for (String name : names) {
       Files.move(directory.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      if (IdentityFile.isSlot(name)) {
-        disk.sync();
-      }
+      FileDisk.at(folder).sync();
+      disk.sync();
     }
-    FileDisk.at(folder).sync();
-    disk.sync();
     return folder;
   }
 

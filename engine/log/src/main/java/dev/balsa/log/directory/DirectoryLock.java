@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,7 @@ final class DirectoryLock implements AutoCloseable {
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-  private static final String NAME = "lock";
+  static final String NAME = "lock";
   private static final Pattern HOLDER = Pattern.compile("pid (\\d{1,18})\nstarted (\\S{0,40})\n");
   private static final int HOLDER_BYTES_MAX = 200;
 
@@ -44,19 +45,22 @@ final class DirectoryLock implements AutoCloseable {
   /**
    * Locks an existing directory.
    *
-   * @throws DataDirectoryException if the directory is already locked
+   * @throws DataDirectoryException if the directory is already locked, or contains an incomplete
+   *     restore or import
    */
   static DirectoryLock acquire(Path directory) throws IOException {
-    if (Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
-      throw new DataDirectoryException(directory, new DataDirectoryException.Problem.Unfinished());
-    }
+    return acquire(directory, "");
+  }
+
+  /** Like {@link #acquire(Path)}, for a caller that completes or discards a subdirectory. */
+  static DirectoryLock acquire(Path directory, String own) throws IOException {
     Path real = directory.toRealPath();
     if (!HELD.add(real)) {
       throw new DataDirectoryException(directory, currentProcess());
     }
     boolean acquired = false;
     try {
-      DirectoryLock lock = acquire(directory, real);
+      DirectoryLock lock = lock(directory, real, own);
       acquired = true;
       return lock;
     } finally {
@@ -119,10 +123,16 @@ final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  private static DirectoryLock acquire(Path directory, Path real) throws IOException {
-    if (Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
-      throw new DataDirectoryException(directory, new DataDirectoryException.Problem.Unfinished());
+  static void requireFinished(Path directory, String own) throws DataDirectoryException {
+    for (String name : List.of(DataDirectory.UNFINISHED, DirectoryConversion.OLD)) {
+      if (!name.equals(own) && Files.exists(directory.resolve(name))) {
+        throw new DataDirectoryException(
+            directory, new DataDirectoryException.Problem.Unfinished());
+      }
     }
+  }
+
+  private static DirectoryLock lock(Path directory, Path real, String own) throws IOException {
     Path file = real.resolve(NAME);
     if (!Files.exists(file)) {
       FileDisk.at(real).createEmpty(NAME);
@@ -134,6 +144,7 @@ final class DirectoryLock implements AutoCloseable {
       if (lock == null) {
         throw new DataDirectoryException(directory, holder(channel));
       }
+      requireFinished(directory, own);
       DataDirectoryException.Problem.Locked us = currentProcess();
       String text = "pid " + us.pid() + "\nstarted " + us.started() + "\n";
       // Truncating first would free a block that a full disk may not give back.

@@ -193,15 +193,16 @@ final class IdentityFile {
     writeBoth(newest.with(fencedDirectory));
   }
 
-  /** Makes this member the only member of a new cluster. */
-  synchronized void recover(long clusterId, LongSupplier random) throws IOException {
+  /** Moves this member to a new cluster that no other member belongs to. */
+  synchronized void recover(long clusterId, List<Long> voters, LongSupplier random)
+      throws IOException {
     Identity last = newest.identity();
     Bootstrap bootstrap =
         Bootstrap.unformed(clusterId, List.of(last.memberId()), List.of(random.getAsLong()));
     writeBoth(
         newest
             .with(in(last, clusterId, bootstrap.id()))
-            .withInitialVoters(bootstrap.voters())
+            .withInitialVoters(voters)
             .withStartedWith(List.of())
             .withPeers(List.of()));
   }

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogBackupTest {
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12);
@@ -197,14 +199,27 @@ class LogBackupTest {
   }
 
   @Test
-  void rejectsDirectoryWithIncompleteRestore() throws IOException {
+  void runningRestoreExcludesMembersAndOtherRestores() throws IOException {
     Path path = newDirectory();
     NewMember.Content meanwhile =
-        out ->
-            assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
-                .hasMessageContaining("incomplete restore or import");
+        out -> {
+          assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
+              .hasMessageContaining("in use");
+          assertThatThrownBy(() -> member(path).beginWith(other -> {}, 0, List.of()))
+              .hasMessageContaining("in use");
+        };
     member(path).beginWith(meanwhile, 0, List.of());
     DataDirectory.open(path, 1, 1, Bootstrap.JOINING).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"notes.txt", "unfinished/notes.txt"})
+  void repeatedRestoreDeletesNoFileOfOthers(String name) throws IOException {
+    Files.createDirectories(folder.resolve("target/unfinished"));
+    Path file = Files.createFile(folder.resolve("target").resolve(name));
+    assertThatThrownBy(() -> member(folder.resolve("target")).beginWith(out -> {}, 0, List.of()))
+        .hasMessageContaining("is not empty");
+    assertThat(file).exists();
   }
 
   @Test

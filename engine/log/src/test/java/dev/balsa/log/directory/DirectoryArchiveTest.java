@@ -87,29 +87,15 @@ class DirectoryArchiveTest {
   }
 
   @Test
-  void rejectsDirectoryUntilInterruptedArchiveIsRepeated() throws IOException {
-    Path directory = folder.resolve("data");
-    begin(directory);
-    List<String> order = List.of("identity.a", "identity.b", "0000000001.segment");
-    Files.createFile(directory.resolve("successor"));
-    Path partly = Files.createDirectory(directory.resolve("lost-1"));
-    for (String name : order.subList(0, 2)) {
-      Files.move(directory.resolve(name), partly.resolve(name));
-    }
-    assertThatExceptionOfType(DataDirectoryException.class)
-        .isThrownBy(() -> reopen(directory))
-        .satisfies(e -> assertThat(e.problem()).isInstanceOf(Problem.IdentityMissing.class));
-    assertThat(DataDirectory.setAside(directory)).isEqualTo(directory.resolve("lost-2"));
-    assertThat(MemberId.isSuccessor(begin(directory).memberId())).isTrue();
-  }
-
-  @Test
-  void doesNotArchiveLockedDirectory() throws IOException {
+  void neitherArchivesNorConvertsLockedDirectory() throws IOException {
     Path directory = folder.resolve("data");
     try (DataDirectory data =
         DataDirectory.open(directory, CLUSTER, 3, Bootstrap.of(CLUSTER, List.of(3L)))) {
       assertThatExceptionOfType(DataDirectoryException.class)
           .isThrownBy(() -> DataDirectory.setAside(directory))
+          .satisfies(e -> assertThat(e.problem()).isInstanceOf(Problem.Locked.class));
+      assertThatExceptionOfType(DataDirectoryException.class)
+          .isThrownBy(() -> new DirectoryConversion(directory).convert("member", target -> {}))
           .satisfies(e -> assertThat(e.problem()).isInstanceOf(Problem.Locked.class));
       assertThat(data.identity().memberId()).isEqualTo(3);
     }

@@ -242,7 +242,7 @@ class IdentityFileTest {
     for (long seed = 1; seed <= 10; seed++) {
       MemoryDisk copy = disk.copy();
       IdentityFile file = open(copy);
-      file.recover(9, new Random(seed)::nextLong);
+      file.recover(9, List.of(2L), new Random(seed)::nextLong);
       assertThat(file.knownPeers()).isEmpty();
       Bootstrap now =
           IdentityFile.open(copy, NOWHERE, 9, 2, Bootstrap.JOINING, () -> 3).bootstrap();

@@ -179,8 +179,9 @@ public final class NewCluster {
 
   /**
    * Recovers a survivor in a crash-safe order. The identity changes first, so the former members
-   * reject this one from then on. The configuration is written last, so the member cannot become
-   * leader before the restore is in its log; after a crash, the recovery can be repeated.
+   * reject this one from then on. The initial voters and the configuration change last, so the
+   * member cannot become leader before the restore is in its log. After a crash, the recovery can
+   * be repeated.
    */
   private static void recover(MemberConfig former, NewMember target) throws IOException {
     String address = former.member(target.member()).address();
@@ -192,12 +193,12 @@ public final class NewCluster {
       Configuration alone =
           new Configuration(
               List.of(self), List.of(), List.of(), List.of(), List.of(new Address(self, address)));
-      directory.recover(target.clusterId());
+      directory.recover(target.clusterId(), directory.bootstrap().voters());
       log.append(
-          new HardState(term, self),
-          List.of(
-              new Entry(index, term, EntryKind.COMMAND, RESTORE),
-              Entry.of(index + 1, term, alone)));
+          new HardState(term, self), List.of(new Entry(index, term, EntryKind.COMMAND, RESTORE)));
+      log.sync();
+      directory.recover(target.clusterId(), List.of(self));
+      log.append(null, List.of(Entry.of(index + 1, term, alone)));
       log.sync();
     }
   }

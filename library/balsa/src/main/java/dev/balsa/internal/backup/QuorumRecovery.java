@@ -8,6 +8,7 @@ import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.StoredMember;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -21,8 +22,7 @@ public final class QuorumRecovery {
   /**
    * Looks at the data of a member, and changes nothing.
    *
-   * @param cluster the name of the former cluster, or of the new one if its beginning was
-   *     interrupted
+   * @param cluster the name of the former cluster
    * @throws BalsaStartException if the directory is in use, damaged, empty, or belongs to another
    *     member
    */
@@ -42,21 +42,30 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Makes a member the only voter of another cluster with all its data, also writes that were never
-   * answered. Others are added to it as new members.
-   *
-   * @param former with the directory, and this member at the address that it will have
-   * @param newName a name that no cluster ever had
-   * @throws BalsaStartException as {@link #look}
-   * @throws dev.balsa.internal.backup.FormerClusterRunningException if this member and those that
-   *     accept connections are a majority
-   * @throws IOException if the disk fails; then it may be done again
+   * Like {@link #look}, but also accepts a member whose recovery under the new name was
+   * interrupted, so that the same command can be repeated.
    */
-  public static void begin(MemberConfig former, long member, String newName) throws IOException {
-    MemberConfig cluster = former.name(newName);
-    DirectorySummary data =
-        look(former.name(), NewCluster.member(cluster, member).directory(), member);
-    NewCluster.createMember(
-        new NewCluster.Survivor(former.name(), data), cluster, member, /* force= */ false);
+  public static NewCluster.Survivor survivor(
+      String formerName, String newName, Path directory, long member) {
+    try {
+      return new NewCluster.Survivor(formerName, look(formerName, directory, member));
+    } catch (BalsaStartException e) {
+      if (e.kind() == Kind.IDENTITY_MISMATCH && isRecovering(newName, directory)) {
+        return new NewCluster.Survivor(newName, look(newName, directory, member));
+      }
+      throw e;
+    }
+  }
+
+  /** A recovery clears the stored member list, and only a successful start sets it. */
+  private static boolean isRecovering(String newName, Path directory) {
+    try {
+      StoredMember stored = StoredMember.at(directory);
+      return stored != null
+          && stored.identity().clusterId() == MemberConfig.id(newName)
+          && stored.startedWith().isEmpty();
+    } catch (DataDirectoryException unreadable) {
+      return false;
+    }
   }
 }

@@ -1,0 +1,265 @@
+package dev.balsa.log.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DataDirectoryException;
+import dev.balsa.log.directory.DataDirectoryException.Problem;
+import dev.balsa.log.directory.DirectoryConversion;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.QuickTest;
+import dev.balsa.testing.files.CrashPoints;
+import dev.balsa.testing.files.CrashPoints.Result;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Interrupts each command that creates, copies or replaces a directory. */
+@QuickTest
+@FaultsTest
+class DirectoryCrashPointsTest {
+  private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(4096, 2048);
+  private static final List<Long> VOTERS = List.of(1L);
+
+  /** The snapshot of entry 1, and the entries after it, which fill two segments. */
+  private static final List<String> STATE = List.of("snapshot", "2", "3", "4");
+
+  /** The files that a command must not harm. */
+  private final Map<String, ByteBuffer> source = new TreeMap<>();
+
+  private static DataDirectory open(Path directory) throws IOException {
+    return DataDirectory.open(directory, 1, 1, Bootstrap.of(1, VOTERS));
+  }
+
+  private static Bytes command(long index) {
+    return Bytes.utf8(index + " ".repeat(1200));
+  }
+
+  private static void append(SegmentedLog log, long lastIndex) throws IOException {
+    for (long index = log.lastIndex() + 1; index <= lastIndex; index++) {
+      log.append(
+          new HardState(1, 1), List.of(new Entry(index, 1, EntryKind.COMMAND, command(index))));
+    }
+    log.sync();
+  }
+
+  private void fill(Path directory) throws IOException {
+    try (DataDirectory data = open(directory);
+        SegmentedLog log = data.openLog(SMALL)) {
+      append(log, 4);
+      try (SnapshotWriter writer =
+          log.snapshots().create(new SnapshotMeta(1, 1, new Configuration(VOTERS)))) {
+        writer.write(Bytes.utf8("snapshot").toArray());
+        writer.commit();
+      }
+    }
+    source.putAll(CrashPoints.files(directory));
+    assertThat(source).containsKey("0000000002.segment");
+  }
+
+  /** Starts a member and returns its snapshot and the entries after it. */
+  private static List<String> start(Path directory) throws IOException {
+    try (DataDirectory data = open(directory);
+        SegmentedLog log = data.openLog(SMALL)) {
+      List<String> state = new ArrayList<>();
+      long index = 1;
+      if (log.snapshots().newest() != null) {
+        try (SnapshotReader reader = log.snapshots().openNewest()) {
+          state.add(Bytes.wrap(reader.content().readAllBytes()).utf8());
+          index += reader.meta().index();
+        }
+      }
+      for (; index <= log.lastIndex(); index++) {
+        state.add(log.read(index, 1).getFirst().payload().utf8().strip());
+      }
+      return state;
+    }
+  }
+
+  /** A member finds the whole state or nothing, or neither it nor a backup uses the directory. */
+  private static Result startOn(Path directory, List<String> expected) throws IOException {
+    try {
+      List<String> state = start(directory);
+      assertThat(state).isIn(List.of(), expected);
+      return state.isEmpty() ? Result.ABSENT : Result.IN_USE;
+    } catch (DataDirectoryException e) {
+      assertThat(e.problem()).isEqualTo(new Problem.Unfinished());
+      assertThatThrownBy(() -> backUp(directory, directory.resolveSibling("partial")))
+          .hasMessageContaining("incomplete restore or import");
+      return Result.ABSENT;
+    }
+  }
+
+  private static void backUp(Path directory, Path backup) throws IOException {
+    LogBackup.create(directory, backup, Instant.EPOCH);
+  }
+
+  private static NewMember member(Path directory) {
+    return new NewMember(directory, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
+  }
+
+  private static void importInto(Path directory) throws IOException {
+    member(directory)
+        .beginWith(
+            out -> out.write(Bytes.utf8("snapshot").toArray()),
+            0,
+            List.of(command(2), command(3), command(4)));
+  }
+
+  /** Returns the names of the source files that are in no {@code lost-N} directory. */
+  private List<String> notSetAside(Path directory) throws IOException {
+    Map<String, ByteBuffer> files = CrashPoints.files(directory);
+    List<String> names = new ArrayList<>(source.keySet());
+    names.remove("lock");
+    files.forEach((path, content) -> {
+      String name = path.replaceFirst("^lost-\\d/", "");
+      if (!name.equals(path) && content.equals(source.get(name))) {
+        names.remove(name);
+      }
+    });
+    names.forEach(name -> assertThat(files.get(name)).as(name).isEqualTo(source.get(name)));
+    return names;
+  }
+
+  @Test
+  void firstStart() throws IOException {
+    CrashPoints.check(
+        root -> {},
+        root -> {
+          try (DataDirectory data = open(root.resolve("var/lib/data"));
+              SegmentedLog log = data.openLog(SMALL)) {
+            append(log, 1);
+          }
+        },
+        root -> startOn(root.resolve("var/lib/data"), List.of("1")));
+  }
+
+  @Test
+  void backup() throws IOException {
+    CrashPoints.check(
+        root -> fill(root.resolve("data")),
+        root -> backUp(root.resolve("data"), root.resolve("backups/monday")),
+        root -> {
+          assertThat(CrashPoints.files(root.resolve("data"))).isEqualTo(source);
+          try {
+            LogBackup backup = LogBackup.open(root.resolve("backups/monday"));
+            assertThat(List.of(backup.snapshotIndex(), backup.lastIndex())).containsExactly(1L, 4L);
+            return Result.COMPLETE;
+          } catch (NoSuchFileException | DamagedBackupException e) {
+            assertThat(e.getMessage()).doesNotContain("corrupt", "last entry");
+            return Result.ABSENT;
+          }
+        });
+  }
+
+  @Test
+  void restore() throws IOException {
+    CrashPoints.check(
+        root -> {
+          fill(root.resolve("former"));
+          backUp(root.resolve("former"), root.resolve("backup"));
+          source.clear();
+          source.putAll(CrashPoints.files(root.resolve("backup")));
+        },
+        root ->
+            member(root.resolve("data"))
+                .restore(LogBackup.open(root.resolve("backup")), 4, List.of()),
+        root -> {
+          assertThat(CrashPoints.files(root.resolve("backup"))).isEqualTo(source);
+          return startOn(root.resolve("data"), STATE);
+        });
+  }
+
+  @Test
+  void importIntoMountPointAfterInterruptedImport() throws IOException {
+    CrashPoints.check(
+        root -> {
+          importInto(root.resolve("data"));
+          Files.createDirectory(root.resolve("data/lost+found"));
+          Files.move(
+              root.resolve("data/0000000002.segment"),
+              Files.createDirectory(root.resolve("data/unfinished")).resolve("0000000002.segment"));
+        },
+        root -> importInto(root.resolve("data")),
+        root -> {
+          assertThat(Files.exists(root.resolve("data/lost+found"))).isTrue();
+          return startOn(root.resolve("data"), STATE);
+        });
+  }
+
+  @Test
+  void settingAside() throws IOException {
+    CrashPoints.check(
+        root -> fill(root.resolve("data")),
+        root -> DataDirectory.setAside(root.resolve("data")),
+        root -> {
+          Path directory = root.resolve("data");
+          List<String> remaining = notSetAside(directory);
+          boolean isReplacement;
+          try (DataDirectory data = open(directory)) {
+            isReplacement = MemberId.isSuccessor(data.identity().memberId());
+          } catch (DataDirectoryException e) {
+            assertThat(e.problem())
+                .isInstanceOfAny(Problem.IdentityMissing.class, Problem.LogMissing.class);
+            return Result.ABSENT;
+          }
+          assertThat(start(directory)).isEqualTo(isReplacement ? List.of() : STATE);
+          assertThat(remaining.isEmpty()).as("%s remain", remaining).isEqualTo(isReplacement);
+          return isReplacement ? Result.IN_USE : Result.ABSENT;
+        });
+  }
+
+  @Test
+  void conversionOfDirectoryWithEarlierData() throws IOException {
+    CrashPoints.check(
+        root -> {
+          fill(root.resolve("data"));
+          Path snap = Files.createDirectories(root.resolve("data/member/snap"));
+          Files.writeString(snap.resolve("db"), "restored");
+        },
+        root -> {
+          DirectoryConversion conversion = new DirectoryConversion(root.resolve("data"));
+          if (Files.exists(root.resolve("data/member"))) {
+            conversion.convert("member", DirectoryCrashPointsTest::importInto);
+          } else {
+            conversion.resume();
+          }
+        },
+        root -> {
+          Path directory = root.resolve("data");
+          List<String> remaining = notSetAside(directory);
+          if (Files.exists(directory.resolve("member"))) {
+            assertThat(Files.readString(directory.resolve("member/snap/db"))).isEqualTo("restored");
+            return Result.ABSENT;
+          }
+          assertThat(remaining).isEmpty();
+          Result result = startOn(directory, STATE);
+          if (result == Result.IN_USE) {
+            assertThat(CrashPoints.files(directory).keySet())
+                .noneMatch(name -> name.matches("import.*|successor"));
+          }
+          return result;
+        });
+  }
+}
