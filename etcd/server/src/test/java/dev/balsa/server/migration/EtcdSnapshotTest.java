@@ -1,17 +1,20 @@
 package dev.balsa.server.migration;
 
+import static dev.balsa.server.migration.EtcdFile.export;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
+import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
-import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.server.migration.bbolt.BboltRules;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
 import java.io.ByteArrayInputStream;
@@ -21,18 +24,24 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Uses a snapshot of etcd 3.4.23 with these revisions: 2 puts k1 to k40; 3 puts k1; 4 puts k2 and
- * deletes k3; 5 puts k2; 6 puts k4; 7 deletes all keys; 8 puts a key with a lease; 9 puts 9,000
- * bytes. It was compacted at revision 4 and has one user.
+ * Uses each {@link EtcdFile}, and a snapshot of etcd 3.4.23 with these revisions: 2 puts k1 to k40;
+ * 3 puts k1; 4 puts k2 and deletes k3; 5 puts k2; 6 puts k4; 7 deletes all keys; 8 puts a key with
+ * a lease; 9 puts 9,000 bytes. It was compacted at revision 4 and has one user.
  */
 class EtcdSnapshotTest {
   /** The HashKV results of that etcd, by revision. */
@@ -54,11 +63,49 @@ class EtcdSnapshotTest {
         .view();
   }
 
-  private static byte[] export(StoreView view) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotExport(view, () -> true)
-        .forEachRemaining(piece -> out.writeBytes(piece.getBlob().toByteArray()));
-    return out.toByteArray();
+  @ParameterizedTest
+  @EnumSource
+  void importHasTheStateThatEtcdReported(EtcdFile file) throws IOException {
+    assertThat(EtcdFile.state(file.read(directory)))
+        .isEqualTo(Files.readAllLines(file.path(".txt")));
+  }
+
+  /** Covers the fields that the import ignores, because etcd's own bytes are the expected ones. */
+  @ParameterizedTest
+  @EnumSource
+  void exportHasTheRecordsThatEtcdWrote(EtcdFile file) throws Exception {
+    byte[] export = export(file.read(directory));
+    byte[] database = Arrays.copyOf(export, export.length - 32);
+    assertThat(export).endsWith(MessageDigest.getInstance("SHA-256").digest(database));
+    var expected = BboltRules.buckets(file.bytes());
+    for (String omitted : List.of("alarm", "cluster", "members")) {
+      bucket(expected, omitted).clear();
+    }
+    Map<Bytes, Bytes> meta = bucket(expected, "meta");
+    Stream.of("confState", "storageVersion", "term").map(Bytes::utf8).forEach(meta::remove);
+    meta.put(Bytes.utf8("consistent_index"), Bytes.wrap(new byte[8]));
+    bucket(expected, "auth").putIfAbsent(Bytes.utf8("authEnabled"), Bytes.wrap(new byte[1]));
+    for (var lease : bucket(expected, "lease").entrySet()) {
+      StoredLease stored = StoredLease.parseFrom(lease.getValue().toArray());
+      assertThat(stored.getUnknownFields().hasField(3))
+          .as("has a checkpoint, which the export omits")
+          .isEqualTo(file.compareTo(EtcdFile.AUTH) >= 0);
+      var plain = stored.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+      lease.setValue(Bytes.wrap(plain.build().toByteArray()));
+    }
+    var actual = BboltRules.buckets(database);
+    if (file == EtcdFile.COMPACTING) {
+      Bytes scheduled = Objects.requireNonNull(meta.get(Bytes.utf8("scheduledCompactRev")));
+      assertThat(meta.put(Bytes.utf8("finishedCompactRev"), scheduled)).isLessThan(scheduled);
+      assertThat(bucket(expected, "key").keySet().retainAll(bucket(actual, "key").keySet()))
+          .as("the export completes the compaction")
+          .isTrue();
+    }
+    assertThat(actual).isEqualTo(expected);
+  }
+
+  private static Map<Bytes, Bytes> bucket(Map<String, SortedMap<Bytes, Bytes>> all, String name) {
+    return Objects.requireNonNull(all.get(name), name);
   }
 
   @Test
@@ -74,23 +121,6 @@ class EtcdSnapshotTest {
               .as("at %s", revision)
               .isEqualTo(hash));
     }
-  }
-
-  @Test
-  void importIncludesLeasesUsersAndRoles() throws IOException {
-    StoreView view = read(recorded(), true);
-    assertThat(view.revision()).isEqualTo(9);
-    assertThat(view.compactRevision()).isEqualTo(4);
-    assertThat(view.leases().all())
-        .singleElement()
-        .satisfies(lease -> {
-          assertThat(lease.remainingSeconds(view.logTimeMillis())).isEqualTo(600);
-          assertThat(view.leases().keys(lease.id())).containsExactly(Bytes.utf8("leased"));
-        });
-    assertThat(view.auth().requireUser("reader").roles()).containsExactly("readers");
-    assertThat(view.auth().requireUser("reader").passwordHash().utf8()).startsWith("$2a$");
-    assertThat(view.auth().requireRole("readers").permissions())
-        .containsExactly(new Permission(Permission.Type.READ, Bytes.utf8("l"), Bytes.utf8("m")));
   }
 
   @Test

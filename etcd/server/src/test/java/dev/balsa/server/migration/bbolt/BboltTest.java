@@ -58,7 +58,35 @@ class BboltTest {
   @CsvSource({"0,8,1", "1,8,1", "5000,17,300", "41,3000,20000"})
   void readsWhatWasWritten(int count, int keyBytes, int valueBytesMax) throws IOException {
     Map<Bytes, Bytes> pairs = pairs(count, keyBytes, valueBytesMax);
-    assertThat(read(write(pairs))).isEqualTo(pairs);
+    byte[] file = write(pairs);
+    assertThat(read(file)).isEqualTo(pairs);
+    assertThat(BboltRules.buckets(file)).isEqualTo(Map.of("key", pairs, "empty", Map.of()));
+  }
+
+  /** Page 2 is the free list, 3 the empty bucket, 4 and 5 are leaves, 6 a branch, 7 the root. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, 0, 1, header of a meta page",
+    "0, 20, 1, magic and version",
+    "1, 24, 1, page size",
+    "1, 56, 1, high-water mark in the file",
+    "0, 72, 1, checksum",
+    "2, 8, 1, type of the free list",
+    "2, 10, 1, pages below the high-water mark",
+    "3, 0, 1, page ID",
+    "3, 8, 1, type of a node",
+    "3, 12, 1, one use of each page",
+    "4, 16, 1, flags of an element",
+    "4, 20, 1, without gaps",
+    "4, 24, -8, length of a key",
+    "4, 29, 16, within the overflow pages",
+    "6, 10, -1, number of elements",
+    "6, 48, 1, key in the parent"
+  })
+  void rulesRejectAChangedByte(int page, int offset, int change, String rule) {
+    byte[] file = write(pairs(80, 8, 100));
+    file[page * 4096 + offset] = (byte) (file[page * 4096 + offset] + change);
+    assertThatThrownBy(() -> BboltRules.buckets(file)).hasMessageContaining(rule);
   }
 
   @Test
