@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+
 	"balsa/conformance/matrix"
 	"balsa/conformance/member"
 )
@@ -28,6 +31,10 @@ func TestMetrics(t *testing.T) {
 			text = body(t)(http.Get(url + "/metrics"))
 			return strings.Contains(text, "etcd_network_peer_round_trip_time_seconds_count")
 		})
+		parser := expfmt.NewTextParser(model.LegacyValidation)
+		if _, err := parser.TextToMetricFamilies(strings.NewReader(text)); err != nil {
+			t.Fatalf("Prometheus cannot parse the metrics: %v", err)
+		}
 		found := matrix.Verdicts{}
 		isOracle := names == nil
 		for _, each := range family.FindAllStringSubmatch(text, -1) {
