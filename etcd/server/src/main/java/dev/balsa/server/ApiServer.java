@@ -98,7 +98,12 @@ public final class ApiServer implements AutoCloseable {
         new WorkerPool(
             "balsa-" + id + "-client-worker", threads, clientLimits.tracker(), nanoClock);
     clientLimits.tracker().register(Limit.WORKER_THREADS, workers::running, threads);
-    this.services = new EtcdServices(member, settings, workers, clientLimits, memory, certificates);
+    WorkerPool encoders =
+        new WorkerPool(
+            "balsa-" + id + "-client-encoder", threads, clientLimits.tracker(), System::nanoTime);
+    this.services =
+        new EtcdServices(member, settings, workers, encoders, clientLimits, memory, certificates);
+    services.gate.start();
     RequestFields fields = RequestFields.within(settings.memoryBytes());
     this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);
     this.router = router(Router.Scope.ALL);

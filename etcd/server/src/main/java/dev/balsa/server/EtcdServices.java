@@ -47,20 +47,17 @@ final class EtcdServices implements AutoCloseable {
   /** Runs short tasks. It outlives {@link #close}, so that open calls can finish. */
   final WorkerPool encoders;
 
+  /** Creates the services. The caller must {@linkplain CallGate#start start} the gate. */
   EtcdServices(
       ServedMember member,
       ServerSettings settings,
       WorkerPool workers,
+      WorkerPool encoders,
       ClientLimits clientLimits,
       MemoryBudget memory,
       List<Certificates> certificates) {
     long id = member.identity().memberId();
-    encoders =
-        new WorkerPool(
-            "balsa-" + id + "-client-encoder",
-            settings.services().workerThreads(),
-            clientLimits.tracker(),
-            System::nanoTime);
+    this.encoders = encoders;
     methods = new MethodTable(workers, encoders);
     GrpcMetrics calls = new GrpcMetrics(methods, settings.services().latencyHistograms());
     gate = new CallGate(member, methods, settings.services().events());
@@ -100,7 +97,6 @@ final class EtcdServices implements AutoCloseable {
         new AuthService(id, store, reads, settings.services().auth(), clientLimits.tracker());
     auth.addTo(methods);
     closers.add(auth::close);
-    gate.start();
   }
 
   MetricsService metrics() {

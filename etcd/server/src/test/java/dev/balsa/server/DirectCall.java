@@ -23,21 +23,34 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A call without a transport. Its requests and responses are in protobuf's text format. */
-final class DirectCall extends Call {
+public final class DirectCall extends Call {
   private final @Nullable String token;
+  private final Origin origin;
   private final Queue<Message> unread = new ArrayDeque<>();
-  private final List<String> responses = new CopyOnWriteArrayList<>();
+  private final List<Message> messages = new CopyOnWriteArrayList<>();
   private final ByteBuf pieces = Unpooled.buffer();
   private boolean readsRequest;
   private volatile @Nullable Outcome failure;
+  private volatile @Nullable ApiError error;
   private volatile boolean closed;
 
   DirectCall(RpcMethod method, @Nullable String token, ClientAccount client, EventExecutor loop) {
+    this(method, token, Origin.UNKNOWN, client, loop);
+  }
+
+  public DirectCall(
+      RpcMethod method,
+      @Nullable String token,
+      Origin origin,
+      ClientAccount client,
+      EventExecutor loop) {
     super(method, client, budget().open(client, reason -> {}), loop);
     this.token = token;
+    this.origin = origin;
   }
 
   private static MemoryBudget budget() {
@@ -46,7 +59,7 @@ final class DirectCall extends Call {
   }
 
   /** Starts the call with its only request or, for a bidirectional stream, its first requests. */
-  void start(MethodTable methods, List<String> requests) {
+  public void start(MethodTable methods, List<String> requests) {
     if (method().type() == RpcMethod.Type.BIDI_STREAM) {
       onLoop(() -> methods.start(this, method().prototype()));
       requests.forEach(this::write);
@@ -57,7 +70,7 @@ final class DirectCall extends Call {
   }
 
   /** Sends a request on a bidirectional stream. */
-  void write(String text) {
+  public void write(String text) {
     Message request = parse(text);
     onLoop(() -> {
       unread.add(request);
@@ -83,16 +96,23 @@ final class DirectCall extends Call {
   }
 
   /** Returns the responses so far, and then the error message if the call has failed. */
-  List<String> responses() {
-    return responses;
+  public List<String> responses() {
+    // The error is read first, so that it cannot appear without the messages before it.
+    Stream<String> last = Stream.ofNullable(error).map(sent -> "error: " + sent.message());
+    return Stream.concat(messages.stream().map(DirectCall::text), last).toList();
+  }
+
+  /** Returns the responses so far. */
+  public List<Message> messages() {
+    return messages;
   }
 
   /** Returns the outcome that the client was given with an error, or null without an error. */
-  @Nullable Outcome failure() {
+  public @Nullable Outcome failure() {
     return failure;
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return closed;
   }
 
@@ -108,7 +128,7 @@ final class DirectCall extends Call {
   @Override
   protected void respondWhole(Message response) {
     if (lifecycle.answer()) {
-      record(response);
+      messages.add(response);
       close();
     }
   }
@@ -130,7 +150,7 @@ final class DirectCall extends Call {
   @Override
   public void send(Message response) {
     if (isOpen()) {
-      record(response);
+      messages.add(response);
     }
   }
 
@@ -143,15 +163,14 @@ final class DirectCall extends Call {
     }
   }
 
-  private void record(Message response) {
-    responses.add(
-        TextFormat.printer().emittingSingleLine(true).printToString(response).replace('"', '\''));
+  private static String text(Message response) {
+    return TextFormat.printer().emittingSingleLine(true).printToString(response).replace('"', '\'');
   }
 
   @Override
   protected void sendError(ApiError error, Outcome outcome) {
     failure = outcome;
-    responses.add("error: " + error.message());
+    this.error = error;
     close();
   }
 
@@ -194,7 +213,7 @@ final class DirectCall extends Call {
 
   @Override
   public Origin origin() {
-    return Origin.UNKNOWN;
+    return origin;
   }
 
   @Override

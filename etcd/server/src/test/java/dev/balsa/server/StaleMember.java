@@ -98,7 +98,9 @@ final class StaleMember implements AutoCloseable {
             handler -> new PeerCalls(new Security.LoopbackOnly(), 1),
             Optional::empty,
             Optional::empty);
-    services = new EtcdServices(served, SETTINGS, workers, limits, memory, List.of());
+    WorkerPool encoders = new WorkerPool("stale-encoder", 3, limits.tracker(), () -> 0);
+    services = new EtcdServices(served, SETTINGS, workers, encoders, limits, memory, List.of());
+    services.gate.start();
   }
 
   /** Writes revisions up to 4. Each token is the name of its user. */

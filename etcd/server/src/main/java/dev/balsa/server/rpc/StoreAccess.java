@@ -131,7 +131,8 @@ public final class StoreAccess {
       var _ = propose(call, request, ResponseOp.class, then);
       return;
     }
-    long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    // All IDs encode to the same length, so that the size of an entry is not random.
+    long id = ThreadLocalRandom.current().nextLong(1L << 56, Long.MAX_VALUE);
     Bytes command = Commands.encode(request, member.limits(), call.caller(), id, origin(call));
     rejectIfCorrupt();
     reserve.chargeWrite(call, command);

@@ -6,6 +6,7 @@ import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -26,7 +27,8 @@ public final class WorkerPool implements AutoCloseable {
 
   private record Task(Exchange exchange, Runnable step, long queuedNanos) {}
 
-  private final ThreadPoolExecutor executor;
+  private final ExecutorService executor;
+  private final int threads;
   private final LimitTracker tracker;
   private final LongSupplier nanoClock;
   private final long originNanos;
@@ -39,11 +41,22 @@ public final class WorkerPool implements AutoCloseable {
    * @param threads at least 2; one client may occupy all but one
    */
   public WorkerPool(String name, int threads, LimitTracker tracker, LongSupplier nanoClock) {
+    this(newExecutor(name, threads), threads, tracker, nanoClock);
+  }
+
+  /** Creates a pool that owns an executor, and runs at most {@code threads} tasks at a time. */
+  public WorkerPool(
+      ExecutorService executor, int threads, LimitTracker tracker, LongSupplier nanoClock) {
+    this.executor = executor;
+    this.threads = threads;
     this.tracker = tracker;
     this.nanoClock = nanoClock;
     this.originNanos = nanoClock.getAsLong();
     this.queue = new FairQueue<>(threads - 1);
-    executor =
+  }
+
+  private static ExecutorService newExecutor(String name, int threads) {
+    ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
             threads,
             threads,
@@ -52,6 +65,7 @@ public final class WorkerPool implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory(name, true));
     executor.allowCoreThreadTimeOut(true);
+    return executor;
   }
 
   /**
@@ -113,8 +127,7 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   private synchronized FairQueue<Task>.@Nullable Entry start() {
-    FairQueue<Task>.Entry next =
-        running < executor.getMaximumPoolSize() ? queue.start(nowNanos()) : null;
+    FairQueue<Task>.Entry next = running < threads ? queue.start(nowNanos()) : null;
     if (next != null) {
       running++;
       next.task.exchange.queued = null;

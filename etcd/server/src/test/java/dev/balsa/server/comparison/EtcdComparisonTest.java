@@ -76,7 +76,7 @@ final class EtcdComparisonTest {
           servers.known.version.equals(Version.ETCD),
           "the etcd on the PATH is not version " + Version.ETCD + "; see bin/install-etcd");
       System.out.println("etcd " + servers.known.version + ", -Dbalsa.comparison.seed=" + SEED);
-      workload.accept(servers, new RandomRequests(SEED, servers));
+      workload.accept(servers, new RandomRequests(SEED, servers::revision));
       int responses = servers.outcomes().values().stream().mapToInt(count -> count).sum();
       System.out.println(
           responses + " responses, " + (servers.outcomes().size() - 1) + " kinds of errors");

@@ -2,6 +2,7 @@ package dev.balsa.server.comparison;
 
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
  * Generates requests in protobuf's text format, over few enough keys and leases that they often
  * collide. Some are invalid.
  */
-final class RandomRequests {
+public final class RandomRequests {
   /**
    * At most 6 keys, for which Go's sort is stable. etcd's order of equal elements depends on that
    * sort.
@@ -18,18 +19,18 @@ final class RandomRequests {
   private static final String[] KEYS = {"\\000", "a", "a\\000", "a/b", "b", "\\377"};
 
   private final Random random;
-  private final Comparison servers;
+  private final LongSupplier latestRevision;
 
-  RandomRequests(long seed, Comparison servers) {
+  public RandomRequests(long seed, LongSupplier latestRevision) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
-    this.servers = servers;
+    this.latestRevision = latestRevision;
   }
 
-  int below(int bound) {
+  public int below(int bound) {
     return random.nextInt(bound);
   }
 
-  boolean chance(int percent) {
+  public boolean chance(int percent) {
     return below(100) < percent;
   }
 
@@ -37,15 +38,15 @@ final class RandomRequests {
     return choices[below(choices.length)];
   }
 
-  String maybe(int percent, String field) {
+  public String maybe(int percent, String field) {
     return chance(percent) ? " " + field : "";
   }
 
-  String key() {
+  public String key() {
     return "key:'" + oneOf(KEYS) + "'";
   }
 
-  String rangeEnd() {
+  public String rangeEnd() {
     return maybe(60, "range_end:'" + oneOf("\\000", "c", oneOf(KEYS)) + "'");
   }
 
@@ -53,15 +54,15 @@ final class RandomRequests {
     return maybe(99, key());
   }
 
-  String lease() {
+  public String lease() {
     return oneOf("1", "2", "3", "9223372036854775807");
   }
 
-  long revision() {
-    return chance(6) ? below(3) - 1 : servers.revision() + 1 - below(chance(70) ? 10 : 60);
+  public long revision() {
+    return chance(6) ? below(3) - 1 : latestRevision.getAsLong() + 1 - below(chance(70) ? 10 : 60);
   }
 
-  String range() {
+  public String range() {
     return keyOrNone()
         + rangeEnd()
         + maybe(30, "limit:" + (below(5) - 1))
@@ -77,7 +78,7 @@ final class RandomRequests {
         + maybe(8, "max_create_revision:" + revision());
   }
 
-  String put() {
+  public String put() {
     return keyOrNone()
         + (chance(8) ? " ignore_value:true" + maybe(10, value()) : " " + value())
         + maybe(20, "lease:" + lease())
@@ -85,11 +86,11 @@ final class RandomRequests {
         + maybe(6, "ignore_lease:true");
   }
 
-  String delete() {
+  public String delete() {
     return keyOrNone() + maybe(50, rangeEnd()) + maybe(40, "prev_kv:true");
   }
 
-  String txn(int depth) {
+  public String txn(int depth) {
     return some("compare", this::compare)
         + some("success", () -> operation(depth))
         + some("failure", () -> operation(depth));
@@ -121,7 +122,7 @@ final class RandomRequests {
     };
   }
 
-  private String compare() {
+  public String compare() {
     String[] operands = {
       "version:" + below(4),
       "create_revision:" + revision(),

@@ -1,0 +1,86 @@
+package dev.balsa.server.simulated;
+
+import io.netty.util.concurrent.AbstractEventExecutor;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** An event loop without a thread or timers. Not thread-safe. */
+final class SimulatedExecutor extends AbstractEventExecutor {
+  private final Executor scheduler;
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private boolean running;
+
+  /** Creates a loop that runs all its queued tasks in one task of the scheduler. */
+  SimulatedExecutor(Executor scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+    if (tasks.size() == 1 && !running) {
+      scheduler.execute(this::runTasks);
+    }
+  }
+
+  private void runTasks() {
+    running = true;
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+    running = false;
+  }
+
+  /** Drops a delayed task, because the services compute their delays from the real clock. */
+  @Override
+  public @Nullable ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+    if (delay == 0) {
+      execute(task);
+    }
+    return null;
+  }
+
+  @Override
+  public boolean inEventLoop(Thread thread) {
+    return running;
+  }
+
+  @Override
+  public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
+    return terminationFuture();
+  }
+
+  @Override
+  public Future<?> terminationFuture() {
+    return newPromise();
+  }
+
+  @Override
+  @Deprecated
+  public void shutdown() {}
+
+  @Override
+  public boolean isShuttingDown() {
+    return false;
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return false;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return false;
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) {
+    return false;
+  }
+}
