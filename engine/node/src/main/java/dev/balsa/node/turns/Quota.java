@@ -13,12 +13,12 @@ public final class Quota {
 
   /** Acquires the given amount if it is available. */
   public boolean tryAcquire(long amount) {
-    long sum = used.addAndGet(amount);
-    if (sum > limit) {
-      used.addAndGet(-amount);
-      return false;
+    for (long before = used.get(); before + amount <= limit; before = used.get()) {
+      if (used.compareAndSet(before, before + amount)) {
+        return true;
+      }
     }
-    return true;
+    return false;
   }
 
   /** Acquires an amount of any size if the quota is otherwise unused. */
