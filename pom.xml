@@ -51,6 +51,7 @@
     <module>testing/testkit</module>
     <module>testing/faults</module>
     <module>testing/contract</module>
+    <module>testing/interleavings</module>
     <module>testing/fuzz</module>
     <module>testing/architecture</module>
     <module>testing/style</module>

@@ -9,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CyclicBarrier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -133,44 +132,5 @@ class RequestLifecycleTest {
   void failedReadIsAlwaysNotDone() {
     assertThat(new RequestLifecycle().fail(new RequestException.Unknown("late")))
         .isEqualTo(Outcome.NOT_DONE);
-  }
-
-  @Test
-  void racingThreadsAgreeOnOutcome() throws Exception {
-    int rounds = 20_000;
-    RequestLifecycle[] requests = new RequestLifecycle[rounds];
-    for (int i = 0; i < rounds; i++) {
-      requests[i] = new RequestLifecycle();
-    }
-    boolean[] proposed = new boolean[rounds];
-    CyclicBarrier together = new CyclicBarrier(2);
-    Thread worker =
-        Thread.ofPlatform()
-            .start(() -> {
-              for (int i = 0; i < rounds; i++) {
-                meet(together, i);
-                proposed[i] = requests[i].propose();
-              }
-            });
-    @Nullable Outcome[] reported = new Outcome[rounds];
-    for (int i = 0; i < rounds; i++) {
-      meet(together, i);
-      reported[i] = requests[i].giveUp();
-    }
-    worker.join();
-    for (int i = 0; i < rounds; i++) {
-      assertThat(reported[i]).isEqualTo(proposed[i] ? Outcome.UNKNOWN : Outcome.NOT_DONE);
-    }
-  }
-
-  /** Synchronizes only occasionally; in between, both threads race through the same requests. */
-  private static void meet(CyclicBarrier together, int round) {
-    if (round % 100 == 0) {
-      try {
-        together.await();
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
-      }
-    }
   }
 }

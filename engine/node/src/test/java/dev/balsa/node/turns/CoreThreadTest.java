@@ -6,9 +6,7 @@ import dev.balsa.node.NanoClock;
 import dev.balsa.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -24,8 +22,6 @@ class CoreThreadTest {
   private final Mailbox<Runnable> mailbox = new Mailbox<>();
   private final AtomicInteger turns = new AtomicInteger();
   private final AtomicInteger inside = new AtomicInteger();
-  private final Set<Thread> turnedBy = ConcurrentHashMap.newKeySet();
-  private volatile long deadlineNanos = FOR_EVER_NANOS;
   private final CoreThread core = start();
 
   private final class Core implements Agent {
@@ -35,7 +31,6 @@ class CoreThreadTest {
     public int doWork() {
       assertThat(inside.incrementAndGet()).as("threads inside").isEqualTo(1);
       turns.incrementAndGet();
-      turnedBy.add(Thread.currentThread());
       int drained = mailbox.drain(mail);
       mail.forEach(Runnable::run);
       mail.clear();
@@ -50,7 +45,7 @@ class CoreThreadTest {
 
     @Override
     public long deadlineNanos() {
-      return deadlineNanos;
+      return FOR_EVER_NANOS;
     }
 
     @Override
@@ -91,28 +86,6 @@ class CoreThreadTest {
   }
 
   @Test
-  void processesConcurrentMessagesOnceAndSerially() throws Exception {
-    int threads = 8;
-    int pieces = 50_000;
-    AtomicInteger taken = new AtomicInteger();
-    List<Thread> all = new ArrayList<>();
-    for (int i = 0; i < threads; i++) {
-      all.add(
-          Thread.ofPlatform()
-              .start(() -> {
-                for (int piece = 0; piece < pieces; piece++) {
-                  mailbox.add(taken::incrementAndGet);
-                }
-              }));
-    }
-    for (Thread each : all) {
-      each.join();
-    }
-    Await.until("all messages are processed", () -> taken.get() == threads * pieces);
-    assertThat(turnedBy).hasSizeGreaterThan(1);
-  }
-
-  @Test
   void enqueuingThreadRunsCore() {
     Await.until(
         "the dedicated thread has released the core",
@@ -148,17 +121,5 @@ class CoreThreadTest {
     if (depth < Long.MAX_VALUE) {
       wakeAtEachDepth(depth + 1);
     }
-  }
-
-  @Test
-  void honorsEarlierDeadlineFromVisitor() throws Exception {
-    CountDownLatch reached = new CountDownLatch(1);
-    Await.until("asleep", () -> turned().equals(Thread.currentThread()));
-    int before = turns.get();
-    mailbox.add(() -> deadlineNanos = clock.nanos() + 2_000_000);
-    Await.until("the core runs again", () -> turns.get() > before + 1);
-    deadlineNanos = FOR_EVER_NANOS;
-    mailbox.add(reached::countDown);
-    reached.await();
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that no message is lost, duplicated or reordered with many producers and a consumer that
- * parks when idle.
+ * parks when idle. Unlike the interleaving tests, it runs on the real memory model.
  */
 class MailboxStressTest {
   private static final int PRODUCERS = 4;
