@@ -11,11 +11,13 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
@@ -93,10 +95,16 @@ class LogBackupTest {
     member(path).restore(LogBackup.open(backup.directory()), toIndex, List.of(Bytes.utf8("end")));
     try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING);
         SegmentedLog restored = data.openLog(SMALL)) {
+      long id = data.bootstrap().id();
       List<String> commands = new ArrayList<>();
       for (long index = restored.start().index() + 1; index <= restored.lastIndex(); index++) {
         commands.add(restored.read(index, 1).getFirst().payload().utf8().strip());
       }
+      assertThat(restored.read(restored.lastIndex(), 1).getFirst().term())
+          .as("the term of the added command, which no former leader has used")
+          .isEqualTo(6);
+      assertThat(data.startedWith()).isEqualTo(member(path).voters());
+      assertThat(Bootstrap.haveSameOrigin(member(path).unformedId(backup, toIndex), id)).isTrue();
       String state = "";
       if (restored.snapshots().newest() != null) {
         try (SnapshotReader reader = restored.snapshots().openNewest()) {
@@ -104,7 +112,7 @@ class LogBackupTest {
           state = Bytes.wrap(reader.content().readAllBytes()).utf8();
         }
       }
-      return new Restored(state, commands, restored.recovered(), data.bootstrap().id());
+      return new Restored(state, commands, restored.recovered(), id);
     }
   }
 
@@ -128,6 +136,33 @@ class LogBackupTest {
     append(1, 1, "a", "never committed", "never committed");
     snapshot(2, 2);
     assertThat(restore(backup(), 3).commands()).containsExactly("end");
+  }
+
+  @Test
+  void keepsEntriesAfterInstalledSnapshotAndAfterCompaction() throws IOException {
+    append(1, 1, "a", "never committed", "never committed");
+    snapshot(2, 2);
+    log.append(null, new LogId(2, 2), List.of());
+    append(3, 3, "c", "d");
+    assertThat(restore(backup(), 4).commands()).containsExactly("c", "d", "end");
+    snapshot(3, 3);
+    log.append(null, new LogId(3, 3), List.of());
+    log.sync();
+    assertThat(restore(backup(), 4).commands()).containsExactly("d", "end");
+  }
+
+  @Test
+  void backupOfCorruptMemberFailsAndLeavesNothing() throws IOException {
+    append(1, 1, "a");
+    snapshot(1, 1);
+    log.append(null, new LogId(1, 1), List.of());
+    log.sync();
+    String name = SnapshotHeader.fileName(new SnapshotMeta(1, 1, FORMER));
+    Files.write(directory.path().resolve(name), new byte[100]);
+    Path target = newDirectory();
+    assertThatThrownBy(() -> LogBackup.create(directory.path(), target, Instant.EPOCH))
+        .isInstanceOf(DamagedLogException.class);
+    assertThat(target).doesNotExist();
   }
 
   @Test
