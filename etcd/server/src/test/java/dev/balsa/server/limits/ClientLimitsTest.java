@@ -68,7 +68,8 @@ class ClientLimitsTest {
     assertThat(isAllowed(clientLimits, "a")).isTrue();
     assertThat(isAllowed(clientLimits, "b")).isTrue();
     nowNanos += TimeUnit.SECONDS.toNanos(1);
-    assertThat(clientLimits.of("c")).isNotSameAs(clientLimits.of("d"));
+    assertThat(clientLimits.of("c").name()).isEqualTo("c");
+    assertThat(clientLimits.of("d").name()).isEqualTo("d");
     assertThat(clientLimits.count()).isEqualTo(2);
     assertThat(clientLimits.of("a")).isNotSameAs(first);
   }

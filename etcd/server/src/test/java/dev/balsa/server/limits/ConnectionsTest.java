@@ -3,6 +3,7 @@ package dev.balsa.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -103,7 +104,25 @@ class ConnectionsTest {
     for (int i = 0; i < 4; i++) {
       open("10.0.0.1", true);
     }
+    assertThat(connections.count()).isEqualTo(4);
     connections.admit(new From("10.0.0.2"), 25);
     assertThat(connections.count()).isEqualTo(2);
+    connections.admit(new From("10.0.0.2"), 41);
+    assertThat(connections.count()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyLoopbackClientIsLocal() {
+    assertThat(ClientName.isLocal(new From("127.0.0.1"))).isTrue();
+    assertThat(ClientName.isLocal(new From("10.0.0.1"))).isFalse();
+    assertThat(ClientName.isLocal(new EmbeddedChannel())).isFalse();
+  }
+
+  @Test
+  void certificateWithoutUsableSubjectIsNamedBySerialNumber() {
+    String longest = "x".repeat(ClientName.SUBJECT_CHARS_MAX);
+    assertThat(List.of("", longest, longest + "x"))
+        .map(subject -> ClientName.of(subject, BigInteger.TEN))
+        .containsExactly("certificate a", longest, "certificate a");
   }
 }

@@ -26,4 +26,13 @@ class DiskReserveQuotaTest {
     assertThat(quota.tryAcquire("b", "logins as app", 512, nowNanos)).isTrue();
     assertThat(lines).singleElement().asString().contains("disk_reserve", "logins as app");
   }
+
+  @Test
+  void manyOtherClientsDoNotResetAnExhaustedQuota() {
+    quota.tryAcquire("a", "deletions", DiskReserveQuota.BURST_BYTES, 0);
+    for (int client = 0; client < 3000; client++) {
+      quota.tryAcquire("other" + client, "deletions", 0, 0);
+    }
+    assertThat(quota.tryAcquire("a", "deletions", 1, 0)).isFalse();
+  }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.net.NetLimits;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class OpenFilesTest {
   @Test
@@ -33,7 +35,8 @@ class OpenFilesTest {
   }
 
   @Test
+  @DisabledOnOs(OS.WINDOWS)
   void reportsFreeFileCount() {
-    assertThat(OpenFiles.free()).isPositive();
+    assertThat(OpenFiles.free()).isBetween(1L, OpenFiles.max() - 1);
   }
 }

@@ -97,4 +97,22 @@ class WeightedFairQueueTest {
     assertThat(poll(2)).containsExactly(second, other);
     assertThat(queue.poll()).isNull();
   }
+
+  @Test
+  void equalItemsLeaveInOrderOfArrival() {
+    List<Item> items = List.of(add("a", 0, 1), add("b", 0, 1), add("c", 0, 1));
+    assertThat(poll(3)).isEqualTo(items);
+    assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void finishedConnectionsNoLongerDivideTheShareOfTheirClient() {
+    add("a", 0, 1000);
+    IntStream.rangeClosed(1, 10).forEach(connection -> add("a", connection, 1));
+    poll(5);
+    IntStream.rangeClosed(6, 10).forEach(connection -> queue.removeAll("a" + connection));
+    Item other = add("b", 0, 25);
+    Item halfShare = add("a", 11, 10);
+    assertThat(poll(2)).containsExactly(halfShare, other);
+  }
 }

@@ -10,7 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the budget with a fake clock.
+ *
+ * <p>This class is long because each rule of the budget has a case, and all share one fixture.
+ */
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
   private static final long CAPACITY = 64 * MIB;
@@ -39,6 +46,21 @@ class MemoryBudgetTest {
     return held;
   }
 
+  private static Reservation force(MemoryAccount account, Use use, long bytes) {
+    Reservation reservation = account.newReservation(use);
+    reservation.forceResize(bytes);
+    return reservation;
+  }
+
+  /** Fills many connections of one client with small pieces, and returns the bytes of all. */
+  private long fillLightly(String client, Use use) {
+    long before = budget.usedBytes(use);
+    for (int i = 0; i < 500; i++) {
+      fill(connect(client + i), use, FairShare.SMALL_BYTES);
+    }
+    return budget.usedBytes(use) - before;
+  }
+
   private boolean ask(MemoryAccount account, long bytes, String name) {
     return account.newReservation(Use.RESPONSE).resize(bytes, () -> events.add("granted " + name));
   }
@@ -54,6 +76,61 @@ class MemoryBudgetTest {
     budget.limitTo(-CAPACITY);
 
     assertThat(fill(connect("b"), Use.STATE, 4096)).hasSize(FairShare.SMALL_BYTES / 4096);
+    assertThat(fillLightly("c", Use.STATE)).isEqualTo(CAPACITY / 16);
+  }
+
+  @Test
+  void lightConnectionsLeaveHeadroom() {
+    assertThat(fillLightly("a", Use.STATE)).isEqualTo(CAPACITY / 2 - CAPACITY / 16);
+    MemoryAccount heavy = connect("a");
+    assertThat(fill(heavy, Use.RESPONSE, MIB)).as("half of what the state leaves").hasSize(18);
+    assertThat(fill(heavy, Use.REQUEST, FairShare.SMALL_BYTES)).hasSize(4);
+    fillLightly("a", Use.REQUEST);
+    assertThat(budget.usedBytes()).isEqualTo(CAPACITY - CAPACITY / 32);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"release", "shrink", "close"})
+  void freedMemoryIsChargedToAllWaitersThatFit(String how) {
+    MemoryAccount holder = connect("a0");
+    Reservation held = force(holder, Use.RESPONSE, 24 * MIB);
+    List.of("a1", "a2", "a3").forEach(name -> ask(connect(name), 9 * MIB, name));
+    assertThat(events).isEmpty();
+    switch (how) {
+      case "release" -> held.release();
+      case "shrink" -> held.forceResize(0);
+      default -> holder.close();
+    }
+    assertThat(events).containsExactly("granted a1", "granted a2", "granted a3");
+    assertThat(budget.usedBytes()).isEqualTo(27 * MIB);
+  }
+
+  @Test
+  void onlySmallOrGrowingReservationsOvertakeAWaiterOfTheirConnection() {
+    MemoryAccount account = connect("a");
+    Reservation growing = force(account, Use.RESPONSE, 20 * MIB);
+    assertThat(ask(account, 20 * MIB, "large")).isFalse();
+    assertThat(account.newReservation(Use.RESPONSE).tryResize(MIB)).isFalse();
+    assertThat(account.newReservation(Use.RESPONSE).tryResize(FairShare.SMALL_BYTES)).isTrue();
+    assertThat(growing.tryResize(21 * MIB)).isTrue();
+  }
+
+  @Test
+  void growingReservationWaitsOnlyForTheDifference() {
+    Reservation held = force(connect("a"), Use.REQUEST, 50 * MIB);
+    force(connect("b"), Use.RESPONSE, 8 * MIB).resize(12 * MIB, () -> events.add("granted"));
+    held.forceResize(48 * MIB + 1);
+    assertThat(events).isEmpty();
+    held.forceResize(48 * MIB);
+    assertThat(events).containsExactly("granted");
+  }
+
+  @Test
+  void askingRepeatedlyDoesNotLookLikeADeadlock() {
+    Reservation request = fill(connect("a"), Use.REQUEST, MIB).getFirst();
+    for (int i = 0; i < 40; i++) {
+      assertThat(request.resize(2 * MIB, () -> {})).isFalse();
+    }
   }
 
   @Test
@@ -149,12 +226,11 @@ class MemoryBudgetTest {
 
   @Test
   void forcedChargesCannotLockOutTheCallsOfAnotherClient() {
-    connect("a1").newReservation(Use.REQUEST).forceResize(CAPACITY / 4);
-    connect("a2").newReservation(Use.REQUEST).forceResize(CAPACITY / 4 * 3);
-
-    assertThat(connect("z").newReservation(Use.STATE).tryResize(4096)).isTrue();
-
-    assertThat(events).containsExactly("closed a2");
+    force(connect("z1"), Use.REQUEST, CAPACITY / 4);
+    force(connect("z2"), Use.REQUEST, CAPACITY / 4 * 3);
+    assertThat(connect("z3").newReservation(Use.STATE).tryResize(4096)).isFalse();
+    assertThat(connect("a").newReservation(Use.STATE).tryResize(4096)).isTrue();
+    assertThat(events).containsExactly("closed z2");
   }
 
   @Test
@@ -179,13 +255,27 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aReleasedWaiterIsNotGranted() {
+  void waitingClientsAreServedInTurn() {
+    Reservation held = force(connect("z"), Use.REQUEST, 60 * MIB);
+    List.of("a1", "a2", "b").forEach(name -> ask(connect(name), MIB, name));
+    held.forceResize(59 * MIB);
+    held.forceResize(58 * MIB);
+    assertThat(events).containsExactly("granted a1", "granted b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReleasedWaiterIsNotGranted(boolean forced) {
     MemoryAccount holder = connect("a0");
     fill(holder, Use.RESPONSE, MIB);
     Reservation waiter = connect("a1").newReservation(Use.RESPONSE);
     waiter.resize(MIB, () -> events.add("granted"));
 
-    waiter.release();
+    if (forced) {
+      waiter.forceResize(0);
+    } else {
+      waiter.release();
+    }
     holder.close();
 
     assertThat(events).isEmpty();
@@ -203,6 +293,33 @@ class MemoryBudgetTest {
     pass(1);
 
     assertThat(events).containsExactly("closed a1", "granted a2");
+  }
+
+  @Test
+  void onlyTheLargestStalledConnectionIsClosedOnceItsProgressEnds() {
+    force(connect("a1"), Use.RESPONSE, 8 * MIB).awaitClient(true);
+    MemoryAccount large = connect("a2");
+    force(large, Use.RESPONSE, 24 * MIB).awaitClient(true);
+    large.transferred(MemoryBudget.PROGRESS_BYTES);
+    pass(1);
+    ask(connect("a3"), 4 * MIB, "a3");
+    pass(MemoryBudget.STALL_NANOS);
+    assertThat(events).containsExactly("closed a2", "granted a3");
+    assertThat(clients.tracker().count(Limit.MEMORY)).isEqualTo(2);
+  }
+
+  @Test
+  void aStallBeginsWhenTheReservationGetsItsMemory() {
+    force(connect("a1"), Use.RESPONSE, 32 * MIB);
+    ask(connect("a2"), 4 * MIB, "a2");
+    Reservation unread = connect("a3").newReservation(Use.RESPONSE);
+    unread.awaitClient(true);
+    pass(10 * MemoryBudget.STALL_NANOS);
+    unread.forceResize(MIB);
+    pass(MemoryBudget.STALL_NANOS - 1);
+    assertThat(events).isEmpty();
+    pass(1);
+    assertThat(events).containsExactly("closed a3");
   }
 
   @Test
@@ -237,8 +354,10 @@ class MemoryBudgetTest {
 
   @Test
   void exceedingTheBudgetCancelsTheOldestViewOfTheLargestClient() {
-    connect("b").newReservation(Use.RESPONSE).forceResize(10 * MIB);
-    MemoryAccount reader = connect("a");
+    force(connect("b"), Use.RESPONSE, 8 * MIB);
+    force(connect("a1"), Use.RESPONSE, MIB);
+    MemoryAccount reader = connect("a2");
+    force(reader, Use.RESPONSE, MIB).awaitClient(true);
     for (int i = 0; i < 3; i++) {
       String name = "canceled " + i;
       reader.newReservation(Use.VIEW, reason -> events.add(name)).forceResize(20 * MIB);

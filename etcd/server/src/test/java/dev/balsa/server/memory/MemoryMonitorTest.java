@@ -112,11 +112,11 @@ class MemoryMonitorTest {
     hold("large", 2 * MIB);
     jvm.used = 390 * MIB;
     jvm.live = 390 * MIB;
-    measure();
+    for (int i = 1; i < 2 * MemoryMonitor.HIGH_SAMPLES; i++) {
+      monitor.check();
+    }
     assertThat(closed).isEmpty();
-
-    measure();
-
+    monitor.check();
     assertThat(closed).containsExactly("large", "medium");
   }
 
@@ -132,5 +132,18 @@ class MemoryMonitorTest {
     monitor.check();
 
     assertThat(closed).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void highUseBelowTheCriticalLevelDelaysRequestsButClosesNothing() {
+    hold("a", MIB);
+    jvm.direct = 360 * MIB;
+    measure();
+    assertThat(hold("b", 10 * MIB)).isFalse();
+    jvm.used = 360 * MIB;
+    jvm.live = 360 * MIB;
+    measure();
+    measure();
+    assertThat(closed).isEmpty();
   }
 }

@@ -86,4 +86,19 @@ class ApplyCostTest {
     assertThat(ApplyCost.WINDOW_VISITS / ApplyCost.visits(put, FULL)).isGreaterThan(8000);
     assertThat(ApplyCost.WINDOW_VISITS / ApplyCost.visits(update, FULL)).isGreaterThan(1000);
   }
+
+  @Test
+  void costIsProportionalToTheValuesThatAreRead() {
+    StoreView view = EMPTY;
+    for (int i = 0; i < 20; i++) {
+      view = view.attempt(PutRequest.of(utf8("v" + i), Bytes.wrap(new byte[128 << 10]))).after();
+    }
+    RangeRequest all = RangeRequest.prefix(utf8("v"));
+    RangeRequest sorted = all.sorted(RangeRequest.SortTarget.VALUE, RangeRequest.SortOrder.ASCEND);
+    StoreView filled = view;
+    // Each value costs 1024 visits, and the rest of a request costs less.
+    assertThat(List.of(RangeRequest.of(utf8("v1")), all.withLimit(2), all, sorted.withLimit(2)))
+        .map(range -> ApplyCost.visits(otherwise(range), filled) / 1024)
+        .containsExactly(1L, 2L, 20L, 20L);
+  }
 }

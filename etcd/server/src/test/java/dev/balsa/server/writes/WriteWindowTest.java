@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +42,9 @@ class WriteWindowTest {
   void removedWriteNeverStarts() {
     Write admitted = add(100);
     assertThat(window.remove(add(1))).isTrue();
+    assertThat(window.waiting()).isZero();
     assertThat(window.remove(admitted)).isFalse();
+    assertThat(window.tryAcquire(1)).isFalse();
     window.release(100);
     assertThat(started).containsExactly(100L);
     assertThat(window.tryAcquire(1)).isTrue();
@@ -75,5 +79,25 @@ class WriteWindowTest {
     window.release(100);
     assertThat(window.waiting()).isZero();
     assertThat(window.inFlight()).isZero();
+  }
+
+  @Test
+  void cheapWriteOvertakesExpensiveWriteOfAnotherClient() {
+    add(100);
+    add(1000);
+    window.add("other", new Write("its connection", () -> 1, Runnable::run, started::add));
+    window.release(100);
+    assertThat(started).containsExactly(100L, 1L, 1000L);
+  }
+
+  @Test
+  void writeWhoseEventLoopHasStoppedHoldsNothing() {
+    Executor stopped =
+        _ -> {
+          throw new RejectedExecutionException();
+        };
+    window.add("client", new Write("connection", () -> 100, stopped, started::add));
+    assertThat(window.inFlight()).isZero();
+    assertThat(window.waiting()).isZero();
   }
 }
