@@ -111,7 +111,10 @@ final class Replication {
     List<Entry> entries = read.entries();
     if (entries.isEmpty()) {
       state.note(Mark.COLD_READ_EMPTY);
-      follower.readWasEmpty(round);
+      // If the entries were compacted, the reads that follow the snapshot must not be delayed.
+      if (read.fromIndex() > log.start().index()) {
+        follower.readWasEmpty(round);
+      }
       return;
     }
     Entry last = entries.get(entries.size() - 1);

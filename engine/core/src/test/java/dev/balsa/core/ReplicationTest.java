@@ -301,6 +301,17 @@ class ReplicationTest {
   }
 
   @Test
+  void readOfCompactedEntriesDoesNotDelayReadsAfterSnapshot() {
+    OneServer server = OneServer.withRecent(1, 3, 1, 1, 1, 1).leader();
+    server.persisted();
+    server.receive(ok(3, 2, 1, 4, 5), rejected(2, 2, 1, 4, 1, 1));
+    assertThat(server.receive(ok(2, 2, 1, 1, 1))).contains("read-log for=2 from=2 bytes=1024");
+    server.on(new Event.SnapshotTaken(new SnapshotMeta(2, 1, server.raft().configuration()), 2));
+    server.on(new Event.LogRead(2, 2, List.of()));
+    assertThat(server.receive(ok(2, 2, 1, 2, 2))).contains("read-log for=2 from=3 bytes=1024");
+  }
+
+  @Test
   void dropsStaleDiskRead() {
     OneServer server = OneServer.withRecent(1, 2, 1, 1, 1, 1).leader();
     server.receive(rejected(2, 2, 1, 4, 1, 1));
