@@ -260,8 +260,9 @@ public final class OpenRequests {
     long self = settings.member();
     held.rejected(id);
     switch (byId.remove(id)) {
-      case Proposals own -> rejected(nowNanos, remaining(own.batch()), List.of(), rejection);
-      case Reads own -> rejected(nowNanos, List.of(), own.batch(), rejection);
+      case Proposals own ->
+          rejected(nowNanos, own.to(), remaining(own.batch()), List.of(), rejection);
+      case Reads own -> rejected(nowNanos, own.to(), List.of(), own.batch(), rejection);
       case Transfer(TransferLeadership own) ->
           fail(List.of(own), RequestErrors.ofTransfer(rejection, own.to(), self, leaderHint));
       case RequestedChange own when rejection == Rejection.NO_CHANGE ->
@@ -274,13 +275,13 @@ public final class OpenRequests {
   }
 
   private void rejected(
-      long nowNanos, List<Proposal> proposals, List<Query<?>> reads, Rejection rejection) {
+      long nowNanos, long by, List<Proposal> proposals, List<Query<?>> reads, Rejection rejection) {
     NotDone cause = RequestErrors.ofCommandOrRead(rejection);
     if (cause == null) {
-      waiting.requeue(nowNanos, proposals, reads);
+      waiting.requeue(nowNanos, isFormerLeader(by), proposals, reads);
     } else if (rejection == Rejection.NO_SPACE) {
       List<Proposal> failed = new ArrayList<>(proposals);
-      waiting.requeue(nowNanos, reserve.takeRetries(failed), reads);
+      waiting.requeue(nowNanos, isFormerLeader(by), reserve.takeRetries(failed), reads);
       fail(failed, cause);
     } else {
       fail(proposals, cause);

@@ -65,12 +65,20 @@ final class WaitingRequests {
     reads.add(read);
   }
 
-  /** Requeues requests that a non-leader rejected, ahead of later requests. */
-  void requeue(long nowNanos, List<Proposal> rejectedProposals, List<Query<?>> rejectedReads) {
+  /**
+   * Requeues requests that a non-leader rejected, ahead of later requests.
+   *
+   * @param byFormerLeader whether the rejection came from a member that is known to be replaced
+   */
+  void requeue(
+      long nowNanos,
+      boolean byFormerLeader,
+      List<Proposal> rejectedProposals,
+      List<Query<?>> rejectedReads) {
     proposals.addAll(0, rejectedProposals);
     reads.addAll(0, rejectedReads);
     // Retry a newly discovered leader immediately; the old one would only reject them again.
-    if (nowNanos > leaderChangedNanos) {
+    if (!byFormerLeader && nowNanos > leaderChangedNanos) {
       retryAtNanos = nowNanos + settings.limits().timeouts().retryMillis() * 1_000_000L;
     }
   }
