@@ -1,0 +1,349 @@
+package dev.balsa.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Event;
+import dev.balsa.core.Mark;
+import dev.balsa.core.Message;
+import dev.balsa.core.Settings;
+import dev.balsa.node.NodeEvent;
+import dev.balsa.node.NodeLimits;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.CalmPlan;
+import dev.balsa.simulator.plan.LeadershipPlan;
+import dev.balsa.simulator.plan.MembershipPlan;
+import dev.balsa.simulator.plan.Plan;
+import dev.balsa.testing.Effort;
+import dev.balsa.testing.FaultsTest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Checks that whatever can be served is served within a few round trips, without the help of a
+ * heartbeat, a timeout or a later request. In a seed, those would hide a lost wake-up or a message
+ * that was never sent. Here a round trip takes at most 4 ms and these timers at least 10 s, and
+ * each load is the first and only one after its disturbance.
+ */
+@FaultsTest
+class SilentClusterTest {
+  private static final int SEEDS = Effort.choose(1, 1, 50);
+  private static final long MILLI = 1_000_000;
+  private static final long ROUND_TRIP_NANOS = 4 * MILLI;
+  private static final int REQUEST_ROUND_TRIPS = 4;
+
+  /** The limit for a backlog, which takes many messages and disk writes. */
+  private static final int BACKLOG_ROUND_TRIPS = 50;
+
+  /** More than a burst needs, because a dropped request waits for its timeout. */
+  private static final int MAILBOX_MESSAGES = 100;
+
+  private static final String LARGE_VALUE = "v".repeat(1_500);
+
+  /** What happens before the load. Each ends at the last moment that may depend on a timer. */
+  private enum Disturbance {
+    NONE,
+    /** No message from a follower causes another turn of the leader. */
+    SOLE_VOTER,
+    CATCH_UP_FROM_LOG,
+    CATCH_UP_FROM_SNAPSHOT,
+    FOLLOWER_RESTART,
+    FULL_RESTART,
+    NEW_LEARNER,
+    NEW_LEARNER_FROM_SNAPSHOT,
+    LEADERSHIP_TRANSFER,
+    TRANSFER_WITH_LATE_REJECTIONS,
+    LEADER_CRASH,
+    DEPOSED_LEADER_RETURNS,
+    APPLIER_BACKLOG,
+    FULL_FOLLOWER_MAILBOX,
+    FULL_LEADER_MAILBOX;
+
+    boolean needsSnapshot() {
+      return this == CATCH_UP_FROM_SNAPSHOT || this == NEW_LEARNER_FROM_SNAPSHOT;
+    }
+  }
+
+  /** Requests that are 0.1 ms apart, so that each arrives while the previous one is in progress. */
+  private enum Load {
+    READ(0, 1),
+    READS(0, 3),
+    WRITE(1, 0),
+    WRITES(3, 0),
+    /** More bytes than the leader may have uncommitted, or in flight to a follower. */
+    BURST(50, 3);
+
+    final int writes;
+    final int reads;
+
+    Load(int writes, int reads) {
+      this.writes = writes;
+      this.reads = reads;
+    }
+  }
+
+  private enum Timing {
+    DURING_RECOVERY,
+    AFTER_RECOVERY
+  }
+
+  @TestFactory
+  Stream<DynamicTest> requestsCompleteWithoutHelp() {
+    List<DynamicTest> tests = new ArrayList<>();
+    for (Disturbance disturbance : Disturbance.values()) {
+      for (Load load : Load.values()) {
+        for (Timing timing : Timing.values()) {
+          tests.add(
+              DynamicTest.dynamicTest(
+                  disturbance + " " + load + " " + timing, () -> check(disturbance, load, timing)));
+        }
+      }
+    }
+    return tests.stream();
+  }
+
+  private static void check(Disturbance disturbance, Load load, Timing timing) {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      for (int target = 0; target < 3; target++) {
+        // Each case has its own seeds, so that the cases cover more schedules together.
+        long caseSeed = 1_000L * seed + 100L * target + 10L * load.ordinal() + timing.ordinal();
+        new Cluster(caseSeed, disturbance).check(load, timing, target);
+      }
+    }
+  }
+
+  private static Plan plan(long seed, Disturbance disturbance) {
+    // A burst then causes compactions, which can overtake a follower.
+    int snapshotBytes = disturbance.needsSnapshot() ? 16 << 10 : 1 << 30;
+    SnapshotLimits snapshots =
+        new SnapshotLimits(snapshotBytes, 0, 1024, 2, 60_000, 600_000).withFree(0, 1024, 600_000);
+    int voters = disturbance == Disturbance.SOLE_VOTER ? 1 : 3;
+    int spares = disturbance.name().contains("LEARNER") ? 1 : 0;
+    Plan calm = CalmPlan.of(seed, voters, CalmPlan.CALM, 16_384, snapshots, LeadershipPlan.PLAIN);
+    Settings consensus = calm.consensus().withTimes(30_000, 10_000);
+    NodeLimits limits =
+        new NodeLimits(
+            new NodeLimits.Queues(1 << 20, 1000, MAILBOX_MESSAGES, 1 << 20),
+            4096,
+            new NodeLimits.Timeouts(600_000, 600_000, 10_000, 1000, 2000));
+    return new Plan(
+        seed,
+        calm.configuration(),
+        consensus,
+        limits,
+        snapshots,
+        calm.log(),
+        calm.network(),
+        calm.disk(),
+        calm.workload(),
+        calm.faults(),
+        calm.leadership(),
+        new MembershipPlan(voters + spares, 0, false),
+        calm.clockSkew(),
+        calm.turnDelayNanos(),
+        calm.safetyNanos());
+  }
+
+  private static final class Cluster {
+    private final Scenario s;
+    private final World world;
+    private final Disturbance disturbance;
+    private final long leader;
+    private final long follower;
+
+    Cluster(long seed, Disturbance disturbance) {
+      this.disturbance = disturbance;
+      s = Scenario.of(plan(seed, disturbance));
+      world = s.world();
+      leader = MembershipSteps.leader(s);
+      follower = s.others(leader).stream().findFirst().orElse(leader);
+    }
+
+    void check(Load load, Timing timing, int target) {
+      disturb();
+      List<Long> members = s.others().stream().filter(s::isUp).toList();
+      // This is the learner, if there is one.
+      long third = s.others(leader, follower).stream().max(Long::compare).orElse(leader);
+      long member = List.of(leader, follower, third).get(target);
+      if (!s.isUp(member)) {
+        return;
+      }
+      if (timing == Timing.AFTER_RECOVERY) {
+        within(BACKLOG_ROUND_TRIPS, "recovery", () -> haveAppliedAll(members));
+        advance(1_000 * MILLI);
+      }
+      List<CompletableFuture<String>> requests = new ArrayList<>();
+      for (int i = 0; i < load.writes + load.reads; i++) {
+        requests.add(i < load.writes ? s.put(member, "x", LARGE_VALUE) : s.get(member, "x"));
+        advance(MILLI / 10);
+      }
+      boolean backlog = timing == Timing.DURING_RECOVERY || load == Load.BURST;
+      int roundTrips = backlog ? BACKLOG_ROUND_TRIPS : REQUEST_ROUND_TRIPS;
+      within(
+          roundTrips,
+          "the responses of member " + member,
+          () -> requests.stream().allMatch(CompletableFuture::isDone));
+      for (CompletableFuture<String> request : requests) {
+        if (request.isCompletedExceptionally()) {
+          // A follower that a compaction overtakes cannot know the results of its writes.
+          assertThat(request.exceptionNow()).hasMessageStartingWith("a snapshot replaced");
+        }
+      }
+      within(roundTrips, "all members to apply the log", () -> haveAppliedAll(members));
+      if (disturbance.needsSnapshot()) {
+        assertThat(s.times(Mark.SNAPSHOT_INSTALLED.text())).isPositive();
+      }
+    }
+
+    private void disturb() {
+      switch (disturbance) {
+        case NONE, SOLE_VOTER -> {}
+        case CATCH_UP_FROM_LOG, CATCH_UP_FROM_SNAPSHOT -> {
+          s.isolate(follower);
+          writeBacklog();
+          s.join();
+          awaitLeaderMessage(follower);
+        }
+        case FOLLOWER_RESTART -> {
+          write(leader, 5, LARGE_VALUE);
+          s.kill(follower);
+          write(leader, 5, LARGE_VALUE);
+          s.run(1); // until the leader has noticed, and no message is in flight
+          world.machine(follower).start();
+          s.awaitExactly("the restart", () -> s.isUp(follower));
+          awaitLeaderMessage(follower);
+        }
+        case FULL_RESTART -> {
+          write(leader, 10, LARGE_VALUE);
+          world.machines().forEach(Machine::cutPower);
+          s.run(1); // until the old connections are closed
+          world.machines().forEach(Machine::start);
+          awaitLeaderAmong(s.others());
+        }
+        case NEW_LEARNER, NEW_LEARNER_FROM_SNAPSHOT -> {
+          writeBacklog();
+          var _ = MembershipSteps.change(s, leader, members -> members.withLearner(4, ""));
+          awaitLeaderMessage(4);
+        }
+        case LEADERSHIP_TRANSFER -> {
+          var _ = LeadershipSteps.transfer(s, leader, follower);
+          advance(world.plan().seed() % 7 * MILLI);
+        }
+        case TRANSFER_WITH_LATE_REJECTIONS -> {
+          long third = s.others(leader, follower).getFirst();
+          world.network().clog(leader, third, world.nowNanos() + 10 * ROUND_TRIP_NANOS);
+          var _ = LeadershipSteps.transfer(s, leader, follower);
+        }
+        case LEADER_CRASH -> {
+          s.kill(leader);
+          awaitLeaderAmong(s.others(leader));
+        }
+        case DEPOSED_LEADER_RETURNS -> {
+          s.isolate(leader);
+          s.propose(leader, "lost", 5);
+          awaitLeaderAmong(s.others(leader));
+          write(s.leader(), 5, LARGE_VALUE);
+          s.join();
+          awaitLeaderMessage(leader);
+        }
+        case APPLIER_BACKLOG -> {
+          long until = world.nowNanos() + 1_000 * MILLI;
+          world.machine(follower).pauseApplier(until);
+          writeBacklog();
+          world.runUntil(until);
+        }
+        case FULL_FOLLOWER_MAILBOX -> {
+          long until = world.nowNanos() + 1_000 * MILLI;
+          world.machine(follower).pause(until);
+          write(leader, MAILBOX_MESSAGES + 5, "v");
+          world.runUntil(until);
+          // The leader cannot know of the dropped messages until it sends another.
+          awaitLeaderMessage(follower);
+        }
+        case FULL_LEADER_MAILBOX -> {
+          long until = world.nowNanos() + 1_000 * MILLI;
+          world.machine(leader).pause(until);
+          for (int i = 0; i < MAILBOX_MESSAGES + 5; i++) {
+            var _ = s.get(follower, "x");
+            advance(MILLI);
+          }
+          world.runUntil(until - 1);
+        }
+      }
+    }
+
+    private void writeBacklog() {
+      if (disturbance.needsSnapshot()) {
+        // Less than a window, or the leader would send the snapshot during the partition.
+        write(leader, 8, LARGE_VALUE);
+        s.awaitCompletion(s.reclaimSpace(leader));
+      } else {
+        // More than the leader keeps in memory or in flight.
+        write(leader, 16, LARGE_VALUE);
+      }
+    }
+
+    private void write(long member, int count, String value) {
+      for (int i = 0; i < count; i++) {
+        CompletableFuture<String> write = s.put(member, "key" + i % 4, value);
+        s.awaitExactly("a write", write::isDone);
+        write.join();
+      }
+    }
+
+    private void awaitLeaderAmong(List<Long> members) {
+      s.awaitExactly("a leader", () -> members.stream().anyMatch(s::leads));
+    }
+
+    private void awaitLeaderMessage(long member) {
+      AtomicBoolean received = new AtomicBoolean();
+      s.process(member)
+          .observe(event -> {
+            if (event instanceof NodeEvent.TurnEnded turn
+                && turn.events().stream().anyMatch(Cluster::isFromLeader)) {
+              received.set(true);
+            }
+          });
+      s.awaitExactly("a message from the leader", received::get);
+    }
+
+    private static boolean isFromLeader(Event event) {
+      return event instanceof Event.Received(Message.AppendEntries ignored);
+    }
+
+    private boolean haveAppliedAll(List<Long> members) {
+      long last = members.stream().mapToLong(s::lastIndex).max().orElseThrow();
+      return members.stream().allMatch(member -> s.appliedIndex(member) == last);
+    }
+
+    private void advance(long nanos) {
+      world.runUntil(world.nowNanos() + nanos);
+    }
+
+    private void within(int roundTrips, String what, BooleanSupplier condition) {
+      long deadline = world.nowNanos() + roundTrips * ROUND_TRIP_NANOS;
+      while (!condition.getAsBoolean() && world.nextNanos() <= deadline) {
+        world.step();
+      }
+      if (!condition.getAsBoolean()) {
+        List<String> states = s.others().stream().filter(s::isUp).map(this::describe).toList();
+        throw new AssertionError(
+            "seed %d: waited %d round trips for %s; %s"
+                .formatted(world.plan().seed(), roundTrips, what, states));
+      }
+    }
+
+    private String describe(long member) {
+      return "%s %d has applied %d of %d entries"
+          .formatted(
+              s.process(member).raft().role(), member, s.appliedIndex(member), s.lastIndex(member));
+    }
+  }
+}
