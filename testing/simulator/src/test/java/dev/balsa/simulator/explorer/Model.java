@@ -1,0 +1,179 @@
+package dev.balsa.simulator.explorer;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Mark;
+import dev.balsa.core.MembershipTarget;
+import dev.balsa.core.Raft;
+import dev.balsa.core.Recovered;
+import dev.balsa.core.Settings;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/** The bounds of one search: the servers, the start state, the disturbances and the cost. */
+final class Model {
+  static final long HEARTBEAT_NANOS = 10_000_000;
+  static final long ELECTION_NANOS = 3 * HEARTBEAT_NANOS;
+
+  /** How long a member with a higher priority must keep up before it receives the leadership. */
+  static final long PREFERRED_NANOS = 8 * ELECTION_NANOS;
+
+  /**
+   * Makes the first randomized timeout of a turn 1.1 times the minimum. A follower can then grant a
+   * vote before its own timer expires, and elections happen almost as early as leases allow.
+   */
+  static final long SEED = 189;
+
+  /**
+   * The only command. It fills a message, because otherwise an old entry would always travel with
+   * the new leader's no-op, and Figure 8 could not happen.
+   */
+  static final Bytes COMMAND = Bytes.utf8("x".repeat(990));
+
+  private static final int DRIFT_PERMILLE = 200;
+
+  /** Two commands fit in the window and may be uncommitted; one fits in the cache. */
+  private static final Settings SETTINGS = new Settings(30, 10, 1024, 1024, 2000, 2100, 1024, 4);
+
+  private final String name;
+  private final Set<Disturbance.Kind> kinds = EnumSet.noneOf(Disturbance.Kind.class);
+  private final List<MembershipTarget> targets = new ArrayList<>();
+  private final List<String> goals = new ArrayList<>();
+  private Configuration configuration;
+  private int servers;
+  private String start = "";
+  private Settings settings = SETTINGS;
+  private int firstPriority = Settings.PRIORITY_MAX;
+  private int cost;
+
+  Model(String name, int voters) {
+    this.name = name;
+    this.servers = voters;
+    this.configuration = new Configuration(LongStream.rangeClosed(1, voters).boxed().toList());
+  }
+
+  /** Adds a learner. */
+  Model withLearner() {
+    servers++;
+    List<Long> learners = List.of((long) servers);
+    configuration =
+        new Configuration(configuration.voters(), List.of(), learners, List.of(), List.of());
+    return this;
+  }
+
+  /** Adds a set of voters to which a leader may change. Servers with new IDs wait to be added. */
+  Model withTarget(long... voters) {
+    targets.add(new MembershipTarget(Arrays.stream(voters).boxed().toList(), List.of(), List.of()));
+    servers = Math.max(servers, (int) voters[voters.length - 1]);
+    return this;
+  }
+
+  /** Enables leases. Reads then use them, and time passes on all clocks together. */
+  Model withLeases() {
+    settings = settings.withLeases(DRIFT_PERMILLE);
+    return this;
+  }
+
+  /** Gives server 1 a lower priority than the others. */
+  Model withLowPriority() {
+    firstPriority--;
+    return this;
+  }
+
+  /** Sets the {@link Scenario} that leads to the start state. */
+  Model startingWith(String scenario) {
+    start = scenario;
+    return this;
+  }
+
+  Model allowing(Disturbance.Kind... allowed) {
+    kinds.addAll(List.of(allowed));
+    return this;
+  }
+
+  /** Names code paths that the search must reach, so that the model cannot pass vacuously. */
+  Model reaching(Mark... marks) {
+    Arrays.stream(marks).map(Mark::name).forEach(goals::add);
+    return this;
+  }
+
+  /** Sets the cost in the faults tier. The campaign adds 1. */
+  Model upTo(int newCost) {
+    cost = newCost;
+    return this;
+  }
+
+  Raft newCore(long id, Recovered recovered, long nowNanos) {
+    Settings own = id == 1 ? settings.withPriority(firstPriority) : settings;
+    return new Raft(id, configuration(id), own, SEED, recovered, nowNanos);
+  }
+
+  /**
+   * Returns the time that passes on another clock while the given time passes on a server's. Clocks
+   * drift in the way that is worst for a lease: a leader's is as slow as allowed, and the clock of
+   * a server that times out is as fast as allowed. The others are slightly slower than that, so that
+   * their promises expire but their timers do not.
+   */
+  static long driftedNanos(long nanos, boolean serverLeads, boolean otherLeads) {
+    long slowest = 1000 - DRIFT_PERMILLE;
+    long fastest = 1000 + DRIFT_PERMILLE;
+    long otherRate = otherLeads ? slowest : fastest * 95 / 100;
+    return Math.ceilDiv(nanos * otherRate, serverLeads ? slowest : fastest);
+  }
+
+  /** Returns the initial configuration of the cluster. */
+  Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns the configuration with which a server starts. */
+  Configuration configuration(long id) {
+    return configuration.isMember(id) ? configuration : Configuration.NONE;
+  }
+
+  /** Returns the marks that the search must reach. */
+  List<String> goals() {
+    List<String> all = new ArrayList<>(goals);
+    if (kinds.contains(Disturbance.Kind.READ)) {
+      all.add(Server.READ_SERVED);
+    }
+    return all;
+  }
+
+  String name() {
+    return name;
+  }
+
+  int servers() {
+    return servers;
+  }
+
+  boolean hasLeases() {
+    return settings.leases();
+  }
+
+  List<MembershipTarget> targets() {
+    return targets;
+  }
+
+  String start() {
+    return start;
+  }
+
+  Set<Disturbance.Kind> kinds() {
+    return kinds;
+  }
+
+  int cost() {
+    return cost;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

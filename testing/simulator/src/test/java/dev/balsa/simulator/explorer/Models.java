@@ -1,0 +1,163 @@
+package dev.balsa.simulator.explorer;
+
+import static dev.balsa.simulator.explorer.Disturbance.Kind.BATCH;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.CHANGE;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.DISCONNECT;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.FILL;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.HEARTBEAT;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.HOLD;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.LOSE;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.PROPOSE;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.READ;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.REPEAT;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.RESTART;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.SNAPSHOT;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.STALL;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.TIMEOUT;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.TRANSFER;
+
+import dev.balsa.core.Mark;
+import java.util.List;
+
+/**
+ * The models. Each unit of cost multiplies the states by 10 or more, so many small models with
+ * prepared start states reach further than one large model.
+ */
+final class Models {
+  /** Servers 1 and 3 are candidates in the same term, and their requests to server 2 are held. */
+  private static final String TWO_CANDIDATES =
+      """
+      timeout 1 isolating [3]
+      hold RequestVote 1->2
+      timeout 3 isolating [1]
+      hold RequestVote 3->2
+      """;
+
+  /** Server 1 leads, and all members have applied its no-op. */
+  private static final String ONE_LEADER =
+      """
+      timeout 1
+      heartbeat 1
+      """;
+
+  /** Servers 1 and 2 lead different terms, and each has an entry 2 that no other voter has. */
+  private static final String TWO_LEADERS =
+      ONE_LEADER
+          + """
+          propose 1 isolating [1]
+          timeout 2 isolating [1]
+          lose AppendEntries 2->3
+          """;
+
+  /** As above, but the learner 4 has the entry of server 1, which has learned of term 2. */
+  private static final String LEARNER_IN_OLD_TERM =
+      ONE_LEADER
+          + """
+          propose 1 isolating [1, 4]
+          timeout 2 isolating [1, 4]
+          lose AppendEntries 2->3
+          timeout 1 isolating [2]
+          """;
+
+  static final List<Model> ALL =
+      List.of(
+          new Model("election", 3)
+              .allowing(TIMEOUT, RESTART, HOLD, REPEAT, STALL)
+              .reaching(Mark.VOTE_REFUSED_TAKEN, Mark.VOTE_REPEATED, Mark.ELECTION_WITHOUT_WINNER)
+              .upTo(3),
+          new Model("two-candidates", 3)
+              .startingWith(TWO_CANDIDATES)
+              .allowing(RESTART, HOLD, REPEAT, STALL)
+              .reaching(Mark.VOTE_REFUSED_TAKEN, Mark.CANDIDATE_GAVE_WAY)
+              .upTo(5),
+          new Model("replication", 3)
+              .startingWith(ONE_LEADER)
+              .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, HOLD, REPEAT, LOSE, STALL)
+              .reaching(Mark.APPEND_GAP, Mark.TAIL_CUT, Mark.FOLLOWER_WINDOW_FULL, Mark.COLD_READ)
+              .upTo(3),
+          new Model("figure-8", 3)
+              .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
+              .allowing(TIMEOUT, HEARTBEAT, LOSE)
+              .reaching(Mark.COMMIT_OF_OLD_TERM_HELD, Mark.TAIL_CUT)
+              .upTo(4),
+          new Model("slow-disks", 3)
+              .startingWith(TWO_LEADERS)
+              .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, STALL)
+              .reaching(Mark.TAIL_CUT_IN_FLIGHT, Mark.CAMPAIGN_PUT_OFF, Mark.ANSWERED_BEFORE_DISK)
+              .upTo(3),
+          new Model("old-term", 3)
+              .withLearner()
+              .startingWith(LEARNER_IN_OLD_TERM)
+              .allowing(TIMEOUT, HEARTBEAT, RESTART, STALL)
+              .reaching(Mark.TAIL_CUT, Mark.APPEND_FROM_OLD_TERM)
+              .upTo(3),
+          new Model("unwritten-term", 3)
+              .withLearner()
+              .startingWith(LEARNER_IN_OLD_TERM + "timeout 1 isolating [2]\nstall disk 4")
+              .allowing(HEARTBEAT, SNAPSHOT, RESTART)
+              .reaching(Mark.TAIL_CUT, Mark.LOG_DISCARDED)
+              .upTo(4),
+          new Model("batches", 3)
+              .startingWith(TWO_LEADERS)
+              .allowing(PROPOSE, READ, HEARTBEAT, TIMEOUT, BATCH)
+              .reaching(Mark.TAIL_CUT, Mark.READS_LOST)
+              .upTo(3),
+          new Model("reads", 3)
+              .startingWith(ONE_LEADER)
+              .allowing(READ, PROPOSE, TIMEOUT, HOLD, LOSE)
+              .reaching(Mark.READS_HELD, Mark.READS_LOST)
+              .upTo(3),
+          new Model("snapshots", 3)
+              .startingWith(ONE_LEADER + "propose 1 isolating [3]\nsnapshot 1")
+              .allowing(HEARTBEAT, PROPOSE, SNAPSHOT, TIMEOUT, RESTART, HOLD, REPEAT, STALL)
+              .reaching(Mark.SNAPSHOT_INSTALLED, Mark.SNAPSHOT_LATE, Mark.SNAPSHOT_LOST)
+              .upTo(3),
+          new Model("membership", 3)
+              .withTarget(1, 2, 3, 4)
+              .withTarget(2, 3)
+              .withTarget(1, 4)
+              .startingWith(ONE_LEADER)
+              .allowing(CHANGE, TIMEOUT, SNAPSHOT, RESTART, LOSE)
+              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_CUT, Mark.LEADER_LEFT)
+              .upTo(3),
+          new Model("joint", 3)
+              .withTarget(3, 4, 5)
+              .startingWith(ONE_LEADER + "change 1 to [3, 4, 5]\nlose AppendEntries 1->2 #2")
+              .allowing(TIMEOUT, HEARTBEAT, LOSE)
+              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_CUT, Mark.LEADER_LEFT)
+              .upTo(2),
+          new Model("transfer", 3)
+              .withLowPriority()
+              .startingWith(ONE_LEADER + "heartbeat 1\n".repeat(23))
+              .allowing(HEARTBEAT, TRANSFER, PROPOSE, TIMEOUT, HOLD)
+              .reaching(Mark.PREFERRED, Mark.TRANSFER_DONE, Mark.TRANSFER_TIMED_OUT)
+              .upTo(3),
+          new Model("leases", 3)
+              .withLeases()
+              .startingWith(ONE_LEADER)
+              .allowing(READ, HEARTBEAT, TIMEOUT, TRANSFER, RESTART, DISCONNECT, HOLD)
+              .reaching(Mark.LEASE_READ, Mark.LEASE_MISSING, Mark.PRE_VOTE_IGNORED_BY_PROMISE)
+              .upTo(3),
+          new Model("sole-voter", 2)
+              .withLeases()
+              .withTarget(1)
+              .withTarget(2)
+              .startingWith(ONE_LEADER)
+              .allowing(CHANGE, READ, TIMEOUT, RESTART, LOSE)
+              .reaching(Mark.LEASE_READ, Mark.LEADER_LEFT, Mark.CAMPAIGN_WITHOUT_VOTE)
+              .upTo(5),
+          new Model("full-disks", 3)
+              .startingWith(ONE_LEADER)
+              .allowing(FILL, PROPOSE, HEARTBEAT, TIMEOUT, LOSE)
+              .reaching(Mark.ENTRIES_DO_NOT_FIT, Mark.LEADER_DISK_FULL, Mark.PROPOSAL_WITHOUT_SPACE)
+              .upTo(3));
+
+  private Models() {}
+
+  static Model named(String name) {
+    return ALL.stream()
+        .filter(model -> model.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no model " + name + " among " + ALL));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.balsa.simulator.explorer;
+
+import java.util.List;
+
+/** One element of a run. */
+sealed interface Step permits Disturbance, Step.Turn, Step.Heal {
+  /**
+   * One input to a server, and its results.
+   *
+   * @param elapsedNanos the time that passed on the server's clock
+   * @param marks see {@link Server#marks}
+   */
+  record Turn(
+      Delivery delivery,
+      ServerState next,
+      List<Delivery> outputs,
+      long elapsedNanos,
+      List<String> marks)
+      implements Step {
+    @Override
+    public String toString() {
+      return delivery + " => " + next;
+    }
+  }
+
+  /** The start of the {@link ProgressCheck}. */
+  record Heal() implements Step {
+    @Override
+    public String toString() {
+      return "all faults end";
+    }
+  }
+}
