@@ -8,6 +8,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Settings;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeLimits;
+import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
@@ -162,6 +163,7 @@ class SilentClusterTest {
       this.disturbance = disturbance;
       s = Scenario.of(plan(seed, disturbance));
       world = s.world();
+      world.requireWakeUps();
       leader = MembershipSteps.leader(s);
       follower = s.others(leader).stream().findFirst().orElse(leader);
     }
@@ -270,10 +272,12 @@ class SilentClusterTest {
         case FULL_LEADER_MAILBOX -> {
           long until = world.nowNanos() + 1_000 * MILLI;
           world.machine(leader).pause(until);
+          // These get no responses, which could fill the follower's mailbox in turn.
+          PeerMessage empty = new PeerMessage.ForwardedProposal(1, List.of());
           for (int i = 0; i < MAILBOX_MESSAGES + 5; i++) {
-            var _ = s.get(follower, "x");
-            advance(MILLI);
+            s.process(leader).node().received(follower, empty);
           }
+          s.process(leader).requestSubmitted();
           world.runUntil(until - 1);
         }
       }

@@ -55,8 +55,9 @@ final class SimScheduler implements Scheduler {
   @Override
   public AgentRunner runner(Duty duty, Agent agent, Lifecycle ofNode) {
     lifecycle = ofNode;
-    agents.put(duty, agent);
-    return ManualRunner.INSTANCE;
+    ManualRunner runner = new ManualRunner(agent);
+    agents.put(duty, world.requiresWakeUps() ? runner : agent);
+    return runner;
   }
 
   @Override
@@ -76,15 +77,49 @@ final class SimScheduler implements Scheduler {
     return core().idlePolicy();
   }
 
-  /** A runner without a thread; the simulator polls {@link Agent#hasWork} instead. */
-  private enum ManualRunner implements AgentRunner {
-    INSTANCE;
+  /**
+   * A runner without a thread; the simulator polls {@link Agent#hasWork} instead. As an agent, it
+   * hides the work for which a thread would not have been woken.
+   */
+  private static final class ManualRunner implements AgentRunner, Agent {
+    private final Agent agent;
+    private boolean awake = true;
+
+    ManualRunner(Agent agent) {
+      this.agent = agent;
+    }
+
+    @Override
+    public int doWork() {
+      awake = false;
+      int done = agent.doWork();
+      // A thread takes another turn before it sleeps.
+      awake |= done > 0 && agent.hasWork();
+      return done;
+    }
+
+    @Override
+    public boolean hasWork() {
+      return awake && agent.hasWork();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return agent.deadlineNanos();
+    }
+
+    @Override
+    public void close() {
+      agent.close();
+    }
 
     @Override
     public void start() {}
 
     @Override
-    public void wake() {}
+    public void wake() {
+      awake = true;
+    }
 
     /** Always true, because one thread runs all agents and closes the node. */
     @Override

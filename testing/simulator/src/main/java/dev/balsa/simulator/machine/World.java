@@ -59,6 +59,7 @@ public final class World {
   private long nowNanos;
   private long events;
   private int eventsAtOnce;
+  private boolean requiresWakeUps;
 
   /** Observes the members in order to check their results and inject faults at critical moments. */
   public interface Observer {
@@ -157,6 +158,18 @@ public final class World {
    */
   public void program(BiFunction<Long, Store, StateMachine> newProgram) {
     program = newProgram;
+  }
+
+  /**
+   * Makes the agents of later processes sleep until their deadline unless they are woken, as
+   * threads do. By default, the simulator runs any agent that has work.
+   */
+  public void requireWakeUps() {
+    requiresWakeUps = true;
+  }
+
+  boolean requiresWakeUps() {
+    return requiresWakeUps;
   }
 
   /** Returns the function that wraps a process's store in its state machine. */
