@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,11 @@ public final class Certificates implements AutoCloseable {
   private final int readTimeoutMillis;
   private final InstantSource clock;
   private final ExecutorService reader;
-  private final AtomicBoolean hung = new AtomicBoolean();
+
+  /** The latest reload that has timed out. Handshakes do not wait while it is incomplete. */
+  private final AtomicReference<CompletableFuture<?>> overdue =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
+
   private volatile CurrentCertificates current;
 
   /** True if the revocation list file differs from the list in use, which may lack revocations. */
@@ -122,16 +126,17 @@ public final class Certificates implements AutoCloseable {
    * @param then called once, on any thread; must not block
    */
   public void refresh(Consumer<CurrentCertificates> then) {
-    if (hung.get()) {
+    if (!overdue.get().isDone()) {
       then.accept(forHandshake(true));
       return;
     }
     try {
-      nextReload()
+      CompletableFuture<@Nullable Void> reload = nextReload();
+      reload
           .copy()
           .orTimeout(readTimeoutMillis, TimeUnit.MILLISECONDS)
           .whenComplete((read, late) -> {
-            if (late != null && hung.compareAndSet(false, true)) {
+            if (late != null && beginsHang(reload)) {
               watcher.reloadFailed(
                   "the certificate files could not be read within "
                       + readTimeoutMillis
@@ -146,6 +151,12 @@ public final class Certificates implements AutoCloseable {
     } catch (RejectedExecutionException closed) {
       // The connection waiting for this handshake is closed as well.
     }
+  }
+
+  /** Records a timeout, and returns whether it is the first since the files were last read. */
+  private boolean beginsHang(CompletableFuture<?> reload) {
+    CompletableFuture<?> previous = overdue.getAndSet(reload);
+    return previous.isDone() && !previous.equals(reload);
   }
 
   private CurrentCertificates forHandshake(boolean timedOut) {
@@ -176,7 +187,6 @@ public final class Certificates implements AutoCloseable {
     try {
       reread();
     } finally {
-      hung.set(false);
       reload.complete(null);
     }
   }

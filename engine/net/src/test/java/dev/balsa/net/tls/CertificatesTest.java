@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.Rounds;
 import dev.balsa.testing.SystemTest;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,7 +14,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +26,9 @@ class CertificatesTest {
   private final List<String> reports = Collections.synchronizedList(new ArrayList<>());
   @TempDir Path directory;
   private volatile Instant now = Instant.now();
+  private SelfSignedCa ca;
+  private Path trusted;
+  private TlsFiles files;
 
   private final Certificates.Watcher watcher =
       new Certificates.Watcher() {
@@ -43,35 +50,71 @@ class CertificatesTest {
     assertThat(done.join()).isNotNull();
   }
 
-  @Test
-  void reportsExpiryOfLoadedCertificateOnce() throws Exception {
-    Instant start = now;
-    SelfSignedCa ca =
-        SelfSignedCa.create("ca", start.minus(Duration.ofDays(1)), start.plus(Duration.ofDays(9)));
-    Path trusted = directory.resolve("ca.crt");
-    ca.write(trusted);
-    ca.issue("m", "", List.of(), start.minusSeconds(60), start.plus(Duration.ofDays(1)))
+  /** Writes a certificate that is valid for a day from now. */
+  private void renew() throws Exception {
+    Files.deleteIfExists(directory.resolve("m.crt"));
+    Files.deleteIfExists(directory.resolve("m.key"));
+    ca.issue("m", "", List.of(), now.minusSeconds(60), now.plus(Duration.ofDays(1)))
         .write(directory, "m");
-    TlsFiles files = TlsFiles.of(directory.resolve("m.crt"), directory.resolve("m.key"), trusted);
+  }
+
+  @BeforeEach
+  void writeFiles() throws Exception {
+    ca = SelfSignedCa.create("ca", now.minusSeconds(60), now.plus(Duration.ofDays(999)));
+    trusted = directory.resolve("ca.crt");
+    ca.write(trusted);
+    renew();
+    files = TlsFiles.of(directory.resolve("m.crt"), directory.resolve("m.key"), trusted);
+  }
+
+  @Test
+  void reportsEveryExpiryMistakeAndRenewalOnce() throws Exception {
     try (Certificates certificates =
         Certificates.load(files, null, watcher, (int) Await.TIMEOUT.toMillis(), () -> now)) {
-      handshake(certificates);
-      assertThat(reports).isEmpty();
-      now = start.plus(Duration.ofDays(2));
-      handshake(certificates);
-      handshake(certificates);
-      assertThat(reports).hasSize(1);
-      assertThat(reports.getFirst())
-          .startsWith("kept: " + files.certificate() + " is valid only from ")
-          .endsWith("; renew it or check the clock");
+      Callable<String> report =
+          () -> {
+            handshake(certificates);
+            handshake(certificates);
+            assertThat(reports).hasSize(1);
+            return reports.removeFirst();
+          };
+      Rounds.Round<String> rotation =
+          round -> {
+            now = now.plus(Duration.ofDays(2));
+            assertThat(report.call())
+                .startsWith("kept: " + files.certificate() + " is valid only from ")
+                .endsWith("; renew it or check the clock");
+            Files.delete(files.key());
+            String mistake = report.call();
+            renew();
+            assertThat(report.call()).startsWith("loaded: loaded new certificates");
+            return mistake;
+          };
+      assertThat(Rounds.repeat(certificates, rotation)).endsWith("remain in use");
+    }
+  }
 
-      Files.delete(files.certificate());
-      Files.delete(files.key());
-      ca.issue("m", "", List.of()).write(directory, "m");
-      handshake(certificates);
-      handshake(certificates);
-      assertThat(reports).hasSize(2);
-      assertThat(reports.getLast()).startsWith("loaded: loaded new certificates");
+  /** Two handshakes share a reload, and one times out while the reader serves the other. */
+  @Test
+  @SystemTest
+  void reloadsAfterATimeoutThatCoincidesWithTheEndOfARead() throws Exception {
+    try (Certificates certificates = Certificates.load(files, null, watcher, 300, () -> now)) {
+      CountDownLatch served = new CountDownLatch(2);
+      // The reload cannot start while this thread holds the lock.
+      synchronized (certificates) {
+        for (int i = 0; i < 2; i++) {
+          certificates.refresh(current -> {
+            served.countDown();
+            if (Thread.currentThread().getName().equals("balsa-certificates")) {
+              Await.until("both handshakes are served", () -> served.getCount() == 0);
+            }
+          });
+        }
+      }
+      served.await();
+      CurrentCertificates before = certificates.current();
+      renew();
+      Await.until("the new certificates are loaded", () -> !certificates.poll().equals(before));
     }
   }
 
@@ -79,11 +122,6 @@ class CertificatesTest {
   @Test
   @SystemTest
   void hungVolumeDoesNotBlockHandshakes() throws Exception {
-    SelfSignedCa ca = SelfSignedCa.create("ca", now.minusSeconds(60), now.plusSeconds(86_400));
-    Path trusted = directory.resolve("ca.crt");
-    ca.write(trusted);
-    ca.issue("m", "", List.of()).write(directory, "m");
-    TlsFiles files = TlsFiles.of(directory.resolve("m.crt"), directory.resolve("m.key"), trusted);
     byte[] cas = Files.readAllBytes(trusted);
     try (Certificates certificates = Certificates.load(files, null, watcher, 100, () -> now)) {
       CurrentCertificates before = certificates.current();
@@ -102,9 +140,7 @@ class CertificatesTest {
       try (OutputStream pipe = Files.newOutputStream(trusted)) {
         Files.delete(trusted);
         Files.write(trusted, cas);
-        Files.delete(files.certificate());
-        Files.delete(files.key());
-        ca.issue("m", "", List.of()).write(directory, "m");
+        renew();
         pipe.write(cas);
       }
       Await.until(
