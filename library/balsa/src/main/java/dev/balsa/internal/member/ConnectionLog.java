@@ -10,6 +10,7 @@ import dev.balsa.net.NetListener;
 import dev.balsa.node.admission.RejectionReason;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Logs connection problems that operators must fix, such as rejected handshakes and unusable
@@ -56,7 +58,8 @@ final class ConnectionLog implements NetListener {
   public void on(NetEvent event) {
     switch (event) {
       case NetEvent.Connected made -> {
-        rejections.remove(made.direction() + " " + made.member());
+        rejections.remove(key(made.direction(), made.member(), made.remote()));
+        rejections.remove(key(made.direction(), 0, made.remote()));
         if (made.direction() == Direction.OUTBOUND) {
           boolean again = lost.remove(made.member());
           LOG.log(again ? Level.INFO : Level.DEBUG, line("connected to", made.member()));
@@ -86,17 +89,20 @@ final class ConnectionLog implements NetListener {
     return "member " + self + " " + what + " member " + MemberId.text(other);
   }
 
+  /** Identifies a peer by its host until it has named its member, which it does after TLS. */
+  private static String key(Direction direction, long member, @Nullable SocketAddress remote) {
+    Object peer =
+        member == 0 && remote instanceof InetSocketAddress host ? host.getHostString() : member;
+    return direction + " " + peer;
+  }
+
   private void log(Rejected rejected) {
     if (rejected.reason() == RejectionReason.NOT_FORMED
         && rejected.direction() == Direction.INBOUND) {
       // This happens in every restore, and must not use up the rate limit for real rejections.
       return;
     }
-    Object peer =
-        rejected.member() == 0 && rejected.remote() instanceof InetSocketAddress remote
-            ? remote.getHostString()
-            : rejected.member();
-    String key = rejected.direction() + " " + peer;
+    String key = key(rejected.direction(), rejected.member(), rejected.remote());
     if (rejected.text().equals(rejections.get(key))) {
       return;
     }

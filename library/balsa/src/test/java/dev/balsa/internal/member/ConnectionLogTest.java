@@ -6,12 +6,15 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.node.admission.RejectionReason;
+import dev.balsa.testing.Rounds;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rate limiting of log lines for rejected connections, with a fake clock. */
 class ConnectionLogTest {
@@ -56,6 +59,21 @@ class ConnectionLogTest {
     assertThat(lines).hasSize(2).allMatch(line -> line.endsWith(": a?"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"INBOUND, 0", "INBOUND, 2", "OUTBOUND, 2"})
+  void everyOutageOfAPeerIsLoggedOnce(Direction direction, long claimedMember) throws Exception {
+    Rounds.Round<Integer> outage =
+        round -> {
+          for (int attempt = 0; attempt < 3; attempt++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(60);
+            reject(direction, claimedMember, "the certificate has expired");
+          }
+          log.on(new NetEvent.Connected(2, direction, new InetSocketAddress("10.0.0.9", round)));
+          return Rounds.drain(lines).size();
+        };
+    assertThat(Rounds.repeat(log, outage)).isEqualTo(1);
+  }
+
   @Test
   void unidentifiedPeersDoNotHideMisconfiguredMember() {
     reject(Direction.INBOUND, 0, "noise");
@@ -63,11 +81,5 @@ class ConnectionLogTest {
     reject(Direction.OUTBOUND, 2, "another cluster");
     reject(Direction.OUTBOUND, 3, "another cluster");
     assertThat(lines).hasSize(4);
-    nowNanos += TimeUnit.SECONDS.toNanos(60);
-    reject(Direction.INBOUND, 2, "another cluster");
-    assertThat(lines).as("a repeated rejection is logged once").hasSize(4);
-    log.on(new NetEvent.Connected(2, Direction.INBOUND, null));
-    reject(Direction.INBOUND, 2, "another cluster");
-    assertThat(lines).hasSize(5);
   }
 }
