@@ -29,6 +29,7 @@ import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,20 @@ class StoreQuotaTest {
     apply(new CompactionRequest(20));
     assertThat(log.store.view().alarms()).isEmpty();
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);
+  }
+
+  @Test
+  void storeRegainsAllItsSpaceAfterEveryAlarm() throws Exception {
+    Rounds.Round<Long> alarm =
+        round -> {
+          apply(new LeaseGrantRequest(round, 60));
+          fillWith(PUT.withLease(round));
+          apply(new LeaseRevokeRequest(round));
+          apply(new CompactionRequest(log.store.revision()));
+          assertThat(log.store.view().alarms()).isEmpty();
+          return log.store.sizeBytes();
+        };
+    assertThat(Rounds.repeat(log.store, alarm)).isLessThan(1500);
   }
 
   @Test

@@ -27,6 +27,7 @@ import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ErrorResponse;
+import dev.balsa.testing.Rounds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -186,17 +187,21 @@ final class AuthTest {
   }
 
   @Test
-  void idleTokenExpiresAndRenewedTokenDoesNot() {
-    Caller idle = login("root", "idle");
+  void idleTokenExpiresAndRenewedTokenDoesNot() throws Exception {
     Caller used = login("root", "used");
-    for (int tick = 1; tick <= 12; tick++) {
-      assertNull(submit(idle, put("k", 0)));
-      done(new TickRequest(store.view().logTimeMillis(), 100));
-      done(new AuthRequest.TokenRenew(utf8("used")));
-    }
-    done(new AuthRequest.TokenRenew(utf8("idle")));
-    assertEquals(KvError.INVALID_AUTH_TOKEN, submit(idle, put("k", 0)));
-    assertNull(submit(used, put("k", 0)));
+    Rounds.Round<KvError> expiry =
+        round -> {
+          Caller idle = login("root", "idle " + round);
+          for (int tick = 1; tick <= 12; tick++) {
+            assertNull(submit(idle, put("k", 0)));
+            done(new TickRequest(store.view().logTimeMillis(), 100));
+            done(new AuthRequest.TokenRenew(utf8("used")));
+          }
+          done(new AuthRequest.TokenRenew(utf8("idle " + round)));
+          assertNull(submit(used, put("k", 0)));
+          return submit(idle, put("k", 0));
+        };
+    assertEquals(KvError.INVALID_AUTH_TOKEN, Rounds.repeat(store, expiry, ".*history"));
   }
 
   @Test

@@ -10,7 +10,9 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.LeaseRenewRequest;
 import dev.balsa.kv.requests.TickRequest;
+import dev.balsa.testing.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,15 +111,26 @@ class LeaderDutiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 5, 3600})
-  void leaseExpiresAtMostHalfSecondLate(long ttlSeconds) {
+  @ValueSource(longs = {1, 5, 600})
+  void leaseExpiresAtMostHalfSecondLate(long ttlSeconds) throws Exception {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.OFF, AS_ETCD);
-    log.apply(new LeaseGrantRequest(1, ttlSeconds));
-    while (!log.store.view().leases().isEmpty() && nowMillis < 2000 * ttlSeconds) {
-      run(duties, true, LeaderDuties.POLL_MILLIS);
-    }
-    assertThat(nowMillis - 1000 * ttlSeconds).isBetween(0L, 500L);
-    assertThat(run(duties, true, 5000)).isEmpty();
+    Rounds.Round<Long> lease =
+        round -> {
+          log.apply(new LeaseGrantRequest(round, ttlSeconds));
+          for (int renewal = 0; renewal < round; renewal++) {
+            run(duties, false, 2000);
+            run(duties, true, 800);
+            log.apply(new LeaseRenewRequest(List.of((long) round)));
+          }
+          long dueMillis = nowMillis + 1000 * ttlSeconds;
+          while (!log.store.view().leases().isEmpty() && nowMillis < dueMillis + 1000) {
+            run(duties, true, LeaderDuties.POLL_MILLIS);
+          }
+          long lateMillis = nowMillis - dueMillis;
+          assertThat(run(duties, true, 5000)).isEmpty();
+          return lateMillis;
+        };
+    assertThat(Rounds.repeat(log.store, lease)).isBetween(0L, 500L);
   }
 
   @Test
@@ -166,11 +179,18 @@ class LeaderDutiesTest {
   }
 
   @Test
-  void revisionCompactionRunsEveryFiveMinutes() {
+  void revisionCompactionRunsEveryFiveMinutes() throws Exception {
     LeaderDuties duties = new LeaderDuties(AutoCompaction.revisions(10), AS_ETCD);
-    write(99);
-    assertThat(run(duties, true, 300_000)).isEmpty();
-    assertThat(run(duties, true, 900_000)).containsExactly(new CompactionRequest(90));
+    run(duties, true, LeaderDuties.POLL_MILLIS);
+    Rounds.Round<Long> period =
+        round -> {
+          write(100);
+          assertThat(run(duties, true, 299_900)).isEmpty();
+          assertThat(run(duties, true, 100)).hasSize(1);
+          return log.store.revision() - log.store.view().compactRevision();
+        };
+    assertThat(Rounds.repeat(duties, period)).isEqualTo(10);
+    assertThat(run(duties, true, 900_000)).isEmpty();
   }
 
   @Test

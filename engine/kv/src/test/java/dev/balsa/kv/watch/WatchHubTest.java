@@ -10,6 +10,7 @@ import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.watch.WatchRequest.Option;
+import dev.balsa.testing.Rounds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,6 +132,30 @@ class WatchHubTest implements WatchSink {
     member.nowMillis = 1000;
     assertThat(sent()).containsExactly("progress 0 at 2");
     assertThat(member.hub.deadlineMillis()).isEqualTo(1999);
+  }
+
+  @Test
+  void watcherThatStallsRepeatedlyKeepsItsEventsAndItsProgressInterval() throws Exception {
+    watch(A, 0, Option.PROGRESS_NOTIFY);
+    sent();
+    Rounds.Round<String> stall =
+        round -> {
+          watch(KeyRange.of(Bytes.utf8("z" + round), Bytes.EMPTY), 0, Option.PROGRESS_NOTIFY);
+          ready = false;
+          putEach("a", "a");
+          member.settle();
+          stream.cancel(round);
+          resume();
+          for (int half = 0; half < 5; half++) {
+            member.settle();
+            transcript.add("|");
+            member.nowMillis += 500;
+          }
+          member.apply(new CompactionRequest(1 + 2L * round));
+          return String.join(" ", sent()).replaceAll("\\d+", "N");
+        };
+    assertThat(Rounds.repeat(member.hub, stall))
+        .isEqualTo("created N at N canceled N N: aN aN | | progress N at N | | progress N at N |");
   }
 
   @Test

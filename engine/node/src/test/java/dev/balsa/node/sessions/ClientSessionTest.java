@@ -18,6 +18,7 @@ import dev.balsa.node.sessions.SessionCommand.KeepAlive;
 import dev.balsa.node.sessions.SessionCommand.Numbered;
 import dev.balsa.node.sessions.SessionCommand.Open;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -320,26 +321,32 @@ class ClientSessionTest {
   }
 
   @Test
-  void idleClientSendsKeepAlive() {
-    openSession();
-    clock.advanceMillis(999);
-    session.tick();
-    assertThat(seen).isEmpty();
-    clock.advanceMillis(1);
-    session.tick();
-    session.tick();
-    assertThat(seen).containsExactly(new KeepAlive(1, 2, 1000));
-    respondToAll();
-    apply(new SessionCommand.Close(1).encode());
-    clock.advanceMillis(1000);
-    session.tick();
-    respondToAll();
-    seen.clear();
-    CompletableFuture<Bytes> next = propose("next");
-    session.tick();
-    assertThat(seen).as("the client has detected the expiry").containsExactly(new Open(LIMITS));
-    respondToAll();
-    assertThat(next).isCompleted();
+  void idleClientSendsKeepAliveAndReplacesEveryExpiredSession() throws Exception {
+    Rounds.Round<Integer> life =
+        round -> {
+          long id = index + 1;
+          CompletableFuture<Bytes> write = propose("w");
+          session.tick();
+          respondToAll();
+          assertThat(write).isCompletedWithValue(Bytes.utf8(String.valueOf(round)));
+          assertThat(Rounds.drain(seen)).startsWith(new Open(LIMITS)).hasSize(2);
+          for (int i = 1; i <= 3; i++) {
+            clock.advanceMillis(999);
+            session.tick();
+            assertThat(seen).isEmpty();
+            clock.advanceMillis(1);
+            session.tick();
+            session.tick();
+            assertThat(Rounds.drain(seen)).containsExactly(new KeepAlive(id, 2, i * 1000L));
+            respondToAll();
+          }
+          apply(new SessionCommand.Close(id).encode());
+          clock.advanceMillis(1000);
+          session.tick();
+          respondToAll();
+          return Rounds.drain(seen).size();
+        };
+    assertThat(Rounds.repeat(session, life, ".*ListMachine.*")).isEqualTo(1);
   }
 
   @Test

@@ -119,7 +119,7 @@ final class CredentialsTest {
       TextClient used = member.login("ann");
       TextClient idle = member.login("ann");
       ServedMember served = member.served();
-      for (int i = 0; i < 2; i++) {
+      for (int i = 0; i < 6; i++) {
         Request jump = new TickRequest(served.store().view().logTimeMillis() + 200_000, 1);
         served.node().propose(Commands.encode(jump, served.limits())).join();
         used.callOk("KV/Put", "key:'a'");

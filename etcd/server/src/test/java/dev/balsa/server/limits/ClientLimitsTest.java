@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,6 +73,26 @@ class ClientLimitsTest {
     assertThat(clientLimits.of("d").name()).isEqualTo("d");
     assertThat(clientLimits.count()).isEqualTo(2);
     assertThat(clientLimits.of("a")).isNotSameAs(first);
+  }
+
+  @Test
+  void everyFloodOfNewClientsIsTreatedAlike() throws Exception {
+    ClientLimits clientLimits = clients(new RateLimits(10, 5, 0, 1, 2, 0));
+    Rounds.Round<Integer> flood =
+        round -> {
+          int allowed = 0;
+          nowNanos += TimeUnit.MINUTES.toNanos(1);
+          for (int millis = 0; millis < 1050; millis++) {
+            nowNanos += 1_000_000;
+            allowed += isAllowed(clientLimits, round + "-" + millis % 5) ? 1 : 0;
+          }
+          assertThat(Rounds.drain(logged))
+              .singleElement()
+              .asString()
+              .contains(round == 1 ? "limit" : "(1004 similar messages");
+          return allowed;
+        };
+    assertThat(Rounds.repeat(clientLimits, flood)).as("in three accounts").isEqualTo(45);
   }
 
   @Test

@@ -2,8 +2,10 @@ package dev.balsa.server.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class DiskReserveQuotaTest {
@@ -34,5 +36,20 @@ class DiskReserveQuotaTest {
       quota.tryAcquire("other" + client, "deletions", 0, 0);
     }
     assertThat(quota.tryAcquire("a", "deletions", 1, 0)).isFalse();
+  }
+
+  @Test
+  void quotasRefillAndIdleClientsAreForgotten() throws Exception {
+    Rounds.Round<Integer> fullDisk =
+        round -> {
+          long nowNanos = TimeUnit.HOURS.toNanos(round);
+          int allowed = 0;
+          for (int i = 0; i < 1023; i++) {
+            allowed += quota.tryAcquire("a", "deletions", 512, nowNanos) ? 1 : 0;
+            assertThat(quota.tryAcquire(round + "-" + i, "deletions", 512, nowNanos)).isTrue();
+          }
+          return allowed;
+        };
+    assertThat(Rounds.repeat(quota, fullDisk)).isEqualTo(DiskReserveQuota.BURST_BYTES / 512);
   }
 }

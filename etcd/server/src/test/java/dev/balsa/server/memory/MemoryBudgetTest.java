@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Limit;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -283,16 +284,24 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aStalledConnectionIsClosedOnlyIfAnotherWaits() {
-    fill(connect("a1"), Use.RESPONSE, MIB);
-    pass(10 * MemoryBudget.STALL_NANOS);
-    ask(connect("a2"), 4 * MIB, "a2");
-    pass(MemoryBudget.STALL_NANOS - 1);
-    assertThat(events).isEmpty();
-
-    pass(1);
-
-    assertThat(events).containsExactly("closed a1", "granted a2");
+  void aStalledConnectionIsClosedOnlyIfAnotherWaits() throws Exception {
+    MemoryAccount waiter = connect("a2");
+    Rounds.Round<List<String>> stall =
+        round -> {
+          assertThat(fill(connect("a1"), Use.RESPONSE, MIB)).hasSize(32);
+          pass(10 * MemoryBudget.STALL_NANOS);
+          Reservation wanted = waiter.newReservation(Use.RESPONSE);
+          wanted.resize(4 * MIB, () -> events.add("granted a2"));
+          pass(MemoryBudget.STALL_NANOS - 1);
+          assertThat(events).isEmpty();
+          pass(1);
+          wanted.awaitClient(true);
+          wanted.tryResize(0);
+          budget.open(clients.of("passing " + round), events::add).close();
+          return Rounds.drain(events);
+        };
+    assertThat(Rounds.repeat(budget, stall, ".*Test.*")).containsExactly("closed a1", "granted a2");
+    assertThat(budget.usedBytes()).isZero();
   }
 
   @Test

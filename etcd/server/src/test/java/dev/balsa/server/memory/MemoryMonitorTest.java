@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.server.config.RateLimits;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.limits.Limit;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -106,18 +107,23 @@ class MemoryMonitorTest {
   }
 
   @Test
-  void anAccountingErrorClosesTheLargestConnectionsAfterTwoMeasurements() {
+  void anAccountingErrorClosesTheLargestConnectionsAfterTwoMeasurements() throws Exception {
     hold("small", 1024);
-    hold("medium", MIB);
-    hold("large", 2 * MIB);
-    jvm.used = 390 * MIB;
-    jvm.live = 390 * MIB;
-    for (int i = 1; i < 2 * MemoryMonitor.HIGH_SAMPLES; i++) {
-      monitor.check();
-    }
-    assertThat(closed).isEmpty();
-    monitor.check();
-    assertThat(closed).containsExactly("large", "medium");
+    Rounds.Round<List<String>> shortage =
+        round -> {
+          assertThat(hold("medium", MIB) && hold("large", 2 * MIB)).isTrue();
+          jvm.used = 390 * MIB;
+          jvm.live = 390 * MIB;
+          for (int i = 1; i < 2 * MemoryMonitor.HIGH_SAMPLES; i++) {
+            monitor.check();
+          }
+          assertThat(closed).isEmpty();
+          monitor.check();
+          jvm.used = 100 * MIB;
+          monitor.check();
+          return Rounds.drain(closed);
+        };
+    assertThat(Rounds.repeat(monitor, shortage)).containsExactly("large", "medium");
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.PeerConnectionStatus.State;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.node.timing.NodeTimings;
+import dev.balsa.testing.Rounds;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -52,6 +53,26 @@ class WarningsTest {
     assertThat(at(12, () -> peer(State.CONNECTING, 500)))
         .isEqualTo("cannot reach member 2 at b:2380: no route");
     assertThat(at(80, () -> peer(State.CONNECTED, 1_500_000))).contains("took 1500 ms");
+  }
+
+  @Test
+  void everyIncidentIsReportedAlike() throws Exception {
+    Runnable read =
+        () -> {
+          warnings.durations(timings.logSyncs(), timings.applies(), 0);
+          warnings.quota(85, 100);
+          peer(State.WAITING, -1);
+        };
+    Rounds.Round<List<Long>> incident =
+        round -> {
+          timings.logSyncs().record(1_100_000_000);
+          String first = at(100L * round, read);
+          String later = at(100L * round + 6, read);
+          at(100L * round + 9, () -> peer(State.CONNECTED, 500));
+          assertThat(first).contains("slow fdatasync: 1 ");
+          return List.of(first.lines().count(), later.lines().count());
+        };
+    assertThat(Rounds.repeat(warnings, incident)).containsExactly(2L, 1L);
   }
 
   private void peer(State state, long micros) {

@@ -3,6 +3,7 @@ package dev.balsa.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.FollowerStatus;
+import dev.balsa.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,13 +24,19 @@ class FollowerLogTest {
   }
 
   @Test
-  void logsLagOnceAndLackOfProgressEveryMinute() {
-    for (int second = 0; second <= 100; second++) {
-      log.check(new FollowerStatus(2, 7, true, second * 1000L), 9, second * SECOND);
-    }
-    log.check(new FollowerStatus(2, 9, false, 0), 9, 101 * SECOND);
-    log.check(new FollowerStatus(2, 9, false, 0), 9, 102 * SECOND);
-    assertThat(lines)
+  void logsLagOnceAndLackOfProgressEveryMinute() throws Exception {
+    Rounds.Round<List<String>> stall =
+        round -> {
+          long start = round * 200 * SECOND;
+          log.silent();
+          for (int second = 0; second <= 100; second++) {
+            log.check(new FollowerStatus(2, 7, true, second * 1000L), 9, start + second * SECOND);
+          }
+          log.check(new FollowerStatus(2, 9, false, 0), 9, start + 101 * SECOND);
+          log.check(new FollowerStatus(2, 9, false, 0), 9, start + 102 * SECOND);
+          return Rounds.drain(lines);
+        };
+    assertThat(Rounds.repeat(log, stall))
         .containsExactly(
             "member 2 has fallen behind: it has entry 7 of 9",
             "member 2 has made no progress for 10 s: it has entry 7 of 9; its disk is full",
