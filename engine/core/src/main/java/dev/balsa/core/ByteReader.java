@@ -144,6 +144,16 @@ public final class ByteReader {
     return from.slice(position - length, position);
   }
 
+  /** Reads the given number of bytes, which must be valid UTF-8. */
+  public String text(String name, int length) {
+    Bytes bytes = bytes(name, length);
+    String text = bytes.utf8();
+    if (!Bytes.utf8(text).equals(bytes)) {
+      throw malformed("has invalid UTF-8 in " + name);
+    }
+    return text;
+  }
+
   /** Reads all remaining bytes without copying them. */
   public Bytes rest() {
     return bytes("the rest", remaining());

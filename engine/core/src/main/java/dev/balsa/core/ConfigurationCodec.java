@@ -63,7 +63,9 @@ public final class ConfigurationCodec {
     List<Long> next = members(in);
     List<Address> addresses = new ArrayList<>();
     for (int left = in.octet("the number of addresses"); left > 0; left--) {
-      addresses.add(new Address(in.anyLong("a member"), address(in)));
+      long member = in.anyLong("a member");
+      int length = in.unsignedShort("the length of an address");
+      addresses.add(new Address(member, in.text("an address", length)));
     }
     in.end();
     return new Configuration(voters, outgoing, learners, next, addresses);
@@ -75,14 +77,5 @@ public final class ConfigurationCodec {
       members.add(in.anyLong("a member"));
     }
     return members;
-  }
-
-  private static String address(ByteReader in) {
-    Bytes bytes = in.bytes("an address", in.unsignedShort("the length of an address"));
-    String text = bytes.utf8();
-    if (!Bytes.utf8(text).equals(bytes)) {
-      throw new MalformedBytesException("an address in a configuration is not valid UTF-8");
-    }
-    return text;
   }
 }

@@ -132,7 +132,7 @@ class ConfigurationTest {
             .toArray();
     noAddress[noAddress.length - 1] = (byte) 0xff;
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(noAddress)))
-        .hasMessage("an address in a configuration is not valid UTF-8");
+        .hasMessageContaining("has invalid UTF-8 in an address");
     assertThatThrownBy(() ->
             new Entry(7, 1, EntryKind.CONFIGURATION, ConfigurationCodec.encode(Configuration.NONE)))
         .hasMessage("the configuration in entry 7 has no voters");

@@ -1,7 +1,6 @@
 package dev.balsa.net.wire;
 
 import dev.balsa.core.ByteReader;
-import dev.balsa.core.Bytes;
 import dev.balsa.node.PeerMessage.ForwardedChange;
 import dev.balsa.node.PeerMessage.ForwardedChange.Kind;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
@@ -54,13 +53,13 @@ final class ChangeCodec {
         in.anyLong("id"),
         constant(in, "change", KINDS),
         in.member("member"),
-        text(in, "address"),
+        in.text("address", in.size("address")),
         in.count("knownIndex"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {
     return new ForwardedChangeResponse(
-        in.anyLong("id"), constant(in, "outcome", OUTCOMES), text(in, "text"));
+        in.anyLong("id"), constant(in, "outcome", OUTCOMES), in.text("text", in.size("text")));
   }
 
   private static <T> T constant(ByteReader in, String name, List<T> constants) {
@@ -69,14 +68,5 @@ final class ChangeCodec {
       throw in.malformed(name + " " + number + " is unknown to this version");
     }
     return constants.get(number);
-  }
-
-  private static String text(ByteReader in, String name) {
-    Bytes bytes = in.bytes(name, in.size(name));
-    String text = bytes.utf8();
-    if (!Bytes.utf8(text).equals(bytes)) {
-      throw in.malformed(name + " is not valid UTF-8");
-    }
-    return text;
   }
 }

@@ -119,7 +119,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
               + " bytes; the maximum is "
               + Configuration.ADDRESS_BYTES_MAX);
     }
-    return in.bytes("address", length).utf8();
+    return in.text("address", length);
   }
 
   private static List<KnownPeer> known(ByteReader in) {

@@ -61,6 +61,6 @@ public record RejectionFrame(RejectionReason reason, String text, long directory
               + TEXT_BYTES_MAX);
     }
     String text = in.rest().utf8();
-    return new RejectionFrame(reason, text.replaceAll("\\p{Cntrl}", "?"), directoryId);
+    return new RejectionFrame(reason, text.replaceAll("\\p{Cc}", "?"), directoryId);
   }
 }

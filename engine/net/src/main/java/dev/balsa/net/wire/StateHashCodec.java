@@ -62,10 +62,17 @@ final class StateHashCodec {
     long index = in.count("index");
     boolean isAgreed = in.bool("isAgreed");
     long hashAgreed = in.anyLong("agreed");
+    if (!isAgreed && hashAgreed != 0) {
+      throw in.malformed("there is a majority hash, but no majority");
+    }
     @Nullable Long agreed = isAgreed ? (Long) hashAgreed : null;
     TreeMap<Long, Long> hashes = new TreeMap<>();
     for (int left = in.elements("hashes", HASH_BYTES); left > 0; left--) {
-      hashes.put(in.member("member"), in.anyLong("hash"));
+      long member = in.member("member");
+      if (!hashes.isEmpty() && member <= hashes.lastKey()) {
+        throw in.malformed("member " + member + " follows member " + hashes.lastKey());
+      }
+      hashes.put(member, in.anyLong("hash"));
     }
     return new StateDiffers(new Divergence(equalIndex, index, hashes, agreed));
   }

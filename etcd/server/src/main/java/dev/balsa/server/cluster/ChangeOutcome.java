@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.server.error.ApiError;
+import java.io.IOException;
 
 /**
  * The leader's response to a {@link ClusterChange}. If there is no response, the outcome is
@@ -31,14 +32,18 @@ sealed interface ChangeOutcome {
     };
   }
 
-  static ChangeOutcome decode(Bytes bytes) {
+  static ChangeOutcome decode(Bytes bytes) throws IOException {
     if (bytes.length() == 0) {
       return new Retry();
     }
     ByteReader in = new ByteReader("a membership change response", bytes);
     int code = in.octet("code");
-    return code == 0
-        ? new Done(ConfigurationCodec.decode(in.rest()))
-        : new Rejected(ApiError.of(code, in.rest().utf8()));
+    try {
+      return code == 0
+          ? new Done(ConfigurationCodec.decode(in.rest()))
+          : new Rejected(ApiError.of(code, in.rest().utf8()));
+    } catch (IllegalArgumentException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
   }
 }

@@ -50,20 +50,28 @@ public record ClusterDescription(
   /**
    * Requests a description from the member at a peer URL, and waits for it.
    *
-   * @throws IOException if the member does not respond
+   * @throws IOException if the member does not respond, or its reply is malformed
    */
   public static ClusterDescription fetch(MemberUrl peer, Security security, int timeoutMillis)
       throws IOException {
-    Bytes reply = new PeerCalls(security, 0).call(peer.host(), peer.port(), REQUEST, timeoutMillis);
+    return decode(
+        new PeerCalls(security, 0).call(peer.host(), peer.port(), REQUEST, timeoutMillis));
+  }
+
+  static ClusterDescription decode(Bytes reply) throws IOException {
     ByteReader in = new ByteReader("a cluster description", reply);
-    return new ClusterDescription(
-        in.anyLong("cluster id"),
-        in.anyLong("bootstrap id"),
-        in.count("applied index"),
-        ConfigurationCodec.decode(in.bytes("members")),
-        Stream.generate(() -> in.member("started member"))
-            .limit(in.remaining() / Long.BYTES)
-            .toList());
+    try {
+      return new ClusterDescription(
+          in.anyLong("cluster id"),
+          in.anyLong("bootstrap id"),
+          in.count("applied index"),
+          ConfigurationCodec.decode(in.bytes("members")),
+          Stream.generate(() -> in.member("started member"))
+              .limit(in.remaining() / Long.BYTES)
+              .toList());
+    } catch (IllegalArgumentException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
   }
 
   Bytes encode() {

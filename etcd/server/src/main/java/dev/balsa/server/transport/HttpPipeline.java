@@ -157,7 +157,7 @@ public final class HttpPipeline extends ChannelInitializer<Channel> {
       // The reason can quote names that the client chose.
       String text =
           "rejected connection on client endpoint from %s: %s"
-              .formatted(remote, reason.replaceAll("\\p{Cntrl}", "?"));
+              .formatted(remote, reason.replaceAll("\\p{Cc}", "?"));
       String line = rejections.pass(text, System.nanoTime());
       if (line != null) {
         LOG.log(System.Logger.Level.WARNING, line);

@@ -137,6 +137,6 @@ final class ConnectionLog implements NetListener {
       who = "rejected connection on peer endpoint: " + who;
     }
     // The reason can quote names that the remote side chose.
-    return who + ": " + rejected.text().replaceAll("\\p{Cntrl}", "?");
+    return who + ": " + rejected.text().replaceAll("\\p{Cc}", "?");
   }
 }
