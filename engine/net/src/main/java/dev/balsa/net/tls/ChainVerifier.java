@@ -12,7 +12,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXParameters;
-import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -24,7 +23,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -280,16 +278,10 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       CertPathValidator validator = CertPathValidator.getInstance("PKIX");
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(root, null)));
       parameters.setDate(Date.from(now));
-      parameters.setRevocationEnabled(false);
+      // Unlike a PKIXRevocationChecker, the built-in check does not download lists by default.
+      parameters.setRevocationEnabled(needsList);
       parameters.setPolicyQualifiersRejected(false);
       if (needsList) {
-        PKIXRevocationChecker checker = (PKIXRevocationChecker) validator.getRevocationChecker();
-        // Use only the lists from the file, so that a handshake never accesses the network.
-        checker.setOptions(
-            EnumSet.of(
-                PKIXRevocationChecker.Option.PREFER_CRLS,
-                PKIXRevocationChecker.Option.NO_FALLBACK));
-        parameters.addCertPathChecker(checker);
         parameters.addCertStore(
             CertStore.getInstance("Collection", new CollectionCertStoreParameters(revoked)));
       }

@@ -79,7 +79,7 @@ record TestCertificate(
         "2.5.29.30", Der.sequence(Der.of(0xa0, Der.sequence(Der.ascii(0x82, domain)))));
   }
 
-  private static byte[] extension(String oid, byte[] value) {
+  static byte[] extension(String oid, byte[] value) {
     return Der.sequence(Der.oid(oid), Der.of(Der.OCTET_STRING, value));
   }
 
