@@ -2,6 +2,7 @@ package dev.balsa.groups.journal;
 
 import dev.balsa.core.Bytes;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of the {@link Journal}, which describes one write to a group's segment.
@@ -33,16 +34,22 @@ record JournalRecord(int group, long segmentId, int position, int part, int part
     return Bytes.wrap(payload);
   }
 
-  /** Decodes an entry's payload. */
-  static JournalRecord decode(Bytes payload) {
+  /** Decodes an entry's payload, or returns null if it does not describe a possible write. */
+  static @Nullable JournalRecord decode(Bytes payload) {
+    if (payload.length() < HEAD_BYTES) {
+      return null;
+    }
     ByteBuffer head = buffer(payload);
-    return new JournalRecord(
-        head.getInt(),
-        head.getLong(),
-        head.getInt(),
-        head.getInt(),
-        head.getInt(),
-        payload.slice(HEAD_BYTES, payload.length()));
+    JournalRecord record =
+        new JournalRecord(
+            head.getInt(),
+            head.getLong(),
+            head.getInt(),
+            head.getInt(),
+            head.getInt(),
+            payload.slice(HEAD_BYTES, payload.length()));
+    boolean hasPlace = record.group >= 0 && record.segmentId > 0 && record.position >= 0;
+    return hasPlace && record.part >= 0 && record.part < record.parts ? record : null;
   }
 
   ByteBuffer buffer() {

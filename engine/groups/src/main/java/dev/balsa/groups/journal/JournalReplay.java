@@ -3,6 +3,7 @@ package dev.balsa.groups.journal;
 import dev.balsa.core.Entry;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class JournalReplay {
 
   void run() throws IOException {
     try {
-      forEachRecord(this::find);
+      forEachRecord(this::check);
       forEachRecord(this::write);
       for (Disk.File file : files.values()) {
         file.sync();
@@ -77,6 +78,10 @@ final class JournalReplay {
     while (next <= log.durableIndex()) {
       for (Entry entry : log.read(next, READ_BYTES)) {
         JournalRecord record = JournalRecord.decode(entry.payload());
+        if (record == null) {
+          throw new DamagedLogException(
+              FileFormats.JOURNAL, 0, entry.index(), "the entry does not describe a write");
+        }
         if (record.part() == 0) {
           parts.clear();
         }
@@ -100,11 +105,18 @@ final class JournalReplay {
     }
   }
 
-  private void find(JournalRecord record) throws IOException {
+  private void check(JournalRecord record) throws IOException {
     SegmentKey key = new SegmentKey(record.group(), record.segmentId());
-    if (files.containsKey(key)) {
-      return;
+    if (!files.containsKey(key)) {
+      find(key, record);
     }
+    Disk.File file = files.get(key);
+    if (file != null && record.position() > file.sizeBytes() - record.bytes().length()) {
+      reject(record, SegmentHeader.fileName(record.segmentId()), "a write lies beyond its end");
+    }
+  }
+
+  private void find(SegmentKey key, JournalRecord record) throws IOException {
     if (!found.containsKey(record.group())) {
       found.put(record.group(), disks.of(record.group()));
     }

@@ -1,12 +1,16 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.Check;
+import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.disk.Checksum;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,10 @@ record IdentitySlot(
   static final int BYTES = 4096;
   static final int VERSION = 3;
   private static final int HEADER_BYTES = 16;
+
+  /** Leaves room to increment a counter. */
+  private static final long COUNTER_MAX = Long.MAX_VALUE / 2;
+
   static final long MAGIC = 0x42414c5341494454L;
 
   IdentitySlot {
@@ -124,47 +132,62 @@ record IdentitySlot(
     return whole ? bytes.getInt(12) : 0;
   }
 
-  /** Decodes a valid slot of the current version. */
-  static IdentitySlot decode(ByteBuffer bytes) {
-    bytes.position(HEADER_BYTES);
-    long generation = bytes.getLong();
+  /** Decodes a slot of the current version, or returns null if its values are impossible. */
+  static @Nullable IdentitySlot decode(ByteBuffer bytes) {
+    try {
+      return read(bytes.position(HEADER_BYTES));
+    } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+      return null;
+    }
+  }
+
+  private static IdentitySlot read(ByteBuffer bytes) {
+    long generation = upTo(COUNTER_MAX, bytes);
     long cluster = bytes.getLong();
     long bootstrap = bytes.getLong();
     long member = bytes.getLong();
     long directory = bytes.getLong();
-    long bootCounter = bytes.getLong();
+    long bootCounter = upTo(COUNTER_MAX, bytes);
     boolean logMade = bytes.getLong() != 0;
     long cause = bytes.getLong();
     long by = bytes.getLong();
-    List<Long> voters = longs(bytes);
-    List<Address> startedWith = new ArrayList<>();
-    for (long left = bytes.getLong(); left > 0; left--) {
-      long each = bytes.getLong();
-      byte[] text = new byte[(int) bytes.getLong()];
-      bytes.get(text);
-      startedWith.add(new Address(each, new String(text, StandardCharsets.UTF_8)));
-    }
-    Identity identity =
-        new Identity(cluster, member, directory, bootCounter, longs(bytes), bootstrap);
-    List<KnownPeer> peers = new ArrayList<>();
-    for (long left = bytes.getLong(); left > 0; left--) {
-      peers.add(new KnownPeer(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
-    }
+    List<Long> voters = list(Configuration.VOTERS_MAX, bytes, bytes::getLong);
+    List<Address> startedWith = list(BYTES, bytes, () -> address(bytes));
+    List<Long> incarnations = list(Identity.INCARNATIONS_MAX, bytes, bytes::getLong);
+    List<KnownPeer> peers =
+        list(
+            KnownPeer.MAX,
+            bytes,
+            () ->
+                new KnownPeer(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
     return new IdentitySlot(
         generation,
-        identity,
-        voters,
+        new Identity(cluster, member, directory, bootCounter, incarnations, bootstrap),
+        new Bootstrap(bootstrap, voters).voters(),
         startedWith,
         logMade,
         cause == 0 ? null : new FencedDirectory(FencedDirectory.Cause.of(cause), by),
         peers);
   }
 
-  private static List<Long> longs(ByteBuffer bytes) {
-    List<Long> all = new ArrayList<>();
-    for (long left = bytes.getLong(); left > 0; left--) {
-      all.add(bytes.getLong());
+  private static Address address(ByteBuffer bytes) {
+    long member = bytes.getLong();
+    byte[] text = new byte[(int) upTo(Configuration.ADDRESS_BYTES_MAX, bytes)];
+    bytes.get(text);
+    return new Address(member, new String(text, StandardCharsets.UTF_8));
+  }
+
+  private static <T> List<T> list(int sizeMax, ByteBuffer bytes, Supplier<T> element) {
+    List<T> all = new ArrayList<>();
+    for (long left = upTo(sizeMax, bytes); left > 0; left--) {
+      all.add(element.get());
     }
     return all;
+  }
+
+  private static long upTo(long max, ByteBuffer bytes) {
+    long value = bytes.getLong();
+    Check.range("a number in the identity file", value, 0, max);
+    return value;
   }
 }
