@@ -30,7 +30,9 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: campaign
-          path: target/campaign/
+          path: |
+            target/campaign/
+            testing/fuzz/corpus/
           retention-days: 30
 
   acceptance:

@@ -1,7 +1,9 @@
 package dev.balsa.fuzz.engine;
 
 import static dev.balsa.core.Check.that;
+import static java.net.InetSocketAddress.createUnresolved;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
@@ -16,26 +18,37 @@ import dev.balsa.net.wire.RejectedException;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.admission.Admission;
+import dev.balsa.node.admission.ExistingConnection;
+import dev.balsa.node.admission.ExistingConnection.Liveness;
 import dev.balsa.node.admission.Hello;
 import dev.balsa.node.admission.RejectionReason;
+import dev.balsa.node.admission.Verdict;
+import dev.balsa.server.cluster.PeerCallBodies;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * The first byte selects a message, a handshake, a rejection or a stream of frames. What is decoded
- * must be equal after it is encoded and decoded again.
+ * The first byte selects a message, a series of handshakes, a rejection, a call or a stream of
+ * fragments. Encoding what was decoded must give the same bytes.
  */
 final class WireTarget implements FuzzTarget {
   private static final int MESSAGE = 0;
-  private static final int HELLO = 1;
+  private static final int HELLOS = 1;
   private static final int REJECTION = 2;
-  private static final int FRAMES = 3;
+  private static final int CALL = 3;
+  private static final int FRAMES = 4;
+  private static final CRC32C CRC = new CRC32C();
+
+  /** A member that is joining, one that is restored, and members of two clusters. */
+  private static final List<Long> BOOTSTRAP_IDS = List.of(0L, Long.MIN_VALUE, 6L, 7L);
 
   @Override
   public List<byte[]> seeds() {
@@ -47,14 +60,16 @@ final class WireTarget implements FuzzTarget {
         seeds.add(bytes(out -> MessageCodec.encode(message, out.writeByte(MESSAGE))));
       }
     }
-    Identity identity = new Identity(1, 2, 3, 2, List.of(4L, 5L), 6);
-    Hello hello = new Hello(identity, 0, 1, true, "a:1", 2, List.of(new KnownPeer(1, 7, 8, 9)));
-    int min = NetLimits.FRAME_BYTES_MIN;
-    seeds.add(bytes(out -> new HelloFrame(hello, min, min).encode(out.writeByte(HELLO))));
+    for (int bootstrap : List.of(0, 1, 2)) {
+      seeds.add(bytes(out -> writeHellos(bootstrap, out.writeByte(HELLOS))));
+    }
     var rejection = new RejectionFrame(RejectionReason.WRONG_CLUSTER, "another cluster", 3);
     seeds.add(bytes(out -> rejection.encode(out.writeByte(REJECTION))));
     byte[] message = bytes(out -> MessageCodec.encode(new PeerMessage.Quiesce(1, 2), out));
     seeds.add(bytes(out -> writeFragments(message, out.writeByte(FRAMES))));
+    for (Bytes call : PeerCallBodies.seeds()) {
+      seeds.add(bytes(out -> out.writeByte(CALL).writeBytes(call.toArray())));
+    }
     return seeds;
   }
 
@@ -71,15 +86,15 @@ final class WireTarget implements FuzzTarget {
     }
     byte[] body = Arrays.copyOfRange(input, 1, input.length);
     try {
-      switch (input[0] & 3) {
+      switch (input[0] & 7) {
         case MESSAGE -> message(body);
-        case HELLO -> {
-          HelloFrame hello = HelloFrame.decode(body);
-          that(hello.equals(decodeAgain(bytes(hello::encode))), "the handshake has changed");
-        }
+        case HELLOS -> hellos(Unpooled.wrappedBuffer(body));
         case REJECTION -> {
           String text = RejectionFrame.decode(body).text();
           that(text.chars().noneMatch(Character::isISOControl), "a control character");
+        }
+        case CALL -> {
+          return PeerCallBodies.run(Bytes.wrap(body));
         }
         default -> frames(Unpooled.wrappedBuffer(body));
       }
@@ -96,17 +111,45 @@ final class WireTarget implements FuzzTarget {
     that(Arrays.equals(encoded, body), "a message has two encodings");
   }
 
-  private static HelloFrame decodeAgain(byte[] body) {
-    try {
-      return HelloFrame.decode(body);
-    } catch (WireFormatException | RejectedException e) {
-      throw new AssertionError("the encoder's output is rejected", e);
+  /** Admits handshakes at member 1. The group ID of a frame selects the existing connection. */
+  private static void hellos(ByteBuf in) throws WireFormatException, RejectedException {
+    var peers = Map.of(2L, createUnresolved("b", 1), 3L, createUnresolved("c", 1));
+    Identity own = identity(1, BOOTSTRAP_IDS.get(in.isReadable() ? in.readByte() & 3 : 0));
+    Admission admission =
+        new Admission(own, 0, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
+    for (Frame frame; (frame = Frame.read(in, HelloFrame.BODY_BYTES_MAX, CRC)) != null; ) {
+      HelloFrame decoded = HelloFrame.decode(frame.body());
+      that(Arrays.equals(bytes(decoded::encode), frame.body()), "a handshake has two encodings");
+      Liveness liveness = Liveness.values()[Math.floorMod(frame.groupId(), 3)];
+      var existing = new ExistingConnection(frame.groupId() >>> 8, liveness);
+      Hello hello = decoded.hello();
+      if (admission.checkInbound(hello, _ -> null, existing, 0) instanceof Verdict.Admit) {
+        that(hello.identity().clusterId() == own.clusterId(), "another cluster is admitted");
+        that(admission.known().size() <= KnownPeer.MAX, "the known peers do not fit on disk");
+        that(admission.peers().containsKey(hello.identity().memberId()), "no address");
+      }
+    }
+  }
+
+  private static Identity identity(long member, long bootstrapId) {
+    return new Identity(1, member, 10 + member, 2, List.of(4L, 5L), bootstrapId);
+  }
+
+  private static void writeHellos(int bootstrap, ByteBuf out) {
+    out.writeByte(bootstrap);
+    for (long member = 2; member <= 4; member++) {
+      Identity identity = identity(member, BOOTSTRAP_IDS.get(bootstrap));
+      List<KnownPeer> known = List.of(identity(1, 0).knownPeer());
+      Hello hello = new Hello(identity, 0, 1, true, "d:1", 1, known);
+      int start = Frame.open(out, FrameType.HELLO, 0);
+      new HelloFrame(hello, NetLimits.FRAME_BYTES_MIN, NetLimits.FRAME_BYTES_MIN).encode(out);
+      Frame.seal(out, start, CRC);
     }
   }
 
   private static void frames(ByteBuf in) throws WireFormatException {
     FragmentAssembler fragments = new FragmentAssembler(64 << 20);
-    for (Frame frame; (frame = Frame.read(in, 1024, new CRC32C())) != null; ) {
+    for (Frame frame; (frame = Frame.read(in, 1024, CRC)) != null; ) {
       that(frame.body().length <= 1024, "a frame exceeds the limit");
       byte[] whole = frame.type() == FrameType.FRAGMENT ? fragments.add(frame.body()) : null;
       if (whole != null) {
@@ -120,7 +163,7 @@ final class WireTarget implements FuzzTarget {
       int start = Frame.open(out, FrameType.FRAGMENT, 0);
       out.writeInt(message.length).writeInt(at);
       out.writeBytes(message, at, Math.min(8, message.length - at));
-      Frame.seal(out, start, new CRC32C());
+      Frame.seal(out, start, CRC);
     }
   }
 

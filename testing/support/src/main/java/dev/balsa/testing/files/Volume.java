@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * once either directory is synced. Not thread-safe.
  */
 @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array.
-final class Volume {
+public final class Volume {
   private static final int ROOT = 1;
   private static final int SECTOR_BYTES = 512;
 
@@ -70,7 +70,8 @@ final class Volume {
   private int lastInode = ROOT;
   private Listener listener = (step, needsSpace) -> {};
 
-  Path root() {
+  /** Returns the root directory. */
+  public Path root() {
     return root;
   }
 
