@@ -5,10 +5,13 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.Compare;
+import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.PutResponse;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.TxnResponse;
 import dev.balsa.faults.history.History;
@@ -41,7 +44,13 @@ final class RegisterClient {
     FAILURE_BRANCH,
     NESTED_TXN,
     /** A transaction is serializable only if all of its reads are. */
-    PARTLY_SERIALIZABLE_TXN
+    PARTLY_SERIALIZABLE_TXN,
+    STREAM,
+    /** This and the following forms return no value, so the key is read at their revision. */
+    COUNT_ONLY,
+    KEYS_ONLY,
+    /** Deletes the copy that {@link #compareAndSet} writes. */
+    DELETE_COPY
   }
 
   private final int id;
@@ -76,7 +85,8 @@ final class RegisterClient {
   private RangeResponse read(EtcdClient member, String key, Duration timeout) {
     RangeRequest get = Requests.get(key);
     TxnRequest.Builder txn = TxnRequest.newBuilder();
-    switch (ReadVariant.values()[random.nextInt(ReadVariant.values().length)]) {
+    ReadVariant variant = ReadVariant.values()[random.nextInt(ReadVariant.values().length)];
+    switch (variant) {
       case KEY -> {
         return member.call(Rpc.RANGE, get, timeout);
       }
@@ -98,8 +108,56 @@ final class RegisterClient {
         txn.addSuccessBuilder().setRequestRange(get.toBuilder().setSerializable(true));
         txn.addSuccessBuilder().setRequestRange(get);
       }
+      case STREAM -> {
+        return stream(member, get, timeout);
+      }
+      case COUNT_ONLY, KEYS_ONLY, DELETE_COPY -> {
+        return readAt(member, get, header(member, variant, key, timeout).getRevision(), timeout);
+      }
     }
     return lastRange(member.call(Rpc.TXN, txn.build(), timeout));
+  }
+
+  private ResponseHeader header(
+      EtcdClient member, ReadVariant variant, String key, Duration timeout) {
+    if (variant == ReadVariant.DELETE_COPY) {
+      DeleteRangeRequest.Builder delete =
+          DeleteRangeRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8(key + "/copy"))
+              .setPrevKv(random.nextBoolean());
+      return member.call(Rpc.DELETE_RANGE, delete.build(), timeout).getHeader();
+    }
+    RangeRequest.Builder range =
+        Requests.get(key).toBuilder()
+            .setCountOnly(variant == ReadVariant.COUNT_ONLY)
+            .setKeysOnly(variant == ReadVariant.KEYS_ONLY);
+    return member.call(Rpc.RANGE, range.build(), timeout).getHeader();
+  }
+
+  /** Reads the latest revision instead if another workload has compacted the given one. */
+  private static RangeResponse readAt(
+      EtcdClient member, RangeRequest get, long revision, Duration timeout) {
+    try {
+      return member.call(Rpc.RANGE, get.toBuilder().setRevision(revision).build(), timeout);
+    } catch (ClientException.Rejected e) {
+      if (!e.reason().endsWith("compacted")) {
+        throw e;
+      }
+      return member.call(Rpc.RANGE, get, timeout);
+    }
+  }
+
+  /** Returns the first message of a stream, which has the only key. */
+  private static RangeResponse stream(EtcdClient member, RangeRequest get, Duration timeout) {
+    try (var stream = member.stream(Rpc.RANGE_STREAM, get)) {
+      RangeStreamResponse first = stream.next(timeout);
+      if (first == null && stream.hasEnded()) {
+        throw new IllegalStateException("a RangeStream ended without a message");
+      } else if (first == null) {
+        throw ClientException.unavailable("the RangeStream timed out");
+      }
+      return first.getRangeResponse();
+    }
   }
 
   private static RangeResponse lastRange(TxnResponse response) {
@@ -137,7 +195,9 @@ final class RegisterClient {
     String expected = lastValues.getOrDefault(key, Register.ABSENT);
     List<String> keys = List.of(key, key + "/copy");
     TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasValue(key, expected));
-    keys.forEach(each -> txn.addSuccessBuilder().setRequestPut(Requests.put(each, value)));
+    TxnRequest.Builder puts =
+        random.nextBoolean() ? txn : txn.addSuccessBuilder().getRequestTxnBuilder();
+    keys.forEach(each -> puts.addSuccessBuilder().setRequestPut(Requests.put(each, value)));
     txn.addFailureBuilder().setRequestRange(Requests.get(key));
     long invoked = System.nanoTime();
     Action action = new Action.CompareAndSet(expected, value, true);
