@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +54,8 @@ public final class Rounds {
       assertThat(round.run(number)).as("round %d, compared with round 1", number).isEqualTo(first);
       sizes.add(sizes(subject, ignored));
     }
-    Map<String, List<Integer>> leaks = new TreeMap<>();
+    // The fields closest to the subject come first, and one of them is the cause.
+    Map<String, List<Integer>> leaks = new LinkedHashMap<>();
     for (String field : sizes.getLast().keySet()) {
       List<Integer> series = sizes.stream().map(each -> each.getOrDefault(field, 0)).toList();
       // The first half of the rounds may fill caches.
@@ -78,7 +80,7 @@ public final class Rounds {
   /** Returns the number of objects that each field refers to, directly or through collections. */
   private static Map<String, Integer> sizes(Object subject, String ignored)
       throws IllegalAccessException {
-    Map<String, Integer> sizes = new TreeMap<>();
+    Map<String, Integer> sizes = new LinkedHashMap<>();
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Deque<Reference> open = new ArrayDeque<>(List.of(new Reference("subject", subject)));
     Map<Class<?>, Map<String, Field>> fields = new IdentityHashMap<>();
