@@ -60,4 +60,12 @@ class PasswordQueueTest {
     queue.remove(kept);
     assertThat(queue.poll()).isNull();
   }
+
+  @Test
+  void attemptsWithEqualFailuresRunOnceAndNewestFirst() {
+    List<Attempt> attempts = List.of(add("a", "one", "root"), add("a", "two", "root"));
+    attempts.forEach(attempt -> queue.failed(attempt.connection));
+    assertThat(poll(2)).isEqualTo(attempts.reversed());
+    assertThat(queue.poll()).isNull();
+  }
 }

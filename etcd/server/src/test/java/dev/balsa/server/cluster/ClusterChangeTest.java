@@ -11,6 +11,7 @@ import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TextClient;
 import dev.balsa.server.error.ApiError;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,7 @@ class ClusterChangeTest {
   }
 
   @Test
-  void forwardedChangeAndOutcomeArriveUnchangedButNotInAnotherCluster() {
+  void forwardedChangeAndOutcomeArriveUnchangedButNotInAnotherCluster() throws IOException {
     var change = new ClusterChange(ClusterChange.Kind.UPDATE, 2, urls("a:65535", "[::1]:2"));
     assertThat(ClusterChange.decode(change.encode(7), 7)).isEqualTo(change);
     assertThatIllegalArgumentException()

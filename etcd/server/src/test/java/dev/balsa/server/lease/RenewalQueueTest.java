@@ -83,6 +83,21 @@ class RenewalQueueTest {
     assertThat(entries).hasSize(RenewalQueue.ENTRIES_PER_BATCH_MAX - 1);
   }
 
+  @Test
+  void pausesOnlyAfterPartialBatchAndRestartsWhenIdle() {
+    Queue<Runnable> pauses = new ArrayDeque<>();
+    queue = new RenewalQueue(this::propose, Runnable::run, pauses::add, 3);
+    LongStream.rangeClosed(1, 5).forEach(stream::renew);
+    apply(10L);
+    assertThat(entries).isEmpty();
+    pauses.remove().run();
+    apply(20L, 30L, 40L);
+    apply(50L);
+    pauses.remove().run();
+    stream.renew(6);
+    assertThat(transcript).endsWith("[5]", "5: 50", "[6]");
+  }
+
   private void apply(Long... ttlSeconds) {
     entries.remove().complete(new LeaseRenewResponse(1, List.of(ttlSeconds)));
   }

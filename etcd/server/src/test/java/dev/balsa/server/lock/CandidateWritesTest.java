@@ -121,6 +121,30 @@ class CandidateWritesTest {
     assertThat(store.view().get(KEY)).isNotNull();
   }
 
+  @Test
+  void limitsDeletionsInFlightAndCompletesThemAll() {
+    for (int i = 0; i < 100; i++) {
+      Write write = writes.begin();
+      writes.end(write, false);
+      apply(writes.request(write, Bytes.utf8("lock/" + i), Bytes.EMPTY, 0));
+    }
+    assertThat(writes.pendingDeletions()).isEqualTo(100);
+    Await.until("the deletions are proposed", () -> proposals.size() >= 64);
+    assertThat(proposals).hasSize(64);
+    for (int i = 0; i < 100; i++) {
+      applyDeletion();
+    }
+    Await.until("the deletions are complete", () -> writes.pendingDeletions() == 0);
+  }
+
+  @Test
+  void ignoresWritesAfterClose() {
+    TxnRequest late = abandoned();
+    writes.close();
+    apply(late);
+    assertThat(writes.pendingDeletions()).isZero();
+  }
+
   private void cancelSecondOfTwoWaitingCalls() {
     apply(PutRequest.of(HOLDER, Bytes.EMPTY));
     apply(otherMember.request(otherMember.begin(), KEY, Bytes.EMPTY, 0));

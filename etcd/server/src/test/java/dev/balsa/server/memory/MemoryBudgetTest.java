@@ -103,7 +103,8 @@ class MemoryBudgetTest {
       default -> holder.close();
     }
     assertThat(events).containsExactly("granted a1", "granted a2", "granted a3");
-    assertThat(budget.usedBytes()).isEqualTo(27 * MIB);
+    assertThat(clients.tracker().gauges().get(Limit.MEMORY).usage().getAsLong())
+        .isEqualTo(27 * MIB);
   }
 
   @Test
@@ -119,7 +120,11 @@ class MemoryBudgetTest {
   @Test
   void growingReservationWaitsOnlyForTheDifference() {
     Reservation held = force(connect("a"), Use.REQUEST, 50 * MIB);
-    force(connect("b"), Use.RESPONSE, 8 * MIB).resize(12 * MIB, () -> events.add("granted"));
+    Reservation growing = force(connect("b"), Use.RESPONSE, 8 * MIB);
+    // Earlier waits must not count as many waiters, for which small releases wait for the tick.
+    for (int i = 0; i < 20; i++) {
+      growing.resize(12 * MIB, () -> events.add("granted"));
+    }
     held.forceResize(48 * MIB + 1);
     assertThat(events).isEmpty();
     held.forceResize(48 * MIB);
@@ -367,6 +372,9 @@ class MemoryBudgetTest {
     force(connect("a1"), Use.RESPONSE, MIB);
     MemoryAccount reader = connect("a2");
     force(reader, Use.RESPONSE, MIB).awaitClient(true);
+    Reservation finished = reader.newReservation(Use.VIEW, reason -> events.add("canceled early"));
+    finished.forceResize(MIB);
+    finished.release();
     for (int i = 0; i < 3; i++) {
       String name = "canceled " + i;
       reader.newReservation(Use.VIEW, reason -> events.add(name)).forceResize(20 * MIB);

@@ -43,8 +43,10 @@ class AvailabilityTest {
   })
   void redirectsCallUnlessItReturns(
       String name, int content, int connection, long deadline, long arrival, boolean expected) {
-    assertThat(redirects.shouldRedirect(new Attempt(1, 1, 0, 0))).isTrue();
-    Attempt next = new Attempt(content, connection, deadline * 1_000_000, arrival * 1_000_000);
+    long start = 1L << 40;
+    assertThat(redirects.shouldRedirect(new Attempt(1, 1, start, start))).isTrue();
+    Attempt next =
+        new Attempt(content, connection, start + deadline * 1_000_000, start + arrival * 1_000_000);
     assertThat(redirects.shouldRedirect(next)).as(name).isEqualTo(expected);
   }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FairQueueTest {
   /** The queue references its keys weakly. */
@@ -64,13 +67,25 @@ class FairQueueTest {
   }
 
   @Test
-  void streamOfNewConnectionsDoesNotStarveExpensiveTasks() {
+  void clientsGetEqualTimeAndNotEqualTasks() {
+    add("a", "1", "slow");
+    add("a", "1", "slow");
+    for (int i = 0; i < 1500; i++) {
+      add("b", "2", "cheap");
+    }
+    assertThat(run()).isEqualTo("slow");
+    assertThat(Stream.generate(this::run).limit(900)).containsOnly("cheap");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void streamOfNewConnectionsDoesNotStarveExpensiveTasks(boolean newClients) {
     add("a", "old", "slow");
     add("a", "old", "slow");
     run();
     List<String> ran = new ArrayList<>();
     for (int i = 0; i < 1100; i++) {
-      add("a", "new " + i, "cheap");
+      add(newClients ? "client " + i : "a", "new " + i, "cheap");
       ran.add(run());
     }
     assertThat(ran).startsWith("cheap").contains("slow");

@@ -96,6 +96,18 @@ class PinnedViewsTest {
   }
 
   @Test
+  void chargesViewThatWasCompactedBeforeItIsPinned() {
+    StoreView old = store.view();
+    rewriteAndCompact();
+    pin("current");
+    PinnedViews.Pin late = pins.newPin(account, canceled::add);
+    late.hold(old.discarded(), old.sizeBytes(), old.nodeBytes());
+    assertCharged(STORE_BYTES);
+    late.close();
+    assertCharged(0);
+  }
+
+  @Test
   void cancelsOldestReadersWhenBudgetIsExceeded() {
     for (int round = 1; round <= 4; round++) {
       pin("round " + round);
