@@ -149,6 +149,7 @@ class LogBackupTest {
     log.append(null, new LogId(3, 3), List.of());
     log.sync();
     assertThat(restore(backup(), 4).commands()).containsExactly("d", "end");
+    assertThat(restore(backup(), 3).commands()).containsExactly("end");
   }
 
   @Test

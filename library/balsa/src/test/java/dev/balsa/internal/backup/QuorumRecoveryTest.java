@@ -2,6 +2,7 @@ package dev.balsa.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration.Address;
@@ -14,15 +15,26 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.Ports;
 import dev.balsa.testing.files.CrashPoints;
 import dev.balsa.testing.files.CrashPoints.Result;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuorumRecoveryTest {
   private static final MemberSettings SETTINGS =
@@ -32,6 +44,8 @@ class QuorumRecoveryTest {
           .with(LogSettings.DEFAULT.withSizes(4096, 2048));
   private static final Entry WRITE = new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("write"));
 
+  private final List<ServerSocket> listeners = new ArrayList<>();
+
   private static MemberConfig cluster(Path root, String name, String... addresses) {
     return MemberConfig.at(addresses)
         .name(name)
@@ -40,9 +54,13 @@ class QuorumRecoveryTest {
   }
 
   private static void fill(Path root) throws IOException {
-    MemberConfig former = cluster(root, "former", "a:1", "b:1", "c:1");
+    write(cluster(root, "former", "a:1", "b:1", "c:1"));
+  }
+
+  private static void write(MemberConfig former) throws IOException {
     try (DataDirectory data = MemberAssembly.openDirectory(former, 1);
         SegmentedLog log = MemberAssembly.openLog(data, former)) {
+      data.startedWith(NewCluster.member(former, 1).voters());
       log.append(new HardState(1, 2), List.of(WRITE));
       log.sync();
     }
@@ -87,9 +105,73 @@ class QuorumRecoveryTest {
     fill(root);
     recover(root);
     assertThat(survivor(root).formerName()).isEqualTo("new");
+    DirectorySummary recovered = survivor(root).data();
+    assertThat(recovered.members().voters()).containsExactly(1L);
+    assertThat(recovered.lastIndex()).isEqualTo(3);
+    assertThat(recovered.hardState()).isEqualTo(new HardState(2, 1));
     try (DataDirectory data = MemberAssembly.openDirectory(cluster(root, "new", "a:1"), 1)) {
       data.startedWith(List.of(new Address(1, "a:1")));
     }
     assertThatThrownBy(() -> survivor(root)).isInstanceOf(BalsaStartException.class);
+  }
+
+  /** The source is the stopped member 1. Only a survivor counts as a running voter itself. */
+  @ParameterizedTest
+  @CsvSource({
+    "3, 0, true, true",
+    "3, 1, true, false",
+    "3, 2, false, false",
+    "2, 1, true, false",
+    "4, 1, true, true"
+  })
+  void newClusterRequiresThatFormerOneLacksMajority(
+      int voters, int running, boolean restores, boolean recovers, @TempDir Path root)
+      throws IOException {
+    List<Integer> ports = Ports.reserve(voters);
+    String[] addresses = ports.stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
+    write(cluster(root, "former", addresses));
+    Path backup = root.resolve("backup");
+    Backups.create(root.resolve("data"), backup);
+    for (int port : ports.subList(1, 1 + running)) {
+      listen(port);
+    }
+    MemberConfig next = cluster(root, "new", addresses[0]);
+    Path restored = root.resolve("restored");
+    Throwable restore = catchThrowable(() -> Backups.restore(backup, next.directory(restored), 1));
+    Throwable recovery =
+        catchThrowable(() -> NewCluster.createMember(survivor(root), next, 1, /* force= */ false));
+    assertThat(Arrays.asList(restore, recovery))
+        .filteredOn(Objects::nonNull)
+        .allSatisfy(
+            rejection ->
+                assertThat(rejection)
+                    .isInstanceOf(FormerClusterRunningException.class)
+                    .hasMessageContaining(addresses[1]));
+    assertThat(Files.exists(restored)).isEqualTo(restores);
+    assertThat(survivor(root).formerName()).isEqualTo(recovers ? "new" : "former");
+  }
+
+  /** Accepts connections and closes them, as a member with other credentials would. */
+  private void listen(int port) throws IOException {
+    ServerSocket listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
+    listeners.add(listener);
+    Thread.ofPlatform()
+        .start(
+            () -> {
+              try {
+                while (true) {
+                  listener.accept().close();
+                }
+              } catch (IOException closed) {
+                // The test has ended.
+              }
+            });
+  }
+
+  @AfterEach
+  void closeListeners() throws IOException {
+    for (ServerSocket listener : listeners) {
+      listener.close();
+    }
   }
 }
