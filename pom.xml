@@ -109,6 +109,8 @@
     <version.nullaway>0.14.3</version.nullaway>
     <version.opentelemetry>1.68.0</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
+    <version.pitest>1.30.2</version.pitest>
+    <version.pitest-junit5-plugin>1.2.3</version.pitest-junit5-plugin>
     <version.protobuf>4.36.1</version.protobuf>
     <!-- Generated classes load on their own protobuf version and on later ones; see decision 0066. -->
     <version.protobuf-oldest>3.25.8</version.protobuf-oldest>
@@ -635,6 +637,56 @@
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <stripVersion>true</stripVersion>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Mutation testing of the package dev.balsa.${mutation.package}. Run it with bin/mutation. -->
+    <profile>
+      <id>mutation</id>
+      <properties>
+        <mutation.tests>dev.balsa.*Test</mutation.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${version.pitest}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${version.pitest-junit5-plugin}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <!-- A regular expression, because a glob would include the subpackages. -->
+              <targetClasses>~dev.balsa.${mutation.package}.[A-Z].*</targetClasses>
+              <!-- The modules that it depends on have no such package. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <excludedMethods>toString</excludedMethods>
+              <avoidCallsTo>java.lang.System$Logger</avoidCallsTo>
+              <targetTests>${mutation.tests}</targetTests>
+              <includedGroups>${tier.quick} | ${tier.system}</includedGroups>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <jvmArgs>-Xmx512m,-XX:ActiveProcessorCount=2,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1,-ea,-Dbalsa.effort=quick,--enable-native-access=ALL-UNNAMED</jvmArgs>
+              <threads>2</threads>
+              <!-- In milliseconds. It must cover the class loading of the first test in a JVM. -->
+              <timeoutConstant>20000</timeoutConstant>
+              <outputFormats>CSV,HTML</outputFormats>
+              <reportsDirectory>${maven.multiModuleProjectDirectory}/target/mutation/${mutation.package}</reportsDirectory>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>
