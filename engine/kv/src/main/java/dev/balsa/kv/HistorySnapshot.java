@@ -7,6 +7,7 @@ import dev.balsa.kv.requests.KeyValue;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Queue;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class HistorySnapshot {
   private int[] subs = new int[0];
   private @Nullable KeyValue[] befores = new KeyValue[0];
   private @Nullable KeyValue[] afters = new KeyValue[0];
+  private final BitSet puts = new BitSet();
 
   /** The deletions without a previous pair, in order. */
   private final Queue<Change> deletions = new ArrayDeque<>();
@@ -73,8 +75,14 @@ final class HistorySnapshot {
       revision += in.varint("a revision delta", 0, storeRevision - revision);
       revisions[size] = revision;
       subs[size] = (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE);
+      if (size > 0 && revisions[size - 1] == revision && subs[size - 1] >= subs[size]) {
+        throw in.malformed("has the changes of revision " + revision + " out of order");
+      }
       long kind = in.varint("the kind of a change", 0, REPLACES | PUTS);
-      unlinked += (kind & PUTS) != 0 ? 1 : 0;
+      if ((kind & PUTS) != 0) {
+        puts.set(size);
+        unlinked++;
+      }
       if ((kind & REPLACES) != 0) {
         KeyValue before = Snapshot.readPair(in, revision, Bytes.EMPTY);
         befores[size] = before;
@@ -103,7 +111,7 @@ final class HistorySnapshot {
   }
 
   /** Links a pair to the change that wrote it, if that change is retained. */
-  void link(KeyValue pair) {
+  void link(KeyValue pair) throws IOException {
     if (size == 0 || pair.modRevision() < revisions[0]) {
       return;
     }
@@ -117,6 +125,12 @@ final class HistorySnapshot {
               ? revisions[at] - pair.modRevision()
               : (long) subs[at] - pair.sub();
       if (order == 0) {
+        KeyValue replaced = befores[at];
+        if (!puts.get(at)
+            || afters[at] != null
+            || (replaced != null && !replaced.key().equals(pair.key()))) {
+          throw mismatch();
+        }
         afters[at] = pair;
         unlinked--;
         return;
@@ -131,19 +145,20 @@ final class HistorySnapshot {
   /** Returns the history. All live pairs must have been linked. */
   History linked() throws IOException {
     if (unlinked != 0) {
-      throw in.malformed("has a history that does not match its pairs");
+      throw mismatch();
     }
     History history = History.startingAt(compactRevision);
     for (int i = 0; i < size; i++) {
       Change change =
           befores[i] == null && afters[i] == null
-              ? deletions.poll()
+              ? deletions.remove()
               : new Change(revisions[i], subs[i], Bytes.EMPTY, befores[i], afters[i]);
-      if (change == null) {
-        throw in.malformed("has a put without a pair in its history");
-      }
       history = history.with(change);
     }
     return history;
+  }
+
+  private IOException mismatch() {
+    return in.malformed("has a history that does not match its pairs");
   }
 }

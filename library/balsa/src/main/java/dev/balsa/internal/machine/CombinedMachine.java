@@ -232,6 +232,18 @@ public final class CombinedMachine implements StateMachine {
     out.write(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
   }
 
+  private static Bytes read(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    byte[] bytes = in.readNBytes(Math.max(0, length));
+    if (bytes.length != length) {
+      throw new IOException(
+          "the snapshot of the application's state machines has a part of %s bytes instead of %s;"
+                  .formatted(bytes.length, length)
+              + " it is corrupt or incomplete and was not restored: use another copy");
+    }
+    return Bytes.wrap(bytes);
+  }
+
   @Override
   public void termStarted(Entry entry) {
     store.termStarted(entry);
@@ -247,7 +259,7 @@ public final class CombinedMachine implements StateMachine {
       load(in, restored);
       for (int left = in.readInt(); left > 0; left--) {
         Subject subject = new Subject(in.readUTF(), in.readLong());
-        announced.put(subject, Bytes.wrap(in.readNBytes(in.readInt())));
+        announced.put(subject, read(in));
       }
       store.restore(snapshot);
     } else {
@@ -268,13 +280,13 @@ public final class CombinedMachine implements StateMachine {
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();
       int version = in.readInt();
-      byte[] state = in.readNBytes(in.readInt());
+      Bytes state = read(in);
       RunningMachine<?, ?, ?> running = into.get(name);
       if (running == null) {
         throw new IOException(missing(name));
       }
       try {
-        running.load(new SavedState(version, Bytes.wrap(state)));
+        running.load(new SavedState(version, state));
       } catch (RuntimeException e) {
         throw new IOException(
             "the state machine "
