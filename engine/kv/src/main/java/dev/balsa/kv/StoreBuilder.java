@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * added in order of revision and sub-revision; leases may be added at any time. Not thread-safe.
  */
 public final class StoreBuilder {
+  /** The largest imported revision or version. Later writes can never make it overflow. */
+  private static final long COUNTER_MAX = 1L << 62;
+
   private Tree tree = Tree.EMPTY;
   private History history = History.EMPTY;
   private ControlState control = ControlState.EMPTY;
@@ -37,7 +40,7 @@ public final class StoreBuilder {
     Check.range("the length of a key", pair.key().length(), 1, SnapshotInput.BYTES_MAX);
     Check.range("the length of a value", pair.valueLength(), 0, SnapshotInput.BYTES_MAX);
     Check.range("createRevision", pair.createRevision(), 2, pair.modRevision());
-    Check.range("version", pair.version(), 1, Long.MAX_VALUE);
+    Check.range("version", pair.version(), 1, COUNTER_MAX);
     add(new Change(pair.modRevision(), pair.sub(), pair.key(), tree.find(pair.key()), pair));
     tree = tree.with(pair);
   }
@@ -54,6 +57,7 @@ public final class StoreBuilder {
   }
 
   private void add(Change change) {
+    Check.range("a revision", change.revision(), 1, COUNTER_MAX);
     if (change.sub() < 0
         || change.revision() < revision
         || (change.revision() == revision && change.sub() <= sub)) {
@@ -80,15 +84,23 @@ public final class StoreBuilder {
     ttlSecondsById.put(id, ttlSeconds);
   }
 
-  /** Replaces the users and roles. */
+  /**
+   * Replaces the users and roles.
+   *
+   * @throws IllegalArgumentException if their revision is above 2<sup>62</sup>
+   */
   public void auth(AuthState auth) {
+    Check.range("the auth revision", auth.revision(), 1, COUNTER_MAX);
     control = control.withAuth(auth);
   }
 
   /**
    * Drops the history before a revision, and raises the store's revision to it if that is lower.
+   *
+   * @throws IllegalArgumentException if the revision is above 2<sup>62</sup>
    */
   public void compact(long compactRevision) {
+    Check.range("the compact revision", Math.max(0, compactRevision), 0, COUNTER_MAX);
     if (compactRevision >= revision) {
       revision = compactRevision;
       sub = Integer.MAX_VALUE;

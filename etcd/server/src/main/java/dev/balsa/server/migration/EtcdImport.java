@@ -7,6 +7,7 @@ import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.log.backup.DamagedBackupException;
 import dev.balsa.server.migration.bbolt.BboltReader;
 import dev.balsa.server.rpc.Protos;
@@ -94,7 +95,13 @@ public final class EtcdImport {
         EtcdSchema.LEASE,
         (key, value) -> {
           StoredLease lease = StoredLease.parseFrom(Protos.bytes(value));
-          ttlSecondsByLease.put(lease.getID(), lease.getTTL());
+          // Like etcd, raise a TTL that is too short.
+          long ttlSeconds = Math.max(1, lease.getTTL());
+          if (lease.getID() == 0 || ttlSeconds > LeaseGrantRequest.TTL_SECONDS_MAX) {
+            throw new IllegalArgumentException(
+                "a lease with ID " + lease.getID() + " and TTL " + lease.getTTL());
+          }
+          ttlSecondsByLease.put(lease.getID(), ttlSeconds);
         });
     store.auth(AuthBuckets.read(buckets));
   }

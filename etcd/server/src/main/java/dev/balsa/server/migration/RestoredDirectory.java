@@ -75,7 +75,7 @@ public record RestoredDirectory(
         metadata.mergeFrom(data);
       }
       return read(new BboltReader(database, file), metadata.build(), entries);
-    } catch (InvalidProtocolBufferException | JacksonException e) {
+    } catch (InvalidProtocolBufferException | JacksonException | IllegalArgumentException e) {
       throw new DamagedBackupException(database, "its members are invalid (" + e + ")");
     }
   }

@@ -9,6 +9,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.etcd.lease.StoredLease;
+import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -167,6 +169,30 @@ class EtcdSnapshotTest {
     Bucket strange = Bucket.of(Map.of(Bytes.utf8("a"), Bytes.utf8("b")));
     rejected(bbolt(Map.of("logs", strange)), false, "lacks etcd's buckets");
     rejected(bbolt(Map.of("key", strange, "meta", strange)), false, "an invalid record");
+  }
+
+  @Test
+  void rejectsNumbersThatTheStoreCannotHold() throws IOException {
+    assertThat(read(withLease(7, 0), false).leases().all().getFirst().ttlSeconds()).isEqualTo(1);
+    rejected(withLease(0, 5), false, "a lease with ID 0");
+    rejected(withLease(7, Long.MAX_VALUE), false, "a lease with ID 7");
+    Bytes last = EtcdSchema.number(Long.MAX_VALUE);
+    rejected(with("meta", EtcdSchema.FINISHED_COMPACTION, last), false, "the compact revision");
+    rejected(with("auth", Bytes.utf8("authRevision"), last), false, "the auth revision");
+    Bytes pair = Bytes.utf8("\n\1a");
+    rejected(with("key", KeyBucket.revisionKey(Long.MAX_VALUE, 0, true), pair), false, "a revision");
+  }
+
+  private static byte[] withLease(long id, long ttlSeconds) {
+    byte[] lease = StoredLease.newBuilder().setID(id).setTTL(ttlSeconds).build().toByteArray();
+    return with("lease", EtcdSchema.number(id), Bytes.wrap(lease));
+  }
+
+  private static byte[] with(String bucket, Bytes key, Bytes value) {
+    Bucket empty = Bucket.of(Map.of());
+    Map<String, Bucket> buckets = new HashMap<>(Map.of("key", empty, "meta", empty));
+    buckets.put(bucket, Bucket.of(Map.of(key, value)));
+    return bbolt(buckets);
   }
 
   private static byte[] bbolt(Map<String, Bucket> buckets) {
