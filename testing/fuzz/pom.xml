@@ -28,6 +28,12 @@
       <artifactId>balsa-lab</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -49,6 +55,20 @@
         <dependency>
           <groupId>dev.balsa</groupId>
           <artifactId>balsa-net</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-lab</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

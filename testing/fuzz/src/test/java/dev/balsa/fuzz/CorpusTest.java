@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -13,9 +14,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays the corpus of every target, or of the one that {@code -Dbalsa.fuzz=NAME} selects. */
 final class CorpusTest {
+  /** These start a server or a cluster, or replay a lab, which is too slow for the quick tier. */
+  private static final List<String> SLOW = List.of("client-port", "lab", "recipes");
+
   static List<String> targets() throws IOException {
     String selected = System.getProperty("balsa.fuzz");
-    return selected == null ? Corpus.names() : List.of(selected);
+    return selected == null
+        ? Corpus.names().stream().filter(name -> !SLOW.contains(name)).toList()
+        : List.of(selected);
+  }
+
+  @Test
+  @FaultsTest
+  void noInputOfASlowTargetFails() throws Exception {
+    for (String name : System.getProperty("balsa.fuzz") == null ? SLOW : List.<String>of()) {
+      theSeedsAreAcceptedAndNoInputFails(name);
+    }
   }
 
   @ParameterizedTest

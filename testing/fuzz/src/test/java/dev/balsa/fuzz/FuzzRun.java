@@ -126,9 +126,13 @@ final class FuzzRun {
     command.add("--target_class=" + JazzerEntry.class.getName());
     command.add("--instrumentation_includes=dev.balsa.**");
     command.add("--custom_hook_includes=dev.balsa.**");
+    // A target may connect to the server that it has started.
+    command.add("--disabled_hooks=com.code_intelligence.jazzer.sanitizers.ServerSideRequestForgery");
     command.add("--reproducer_path=" + directory);
     command.add("-artifact_prefix=" + directory.resolve("hangs") + "/");
     command.addAll(List.of("-timeout=" + HANG_SECONDS, "-report_slow_units=" + HANG_SECONDS));
+    // Otherwise slow inputs, which reach more edges, take nearly all of the time.
+    command.add("-entropic_scale_per_exec_time=1");
     Stream.of(arguments).map(Object::toString).forEach(command::add);
     return new ProcessBuilder(command)
         .redirectErrorStream(true)

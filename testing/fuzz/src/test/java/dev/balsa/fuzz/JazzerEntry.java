@@ -26,6 +26,8 @@ public final class JazzerEntry {
     corpus = Corpus.read(System.getProperty("balsa.fuzz"));
     target = corpus.target();
     records = System.getProperty("balsa.fuzz.mode").equals("fuzz");
+    // The first input instruments most classes, which on a busy machine would count as a hang.
+    fuzzerTestOneInput(target.seeds().getFirst());
   }
 
   public static void fuzzerTestOneInput(byte[] input) throws IOException {
