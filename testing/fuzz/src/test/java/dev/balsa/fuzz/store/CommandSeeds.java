@@ -57,6 +57,7 @@ final class CommandSeeds {
             PUT,
             PutRequest.of(B, LARGE),
             new AddRequest(PREFIX, 1),
+            new AddRequest(PREFIX, Long.MAX_VALUE),
             new TxnRequest(List.of(Compare.unchanged(A, 2)), List.of(inner, ALL), List.of(PUT)),
             new DeleteRangeRequest(A, B, true),
             new CompactionRequest(3),

@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import dev.balsa.core.Check;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.kv.StoreView;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RemovedException;
 import dev.balsa.server.TestServer;
@@ -24,6 +25,12 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -59,7 +66,25 @@ final class ClientPortTarget implements FuzzTarget {
           grpc("/etcdserverpb.KV/Put", "\n\1a") + frame(6, 0, 0, "12345678"),
           grpc("/etcdserverpb.Watch/Watch", "\n\0") + "\t" + frame(3, 0, 1, "\0\0\0\10"));
 
+  /** A field, because a logger without a reference loses its handlers. */
+  private final Logger log = Logger.getLogger("dev.balsa.server");
+
+  /** An error is logged even if the connection closes before the response arrives. */
+  private final Queue<LogRecord> errors = new ConcurrentLinkedQueue<>();
+
   private TestServer server = start();
+
+  ClientPortTarget() {
+    log.addHandler(
+        new StreamHandler() {
+          @Override
+          public void publish(LogRecord logged) {
+            if (logged.getLevel().equals(Level.SEVERE)) {
+              errors.add(logged);
+            }
+          }
+        });
+  }
 
   private static TestServer start() {
     return new TestServer(TestSettings.SERVER.with(new AuthSettings(null, 300, 4, false)));
@@ -130,6 +155,11 @@ final class ClientPortTarget implements FuzzTarget {
       // The checks below still apply.
     }
     Await.until("all calls end", this::isIdle);
+    AsyncLogger.flush(Await.TIMEOUT.toMillis());
+    LogRecord error = errors.poll();
+    if (error != null) {
+      throw new AssertionError(error.getMessage(), error.getThrown());
+    }
     var internal = INTERNAL_ERROR.matcher(received.toString(ISO_8859_1));
     Check.that(!internal.find(), "no internal error: " + received.toString(ISO_8859_1));
     boolean accepted = started() > startedBefore;
