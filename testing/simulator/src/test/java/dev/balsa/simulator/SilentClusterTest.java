@@ -261,26 +261,30 @@ class SilentClusterTest {
           writeBacklog();
           world.runUntil(until);
         }
-        case FULL_FOLLOWER_MAILBOX -> {
-          long until = world.nowNanos() + 1_000 * MILLI;
-          world.machine(follower).pause(until);
-          write(leader, MAILBOX_MESSAGES + 5, "v");
-          world.runUntil(until);
-          // The leader cannot know of the dropped messages until it sends another.
-          awaitLeaderMessage(follower);
-        }
-        case FULL_LEADER_MAILBOX -> {
-          long until = world.nowNanos() + 1_000 * MILLI;
-          world.machine(leader).pause(until);
-          // These get no responses, which could fill the follower's mailbox in turn.
-          PeerMessage empty = new PeerMessage.ForwardedProposal(1, List.of());
-          for (int i = 0; i < MAILBOX_MESSAGES + 5; i++) {
-            s.process(leader).node().received(follower, empty);
-          }
-          s.process(leader).requestSubmitted();
-          world.runUntil(until - 1);
-        }
+        case FULL_FOLLOWER_MAILBOX -> fillFollowerMailbox();
+        case FULL_LEADER_MAILBOX -> fillLeaderMailbox();
       }
+    }
+
+    private void fillFollowerMailbox() {
+      long until = world.nowNanos() + 1_000 * MILLI;
+      world.machine(follower).pause(until);
+      write(leader, MAILBOX_MESSAGES + 5, "v");
+      world.runUntil(until);
+      // The leader cannot know of the dropped messages until it sends another.
+      awaitLeaderMessage(follower);
+    }
+
+    private void fillLeaderMailbox() {
+      long until = world.nowNanos() + 1_000 * MILLI;
+      world.machine(leader).pause(until);
+      // These get no responses, which could fill the follower's mailbox in turn.
+      PeerMessage empty = new PeerMessage.ForwardedProposal(1, List.of());
+      for (int i = 0; i < MAILBOX_MESSAGES + 5; i++) {
+        s.process(leader).node().received(follower, empty);
+      }
+      s.process(leader).requestSubmitted();
+      world.runUntil(until - 1);
     }
 
     private void writeBacklog() {

@@ -118,6 +118,12 @@ class ServerSeedsTest {
     world.network().calm();
     world.machines().forEach(Machine::heal);
     world.runUntil(2 * FAULTS_NANOS);
+    // No later write helps these watches to catch up.
+    String last = "create_request{range_end:'\\000' start_revision:" + cluster.revision() + "}";
+    for (long member : cluster.runningMembers()) {
+      cluster.start(member, new Request(ClientCall.WATCH, last));
+    }
+    world.runUntil(world.nowNanos() + 1_000 * MILLI);
     assertThat(cluster.calls)
         .as("calls that never ended")
         .noneMatch(call -> call.open && !call.isWatch());
