@@ -92,6 +92,22 @@ final class PermissionsTest {
   }
 
   @Test
+  void variantsOfMethodsHaveTheirOwnRules() {
+    TextClient ann = member.login("ann");
+    root.callOk("Lease/LeaseRevoke", "ID:7");
+    for (String method :
+        List.of("Lease/LeaseTimeToLive", "Lease/LeaseLeases", "Maintenance/Alarm", "KV/Txn")) {
+      assertEquals(NO_USER, member.anonymous.call(method, "").error(), method);
+      ann.callOk(method, "");
+    }
+    assertEquals(DENIED, ann.call("KV/Txn", "compare{key:'secret/7'}").error());
+    // A candidate learns about the other candidates, so it must be allowed to read their keys.
+    root.callOk("Auth/RoleGrantPermission", "name:'ann' perm{permType:WRITE key:'w' range_end:'x'}");
+    assertEquals(DENIED, ann.call("Lock/Lock", "name:'w1'").error());
+    assertEquals(DENIED, ann.call("Election/Campaign", "name:'w2'").error());
+  }
+
+  @Test
   void adminPathsRequireRoot() {
     TextClient ann = member.login("ann");
     for (String path :

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.MembershipTarget;
 import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.log.directory.Bootstrap;
@@ -61,6 +62,16 @@ class ClusterChangeTest {
     ApiError actual = change.check(MEMBERS, published, learnersMax);
     assertThat(actual == null ? null : actual.message().replace("etcdserver: ", ""))
         .isEqualTo(error);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ADD_VOTER, is already a voter", "PROMOTE, is not a learner"})
+  void onlyNonVoterBecomesVoter(ClusterChange.Kind kind, String error) {
+    MembershipTarget now = MembershipTarget.from(MEMBERS);
+    assertThat(new ClusterChange(kind, 2, urls("two:1")).applyTo(now).voters()).contains(2L);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new ClusterChange(kind, 1, urls("one:1")).applyTo(now))
+        .withMessageContaining(error);
   }
 
   @Test
