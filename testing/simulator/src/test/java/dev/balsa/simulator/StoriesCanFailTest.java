@@ -52,6 +52,7 @@ class StoriesCanFailTest {
           new Detection("G1", "SlowLink", "heartbeatsThatOvertakeEntriesCauseNoResend"),
           new Detection("G2", "SlowLink", "pausedFollowerReceivesNoDuplicates"),
           new Detection("G3", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
+          new Detection("Y7", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
           new Detection("Y4", "Leadership", "newSoleVoterKeepsLeasePromise"),
           new Detection("Y5", "SlowLink", "lossResendsAtMostOneWindow"),
           new Detection("Y6", "SlowLink", "slowSnapshotChunksAreNotResent"),

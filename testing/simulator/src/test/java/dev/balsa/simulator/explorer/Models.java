@@ -150,6 +150,17 @@ final class Models {
               .startingWith(ONE_LEADER)
               .allowing(FILL, PROPOSE, HEARTBEAT, TIMEOUT, LOSE)
               .reaching(Mark.ENTRIES_DO_NOT_FIT, Mark.LEADER_DISK_FULL, Mark.PROPOSAL_WITHOUT_SPACE)
+              .upTo(3),
+          new Model("first-read", 3)
+              .startingWith(ONE_LEADER + "propose 1")
+              .allowing(READ, TIMEOUT, LOSE)
+              .reaching(Mark.READS_HELD, Mark.LEADER_INHERITED_TAIL)
+              .upTo(3),
+          new Model("promises", 3)
+              .withLeases()
+              .startingWith(ONE_LEADER + "heartbeat 1 isolating [3]\n".repeat(3))
+              .allowing(READ, TIMEOUT, RESTART)
+              .reaching(Mark.LEASE_READ, Mark.PRE_VOTE_IGNORED, Mark.PRE_VOTE_IGNORED_BY_PROMISE)
               .upTo(3));
 
   private Models() {}

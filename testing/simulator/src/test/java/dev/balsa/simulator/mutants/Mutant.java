@@ -52,6 +52,10 @@ public record Mutant(String id, String description, String file, List<Edit> edit
     return seedsMax > SEEDS_USUAL;
   }
 
+  boolean isInCore() {
+    return file.startsWith("engine/core/");
+  }
+
   /** Returns the edits as a readable diff. */
   String change() {
     StringBuilder text = new StringBuilder(this + "\n" + file + "\n");

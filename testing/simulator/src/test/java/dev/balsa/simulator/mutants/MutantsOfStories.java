@@ -48,7 +48,13 @@ public final class MutantsOfStories {
               "snapshot chunks resent after a timeout",
               "engine/node/src/main/java/dev/balsa/node/snapshots/OutgoingSnapshot.java",
               "probeDue = unacknowledgedBytes() > 0;",
-              "next = wanted.getFirst().from();"));
+              "next = wanted.getFirst().from();"),
+          usual(
+              "Y7",
+              "follower applies entries before its term is durable",
+              CORE + "State.java",
+              "if (index > committedHereIndex && hardStateDurable()) {",
+              "if (index > committedHereIndex) {"));
 
   private MutantsOfStories() {}
 }

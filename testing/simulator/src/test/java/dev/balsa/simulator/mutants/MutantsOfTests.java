@@ -30,10 +30,10 @@ final class MutantsOfTests {
       return Files.readString(Sources.root().resolve(test)).contains("void " + method + "(");
     }
 
-    /** Returns the table row for the page. */
+    /** Returns the table row for the page, up to the explorer's column. */
     String row() {
       String name = test.substring(test.lastIndexOf('/') + 1, test.length() - ".java".length());
-      return "| %s | %s | %s | [%s](../../%s) `%s` |\n"
+      return "| %s | %s | %s | [%s](../../%s) `%s` |"
           .formatted(
               mutant.id(), MutantsPage.where(mutant), mutant.description(), name, test, method);
     }

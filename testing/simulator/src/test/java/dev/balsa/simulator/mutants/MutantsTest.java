@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -89,6 +90,13 @@ class MutantsTest {
         .as("the page is outdated; regenerate it with -Dbalsa.mutants.write=true")
         .isEqualTo(expected);
     String page = Files.readString(MutantsPage.FILE);
+    assertThat(page).startsWith(MutantsPage.introduction());
+    MutantsOfStories.ALL.forEach(mutant -> assertThat(page).contains(MutantsPage.row(mutant)));
+    Map<String, String> explorer = MutantsPage.explorerCells();
+    assertThat(MutantsPage.sections().values().stream().flatMap(List::stream))
+        .filteredOn(mutant -> mutant.isInCore() == explorer.getOrDefault(mutant.id(), "").isEmpty())
+        .as("exactly the mutants of the core have a result of ExplorerMutantsTest")
+        .isEmpty();
     for (MutantsOfTests.Tested tested : MutantsOfTests.ALL) {
       assertThat(tested.isThere()).as("%s", tested).isTrue();
       assertThat(page).contains(tested.row());
