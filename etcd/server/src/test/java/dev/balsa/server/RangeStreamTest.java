@@ -25,6 +25,7 @@ class RangeStreamTest {
           List.of(
               ALL.toBuilder(),
               ALL.toBuilder().setLimit(6),
+              ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.ASCEND),
               ALL.toBuilder().setLimit(20),
               ALL.toBuilder().setRevision(15),
               ALL.toBuilder().setKeysOnly(true),

@@ -102,9 +102,10 @@ final class PermissionsTest {
     }
     assertEquals(DENIED, ann.call("KV/Txn", "compare{key:'secret/7'}").error());
     // A candidate learns about the other candidates, so it must be allowed to read their keys.
-    root.callOk("Auth/RoleGrantPermission", "name:'ann' perm{permType:WRITE key:'w' range_end:'x'}");
-    assertEquals(DENIED, ann.call("Lock/Lock", "name:'w1'").error());
-    assertEquals(DENIED, ann.call("Election/Campaign", "name:'w2'").error());
+    root.callOk("Auth/RoleGrantPermission", "name:'ann' perm{permType:READWRITE key:'w/9'}");
+    ann.callOk("Lease/LeaseGrant", "ID:9 TTL:1000");
+    assertEquals(DENIED, ann.call("Lock/Lock", "name:'w' lease:9").error());
+    assertEquals(DENIED, ann.call("Election/Campaign", "name:'w' lease:9").error());
   }
 
   @Test

@@ -126,7 +126,8 @@ class ClusterChangeTest {
             .isEqualTo(ClusterChange.BAD_URLS.message());
       }
       var added =
-          client.callOk("Cluster/MemberAdd", "isLearner:true peerURLs:['https://a:1','http://b:1']");
+          client.callOk(
+              "Cluster/MemberAdd", "isLearner:true peerURLs:['https://a:1','http://b:1']");
       assertThat(added.get("member.peerURLs.1")).isEqualTo("http://b:1");
       assertThat(added.get("members.0.peerURLs.0")).isEqualTo("http://member1.invalid:2380");
       long id = added.number("member.ID");
