@@ -117,6 +117,11 @@ final class Disk {
     return all;
   }
 
+  /** Returns the index that precedes the first durable entry. */
+  long startIndex() {
+    return content.start().index();
+  }
+
   /** Returns the entry at an index, whether durable or pending, or null if there is none. */
   @Nullable Entry entry(long index) {
     for (var writes = pending.descendingIterator(); writes.hasNext(); ) {

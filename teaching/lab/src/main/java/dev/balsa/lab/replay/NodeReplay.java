@@ -272,6 +272,8 @@ final class NodeReplay {
         write.thenSend().forEach(message -> sending.sent(message, now()));
       }
       case Effect.Commit commit -> {
+        // Skip what a snapshot covers: a forged one can have any index.
+        commitIndex = Math.max(commitIndex, Math.min(commit.index(), disk.startIndex()));
         for (; commitIndex < commit.index(); commitIndex++) {
           Entry entry = disk.entry(commitIndex + 1);
           if (entry != null) {

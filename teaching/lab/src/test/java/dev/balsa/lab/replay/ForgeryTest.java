@@ -1,7 +1,18 @@
 package dev.balsa.lab.replay;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.Event;
+import dev.balsa.core.Message;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.lab.transcript.DigestChain;
+import dev.balsa.lab.transcript.Line;
 import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -246,6 +257,23 @@ class ForgeryTest {
   void detectsShiftedClock() {
     run.change(2, 1, "\"origin\":999", "\"origin\":900").recomputeDigests(2);
     run.isRejectedAt(2, 2, "received before it was sent");
+  }
+
+  @Test
+  void snapshotWithHugeIndexDoesNotStallReplay() {
+    List<String> lines = run.lines(2);
+    int line = run.line(2, 1, "\"Persisted\":3");
+    lines.subList(line, lines.size()).clear();
+    long index = 1L << 60;
+    SnapshotMeta snapshot = new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L, 3L)));
+    List<Entry> next = List.of(new Entry(index + 1, 1, EntryKind.NO_OP, Bytes.EMPTY));
+    Message append = new Message.AppendEntries(1, 2, 1, index, 1, next, index + 1, 0, 0);
+    Stream.of(
+            new Line.Turn(0, List.of(new Event.SnapshotReceived(snapshot))),
+            new Line.Turn(0, List.of(new Event.Persisted(4), new Event.Received(append))),
+            new Line.Turn(0, List.of(new Event.Persisted(5))))
+        .forEach(turn -> lines.add(new DigestChain(DigestChain.NONE).line(turn, List.of())));
+    run.recomputeDigests(2).isRejectedAt(2, line + 2, UNSENT);
   }
 
   @Test
