@@ -26,7 +26,10 @@ public interface FuzzTarget {
     return 4096;
   }
 
-  /** Returns how much one input may allocate on the calling thread, including garbage. */
+  /**
+   * Returns how much one input may allocate on the calling thread. This includes garbage and, while
+   * fuzzing, what Jazzer's hooks allocate.
+   */
   default long allocationBytesMax() {
     return 16 << 20;
   }

@@ -71,6 +71,12 @@ final class DirectoryTarget implements FuzzTarget {
     return 128;
   }
 
+  /** A restore allocates 1 MB, and Jazzer's hooks add 16 MB. */
+  @Override
+  public long allocationBytesMax() {
+    return 64 << 20;
+  }
+
   @Override
   public boolean run(byte[] input) throws IOException {
     SortedMap<String, Bytes> files = valid.changedBy(input);
