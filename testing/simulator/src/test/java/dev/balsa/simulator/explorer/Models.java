@@ -33,6 +33,16 @@ final class Models {
       hold RequestVote 3->2
       """;
 
+  /** Server 1 of five is a candidate, and no other server has received its request. */
+  private static final String ALL_REQUESTS_HELD =
+      """
+      timeout 1
+      hold RequestVote 1->2
+      hold RequestVote 1->3
+      hold RequestVote 1->4
+      hold RequestVote 1->5
+      """;
+
   /** Server 1 leads, and all members have applied its no-op. */
   private static final String ONE_LEADER =
       """
@@ -70,6 +80,11 @@ final class Models {
               .allowing(RESTART, HOLD, REPEAT, STALL)
               .reaching(Mark.VOTE_REFUSED_TAKEN, Mark.CANDIDATE_GAVE_WAY)
               .upTo(5),
+          new Model("five-voters", 5)
+              .startingWith(ALL_REQUESTS_HELD)
+              .allowing(REPEAT, RESTART)
+              .reaching(Mark.VOTE_REFUSED_LOG)
+              .upTo(3),
           new Model("replication", 3)
               .startingWith(ONE_LEADER)
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, HOLD, REPEAT, LOSE, STALL)

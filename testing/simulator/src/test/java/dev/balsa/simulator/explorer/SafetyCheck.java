@@ -2,6 +2,8 @@ package dev.balsa.simulator.explorer;
 
 import static dev.balsa.simulator.explorer.Violation.check;
 
+import dev.balsa.core.Configuration;
+import dev.balsa.core.HardState;
 import java.util.Arrays;
 import java.util.List;
 
@@ -45,6 +47,9 @@ final class SafetyCheck {
   void afterTurn(ServerState before, ServerState after, List<ServerState> servers) {
     if (after.leads()) {
       electionSafety(after);
+      if (!before.leads() || before.term() != after.term()) {
+        votesAreDurable(before.configuration(), after, servers);
+      }
     }
     boolean logChanged = after.log() != before.log();
     if (logChanged) {
@@ -69,6 +74,20 @@ final class SafetyCheck {
       leaders[term] = leader.id();
     }
     check(leaders[term] == leader.id(), "a term has two leaders");
+  }
+
+  /** Checks election safety one election early: a crash must not free any of the winning votes. */
+  private static void votesAreDurable(
+      Configuration voters, ServerState leader, List<ServerState> servers) {
+    check(
+        voters.isQuorum(
+            voter -> keeps(servers.get((int) voter - 1).durableVote(), leader.term(), leader.id())),
+        "a leader lacks the durable votes of a majority");
+  }
+
+  /** Returns whether a server with this state can vote for no other candidate in a term. */
+  static boolean keeps(HardState state, long term, long candidate) {
+    return state.term() > term || (state.term() == term && state.votedFor() == candidate);
   }
 
   private static void logMatching(Log one, Log other) {

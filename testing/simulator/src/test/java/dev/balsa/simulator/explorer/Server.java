@@ -134,7 +134,12 @@ final class Server {
   private void sync() {
     switch (diskQueue.remove()) {
       case Effect.Persist write -> {
-        hardState = Objects.requireNonNullElse(write.hardState(), hardState);
+        HardState next = Objects.requireNonNullElse(write.hardState(), hardState);
+        check(
+            hardState.votedFor() == HardState.NONE
+                || SafetyCheck.keeps(next, hardState.term(), hardState.votedFor()),
+            "a vote is changed within its term");
+        hardState = next;
         disk = disk.with(write, snapshotContents);
         write.thenSend().forEach(this::send);
         inbox.add(new Event.Persisted(write.sequence()));
@@ -230,6 +235,15 @@ final class Server {
   }
 
   private void send(Message message) {
+    long vote =
+        switch (message) {
+          case Message.RequestVote _ -> id;
+          case Message.RequestVoteResponse response when response.granted() -> response.to();
+          default -> HardState.NONE;
+        };
+    check(
+        vote == HardState.NONE || SafetyCheck.keeps(hardState, message.term(), vote),
+        "a vote is sent before it is durable");
     Input input = new Input.Notify(new Event.Received(message));
     outputs.add(new Output(id, message.to(), input));
   }
@@ -258,6 +272,10 @@ final class Server {
 
   private boolean isDurable(Log stored, long index) {
     return stored.holds(index, log.term(index));
+  }
+
+  HardState durableVote() {
+    return hardState;
   }
 
   /** Returns the log that a restart would find. */

@@ -1,6 +1,7 @@
 package dev.balsa.simulator.explorer;
 
 import dev.balsa.core.Configuration;
+import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Trace;
 
@@ -9,6 +10,7 @@ import dev.balsa.core.Trace;
  *
  * @param inputs the inputs that lead a new server to this state, so that no core has to be copied
  * @param log the log, including entries that are not yet durable
+ * @param durableVote the term and vote that a restart would find
  * @param durableLog the log that a restart would find
  * @param durableConfiguration the latest configuration in that log
  */
@@ -22,6 +24,7 @@ record ServerState(
     long appliedIndex,
     Log log,
     Configuration configuration,
+    HardState durableVote,
     Log durableLog,
     Configuration durableConfiguration,
     int pendingDiskRequests,

@@ -106,6 +106,7 @@ final class ServerStates {
               server.appliedIndex(),
               shared(server.log()),
               shared(core.configuration()),
+              server.durableVote(),
               durable,
               shared(durable.configuration(durable.lastIndex(), model.configuration())),
               server.pendingDiskRequests(),

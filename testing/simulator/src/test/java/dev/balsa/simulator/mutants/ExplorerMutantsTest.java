@@ -34,7 +34,7 @@ class ExplorerMutantsTest {
   /** The models that are searched beyond cost 1, for each section of the page. A regression names its own. */
   private static final Map<String, List<String>> DEEPER =
       Map.of(
-          "Elections", List.of("two-candidates", "figure-8"),
+          "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
           "Replication", List.of("replication", "figure-8", "slow-disks"),
           "Snapshots", List.of("snapshots"),
           "Reads", List.of("reads", "first-read"),
@@ -105,8 +105,10 @@ class ExplorerMutantsTest {
       delimiter = '|',
       textBlock =
           """
-          R2b | two-candidates | a term has two leaders | release RequestVote 1->2 isolating [1, 2]; \
-            hold AppendEntries 1->2; restart 2; release RequestVote 3->2
+          M01 | leases | a vote is sent before it is durable | timeout 1
+          R2b | two-candidates | a vote is changed | release RequestVote 1->2 isolating [1]; restart 2
+          M09 | election | a leader lacks the durable votes | timeout 1; stall disk 2; \
+            timeout 1 isolating [1, 2]; sync disk 2
           M19 | replication | two logs differ | timeout 2 isolating [1]
           M20 | replication | two different entries are applied | timeout 2 isolating [1]
           M14 | slow-disks | a server that lacks a committed entry | propose 1; timeout 1 isolating [2]

@@ -144,7 +144,7 @@ final class MutantsPage {
 
         For each bug in the core, the last column names the model in which the
         [explorer](explorer.md) finds it, and the cost of that run; cost 0 is the model's start
-        scenario. All models are searched at cost 1, and then one to three models that fit the
+        scenario. All models are searched at cost 1, and then one to four models that fit the
         section, up to %,d states each; progress is checked up to cost %d. "not found" refers only
         to these bounds. The explorer looks for harm, so it cannot find bugs that only waste time
         or messages, or that break a rule without a consequence. To update the column without
