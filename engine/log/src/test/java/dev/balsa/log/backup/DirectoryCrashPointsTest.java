@@ -8,6 +8,7 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
+import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
@@ -23,6 +24,7 @@ import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.files.CrashPoints;
 import dev.balsa.testing.files.CrashPoints.Result;
+import dev.balsa.testing.files.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,7 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Interrupts each command that creates, copies or replaces a directory. */
 @QuickTest
@@ -64,15 +69,19 @@ class DirectoryCrashPointsTest {
     log.sync();
   }
 
+  private static void snapshot(SegmentedLog log, long index) throws IOException {
+    try (SnapshotWriter writer =
+        log.snapshots().create(new SnapshotMeta(index, 1, new Configuration(VOTERS)))) {
+      writer.write(Bytes.utf8("snapshot").toArray());
+      writer.commit();
+    }
+  }
+
   private void fill(Path directory) throws IOException {
     try (DataDirectory data = open(directory);
         SegmentedLog log = data.openLog(SMALL)) {
       append(log, 4);
-      try (SnapshotWriter writer =
-          log.snapshots().create(new SnapshotMeta(1, 1, new Configuration(VOTERS)))) {
-        writer.write(Bytes.utf8("snapshot").toArray());
-        writer.commit();
-      }
+      snapshot(log, 1);
     }
     source.putAll(CrashPoints.files(directory));
     assertThat(source).containsKey("0000000002.segment");
@@ -171,6 +180,35 @@ class DirectoryCrashPointsTest {
             return Result.ABSENT;
           }
         });
+  }
+
+  /** The member seals the open segment, and may discard segments that are not yet copied. */
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1", "1, 10", "2, 10"})
+  void memberWritesWhileBackupCopiesSegment(int segment, long snapshotIndex) throws IOException {
+    Volume volume = new Volume();
+    Path directory = volume.root().resolve("data");
+    Path backup = volume.root().resolve("backup");
+    fill(directory);
+    try (DataDirectory data = open(directory);
+        SegmentedLog log = data.openLog(SMALL)) {
+      String copy = "write /backup/unfinished/000000000" + segment + ".segment";
+      AtomicBoolean written = new AtomicBoolean();
+      volume.listen((step, needsSpace) -> {
+        if (step.equals(copy) && !written.getAndSet(true)) {
+          append(log, 12);
+          if (snapshotIndex > 1) {
+            snapshot(log, snapshotIndex);
+            log.append(null, new LogId(snapshotIndex, 1), List.of());
+            log.sync();
+          }
+        }
+      });
+      backUp(directory, backup);
+    }
+    LogBackup found = LogBackup.open(backup);
+    assertThat(found.snapshotIndex()).isEqualTo(snapshotIndex);
+    assertThat(found.lastIndex()).isEqualTo(12);
   }
 
   @Test

@@ -26,7 +26,8 @@ public final class Volume {
   private static final int SECTOR_BYTES = 512;
 
   /** Is called before each write or sync, and may fail it. */
-  interface Listener {
+  public interface Listener {
+    /** Receives a step such as "write /data/identity". */
     void before(String step, boolean needsSpace) throws IOException;
   }
 
@@ -75,7 +76,8 @@ public final class Volume {
     return root;
   }
 
-  void listen(Listener newListener) {
+  /** Replaces the listener. */
+  public void listen(Listener newListener) {
     listener = newListener;
   }
 
