@@ -154,6 +154,44 @@ final class CredentialsTest {
   }
 
   @Test
+  void loginRequiresCurrentPassword() throws IOException {
+    try (SecuredMember member = new SecuredMember(directory, SecuredMember.QUICK)) {
+      TextClient root = member.login("root");
+      String longest = "x".repeat(Passwords.BYTES_MAX);
+      String hash = Base64.getEncoder().encodeToString(new Passwords(4).hash("h").toArray());
+      String failed = KvError.AUTH_FAILED.text();
+      assertEquals(failed, loginError(member, "ann", "wrong"));
+      assertEquals(failed, loginError(member, "unknown", "p"));
+      root.callOk("Auth/UserChangePassword", "name:'ann' password:'" + longest + "'");
+      assertEquals(failed, loginError(member, "ann", "p"));
+      assertEquals("", loginError(member, "ann", longest));
+      root.callOk("Auth/UserChangePassword", "name:'ann' hashedPassword:'" + hash + "'");
+      assertEquals(failed, loginError(member, "ann", longest));
+      assertEquals("", loginError(member, "ann", "h"));
+      assertThat(root.call("Auth/UserAdd", "name:'bob' password:'x" + longest + "'").error())
+          .contains("exceeds 72 bytes");
+      root.callOk("Auth/UserAdd", "name:'bob' password:'p' options{no_password:true}");
+      assertThat(loginError(member, "bob", "p")).contains("no password user");
+    }
+  }
+
+  private static String loginError(SecuredMember member, String user, String password) {
+    String request = "name:'" + user + "' password:'" + password + "'";
+    return member.anonymous.call("Auth/Authenticate", request).error();
+  }
+
+  @Test
+  void cacheDropsExpiredAndOldestResults() {
+    ExpiringCache<String> cache = new ExpiringCache<>();
+    for (int i = 0; i <= ExpiringCache.RESULTS_MAX; i++) {
+      cache.put(Bytes.utf8("key" + i), "result", 10);
+    }
+    assertNull(cache.get(Bytes.utf8("key0"), 9));
+    assertEquals("result", cache.get(Bytes.utf8("key1"), 9));
+    assertNull(cache.get(Bytes.utf8("key1"), 10));
+  }
+
+  @Test
   void cachedVerificationMatchesOnlySamePasswordAndHash() {
     Passwords passwords = new Passwords(4);
     Bytes hash = passwords.hash("p");

@@ -188,6 +188,20 @@ final class PermissionsTest {
     ann.callOk("Auth/RoleGet", "role:'ann'");
   }
 
+  @Test
+  void usersAndRolesAreListedUntilDeleted() {
+    assertEquals("root", root.callOk("Auth/UserList", "").get("users.1"));
+    assertEquals("root", root.callOk("Auth/RoleList", "").get("roles.1"));
+    assertEquals("Yg==", root.callOk("Auth/RoleGet", "role:'ann'").get("perm.0.range_end"));
+    assertEquals("AA==", root.callOk("Auth/RoleGet", "role:'root'").get("perm.0.range_end"));
+    root.callOk("Auth/UserDelete", "name:'ann'");
+    root.callOk("Auth/RoleDelete", "role:'ann'");
+    assertEquals("root", root.callOk("Auth/UserList", "").get("users.0"));
+    assertEquals("root", root.callOk("Auth/RoleList", "").get("roles.0"));
+    root.callOk("Auth/AuthDisable", "");
+    member.anonymous.callOk("KV/Range", "key:'secret/7'");
+  }
+
   /** Opens a stream and waits for its first response. */
   private static BlockingStream<Message, Message> open(
       TextClient client, String method, String request) {
