@@ -30,6 +30,7 @@ public final class GroupLogs implements AutoCloseable {
   private static final String REJECTED = ".refused";
 
   private final DataDirectory directory;
+  private final LogSettings journalSettings;
   private final CachedFreeSpace volume;
   private final Map<Integer, SegmentedLog> logs = new HashMap<>();
   private final Map<Integer, DamagedLogException> rejections = new HashMap<>();
@@ -38,7 +39,12 @@ public final class GroupLogs implements AutoCloseable {
 
   /** Takes ownership of an open data directory. */
   public GroupLogs(DataDirectory directory) {
+    this(directory, LogSettings.DEFAULT);
+  }
+
+  GroupLogs(DataDirectory directory, LogSettings journalSettings) {
     this.directory = directory;
+    this.journalSettings = journalSettings;
     this.volume = new CachedFreeSpace(directory.disk()::freeBytes);
   }
 
@@ -101,7 +107,7 @@ public final class GroupLogs implements AutoCloseable {
     if (opened == null) {
       String marker = FileFormats.JOURNAL + CREATED;
       FileDisk files = openDisk(directory.path().resolve(FileFormats.JOURNAL), marker);
-      LogSettings settings = LogSettings.DEFAULT.withOwner(directory.identity().directoryId());
+      LogSettings settings = journalSettings.withOwner(directory.identity().directoryId());
       opened = Journal.open(files, settings, new GroupDisks());
       journal = opened;
       mark(marker);

@@ -35,7 +35,9 @@ class GroupLogsTest {
   }
 
   private static GroupLogs open(Path directory) throws IOException {
-    return new GroupLogs(DataDirectory.open(directory, 0xc1, 3, Bootstrap.JOINING));
+    // The crash points keep a copy of the journal's segment for each step, so it must be small.
+    return new GroupLogs(
+        DataDirectory.open(directory, 0xc1, 3, Bootstrap.JOINING), Workload.SETTINGS);
   }
 
   private void write(int group, long term) throws IOException {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class Rounds {
     Map<String, Integer> sizes = new LinkedHashMap<>();
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Deque<Reference> open = new ArrayDeque<>(List.of(new Reference("subject", subject)));
-    Map<Class<?>, Map<String, Field>> fields = new IdentityHashMap<>();
+    Map<Class<?>, Map<String, Field>> fields = new HashMap<>();
     while (!open.isEmpty()) {
       Reference next = open.remove();
       Object target = next.target();

@@ -154,9 +154,10 @@ public final class Certificates implements AutoCloseable {
   }
 
   /** Records a timeout, and returns whether it is the first since the files were last read. */
+  @SuppressWarnings("ReferenceEquality") // Each reload has its own future.
   private boolean beginsHang(CompletableFuture<?> reload) {
     CompletableFuture<?> previous = overdue.getAndSet(reload);
-    return previous.isDone() && !previous.equals(reload);
+    return previous.isDone() && previous != reload;
   }
 
   private CurrentCertificates forHandshake(boolean timedOut) {

@@ -1,5 +1,6 @@
 package dev.balsa.net.tls;
 
+import static dev.balsa.net.tls.Link.ACCEPTED;
 import static dev.balsa.net.tls.TestCertificate.CA;
 import static dev.balsa.net.tls.TestCertificate.CA_WITHOUT_INTERMEDIATES;
 import static dev.balsa.net.tls.TestCertificate.CODE_SIGNING;
@@ -14,8 +15,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests certificate verification in each role, using in-memory handshakes. */
 class VerificationTest {
-  private static final String ACCEPTED = "accepted";
   private static final Certificates.Watcher SILENT =
       new Certificates.Watcher() {
         @Override
@@ -117,7 +115,7 @@ class VerificationTest {
   @Test
   void neverDownloadsARevocationList() throws Exception {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
-      server.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+      server.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0)).configureBlocking(false);
       String url = "http://127.0.0.1:" + server.socket().getLocalPort();
       byte[] point = Der.of(0xa0, Der.of(0xa0, Der.ascii(AlternativeName.URI_NAME, url)));
       byte[] points = TestCertificate.extension("2.5.29.31", Der.sequence(Der.sequence(point)));
@@ -377,44 +375,6 @@ class VerificationTest {
           .as(verdict)
           .isEqualTo(verdict.equals(ACCEPTED));
       return verdict;
-    }
-  }
-
-  private record Link(EmbeddedChannel client, EmbeddedChannel server) implements AutoCloseable {
-    Link(SslHandler client, SslHandler server) {
-      this(channel(client), channel(server));
-    }
-
-    private static EmbeddedChannel channel(SslHandler handler) {
-      handler.setHandshakeTimeoutMillis(0);
-      return new EmbeddedChannel(handler);
-    }
-
-    /** Delivers all pending records; returns the first failure as the log would show it. */
-    String exchange() {
-      try {
-        while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
-          deliver(client, server);
-          deliver(server, client);
-        }
-        return ACCEPTED;
-      } catch (DecoderException e) {
-        return String.valueOf(TlsFailure.text(e, null));
-      }
-    }
-
-    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
-      for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-        to.writeInbound(bytes);
-      }
-    }
-
-    @Override
-    public void close() {
-      for (EmbeddedChannel each : List.of(client, server)) {
-        each.pipeline().close();
-        each.releaseOutbound();
-      }
     }
   }
 }

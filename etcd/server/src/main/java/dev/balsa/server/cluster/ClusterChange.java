@@ -129,6 +129,12 @@ public record ClusterChange(Kind kind, long id, List<MemberUrl> urls, long repla
     while (in.remaining() > 0) {
       urls.add(MemberUrl.parse(in.bytes("URL").utf8()));
     }
+    if (kind == Kind.REPLACE) {
+      throw in.malformed("a replacement is never forwarded");
+    }
+    if (urls.isEmpty() && kind != Kind.REMOVE && kind != Kind.PROMOTE) {
+      throw in.malformed("it has no URL");
+    }
     return new ClusterChange(kind, id, urls);
   }
 }
