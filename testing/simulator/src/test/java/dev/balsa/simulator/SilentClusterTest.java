@@ -110,6 +110,7 @@ class SilentClusterTest {
     return tests.stream();
   }
 
+  @SuppressWarnings("EnumOrdinal") // Any distinct numbers would do.
   private static void check(Disturbance disturbance, Load load, Timing timing) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       for (int target = 0; target < 3; target++) {

@@ -27,7 +27,7 @@ class FollowerLogTest {
   void logsLagOnceAndLackOfProgressEveryMinute() throws Exception {
     Rounds.Round<List<String>> stall =
         round -> {
-          long start = round * 200 * SECOND;
+          long start = round * 200L * SECOND;
           log.silent();
           for (int second = 0; second <= 100; second++) {
             log.check(new FollowerStatus(2, 7, true, second * 1000L), 9, start + second * SECOND);

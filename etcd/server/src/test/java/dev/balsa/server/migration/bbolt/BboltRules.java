@@ -88,7 +88,7 @@ public final class BboltRules {
 
   private SortedMap<Bytes, Bytes> tree(ByteBuffer root, int flags) {
     SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
-    var unused = walk(root, null, flags, pairs);
+    var _ = walk(root, null, flags, pairs);
     return pairs;
   }
 
