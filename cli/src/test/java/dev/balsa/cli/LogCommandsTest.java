@@ -122,10 +122,7 @@ class LogCommandsTest {
     Path directory = cutLog();
     Path segment;
     try (var files = Files.list(directory)) {
-      segment =
-          files
-              .max(Comparator.comparingLong(file -> file.toFile().length()))
-              .orElseThrow();
+      segment = files.max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
     }
     byte[] content = Files.readAllBytes(segment);
     // A shorter pattern could also occur in the random IDs and checksums of the file.

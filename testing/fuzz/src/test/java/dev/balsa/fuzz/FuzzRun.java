@@ -127,7 +127,8 @@ final class FuzzRun {
     command.add("--instrumentation_includes=dev.balsa.**");
     command.add("--custom_hook_includes=dev.balsa.**");
     // A target may connect to the server that it has started.
-    command.add("--disabled_hooks=com.code_intelligence.jazzer.sanitizers.ServerSideRequestForgery");
+    command.add(
+        "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.ServerSideRequestForgery");
     command.add("--reproducer_path=" + directory);
     command.add("-artifact_prefix=" + directory.resolve("hangs") + "/");
     command.addAll(List.of("-timeout=" + HANG_SECONDS, "-report_slow_units=" + HANG_SECONDS));

@@ -6,8 +6,8 @@ import java.util.List;
  * Passes inputs to a decoder and checks the result. To add a target, write a class with a
  * constructor without parameters, name it in a new {@link Corpus} file, and run {@code bin/fuzz}.
  *
- * <p>In a target and in all code that it calls, every CRC is the same constant, so a changed
- * input passes its checksum. One instance runs all inputs, on one thread at a time. The result must
+ * <p>In a target and in all code that it calls, every CRC is the same constant, so a changed input
+ * passes its checksum. One instance runs all inputs, on one thread at a time. The result must
  * depend only on the input.
  */
 public interface FuzzTarget {

@@ -55,61 +55,88 @@ final class RecipesTarget implements FuzzTarget {
 
   private static final List<Recipe> RECIPES =
       List.of(
-          new Recipe(KeyLayout.counter(NAME), "=1", balsa -> {
-            var _ = balsa.counter(NAME).add(1);
-            var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).add(1));
-            var _ = balsa.counter(NAME).get();
-          }),
+          new Recipe(
+              KeyLayout.counter(NAME),
+              "=1",
+              balsa -> {
+                var _ = balsa.counter(NAME).add(1);
+                var _ = balsa.transaction(txn -> balsa.counter(NAME).within(txn).add(1));
+                var _ = balsa.counter(NAME).get();
+              }),
           new Recipe(KeyLayout.ids(NAME), "=1000", balsa -> balsa.ids(NAME).next()),
-          new Recipe(KeyLayout.map(NAME), "1=2", balsa -> {
-            var map = balsa.map(NAME, Codec.text(Long.class), Codec.json(Long.class));
-            try (var near = map.near(Duration.ofSeconds(1))) {
-              var _ = near.entries();
-              var _ = map.compute(1L, old -> old);
-              var _ = map.page(1);
-            }
-          }),
-          new Recipe(KeyLayout.multimap(NAME), "a/1=", balsa ->
-              balsa.multimap(NAME, Long.class).get("a")),
-          new Recipe(KeyLayout.deque(NAME), "-0000000000000001=1\n0000000000000001=2", balsa -> {
-            var deque = balsa.deque(NAME, Long.class);
-            deque.addFirst(1L);
-            deque.addLast(2L);
-            var _ = deque.all();
-            var _ = deque.pollLast();
-          }),
-          new Recipe(KeyLayout.queue(NAME), "0000000000000001=1", balsa -> {
-            var queue = balsa.queue(NAME, Long.class);
-            queue.put(1L);
-            close(queue.receive(SOON));
-            var _ = queue.poll(SOON);
-          }),
-          new Recipe(KeyLayout.readWriteLock(NAME), "1=read a", balsa -> {
-            var lock = balsa.readWriteLock(NAME);
-            close(lock.readLock().tryAcquire(SOON));
-            close(lock.writeLock().tryAcquire(SOON));
-            var _ = lock.writeLock().holder();
-          }),
-          new Recipe(KeyLayout.election(NAME), "1=a", balsa -> {
-            try (var election = balsa.election(NAME).campaign()) {
-              var _ = election.waitUntilLeader(SOON);
-              var _ = election.leader();
-            }
-          }),
-          new Recipe(KeyLayout.semaphore(NAME), "permits=2\n1=1", balsa -> {
-            var semaphore = balsa.semaphore(NAME, 2);
-            close(semaphore.tryAcquire(1, SOON));
-            Check.that(semaphore.available() <= 2, "no more permits are available than exist");
-          }),
-          new Recipe(KeyLayout.latch(NAME), "=2", balsa -> {
-            var latch = balsa.latch(NAME, 2);
-            var _ = latch.await(SOON);
-            Check.that(latch.countDown() >= 0, "a count is not negative");
-          }),
-          new Recipe(KeyLayout.barrier(NAME), "state=1 1:1", balsa -> {
-            var _ = balsa.barrier(NAME, 1).waiting();
-            var _ = balsa.barrier(NAME, 1).await(Duration.ofMillis(100));
-          }));
+          new Recipe(
+              KeyLayout.map(NAME),
+              "1=2",
+              balsa -> {
+                var map = balsa.map(NAME, Codec.text(Long.class), Codec.json(Long.class));
+                try (var near = map.near(Duration.ofSeconds(1))) {
+                  var _ = near.entries();
+                  var _ = map.compute(1L, old -> old);
+                  var _ = map.page(1);
+                }
+              }),
+          new Recipe(
+              KeyLayout.multimap(NAME), "a/1=", balsa -> balsa.multimap(NAME, Long.class).get("a")),
+          new Recipe(
+              KeyLayout.deque(NAME),
+              "-0000000000000001=1\n0000000000000001=2",
+              balsa -> {
+                var deque = balsa.deque(NAME, Long.class);
+                deque.addFirst(1L);
+                deque.addLast(2L);
+                var _ = deque.all();
+                var _ = deque.pollLast();
+              }),
+          new Recipe(
+              KeyLayout.queue(NAME),
+              "0000000000000001=1",
+              balsa -> {
+                var queue = balsa.queue(NAME, Long.class);
+                queue.put(1L);
+                close(queue.receive(SOON));
+                var _ = queue.poll(SOON);
+              }),
+          new Recipe(
+              KeyLayout.readWriteLock(NAME),
+              "1=read a",
+              balsa -> {
+                var lock = balsa.readWriteLock(NAME);
+                close(lock.readLock().tryAcquire(SOON));
+                close(lock.writeLock().tryAcquire(SOON));
+                var _ = lock.writeLock().holder();
+              }),
+          new Recipe(
+              KeyLayout.election(NAME),
+              "1=a",
+              balsa -> {
+                try (var election = balsa.election(NAME).campaign()) {
+                  var _ = election.waitUntilLeader(SOON);
+                  var _ = election.leader();
+                }
+              }),
+          new Recipe(
+              KeyLayout.semaphore(NAME),
+              "permits=2\n1=1",
+              balsa -> {
+                var semaphore = balsa.semaphore(NAME, 2);
+                close(semaphore.tryAcquire(1, SOON));
+                Check.that(semaphore.available() <= 2, "no more permits are available than exist");
+              }),
+          new Recipe(
+              KeyLayout.latch(NAME),
+              "=2",
+              balsa -> {
+                var latch = balsa.latch(NAME, 2);
+                var _ = latch.await(SOON);
+                Check.that(latch.countDown() >= 0, "a count is not negative");
+              }),
+          new Recipe(
+              KeyLayout.barrier(NAME),
+              "state=1 1:1",
+              balsa -> {
+                var _ = balsa.barrier(NAME, 1).waiting();
+                var _ = balsa.barrier(NAME, 1).await(Duration.ofMillis(100));
+              }));
 
   private static final int JSON = RECIPES.size();
   private static final int SCHEMA = JSON + 1;
@@ -193,7 +220,8 @@ final class RecipesTarget implements FuzzTarget {
     if (selector < JSON) {
       try (TestCluster cluster = new TestCluster(1, 1)) {
         Balsa client = input[0] < 0 ? cluster.etcdClient() : cluster.client();
-        return recipe(RECIPES.get(selector), client, new String(content, StandardCharsets.ISO_8859_1));
+        return recipe(
+            RECIPES.get(selector), client, new String(content, StandardCharsets.ISO_8859_1));
       }
     }
     return selector == JSON ? json(content) : schema(content);
@@ -203,7 +231,8 @@ final class RecipesTarget implements FuzzTarget {
       throws InterruptedException, TimeoutException {
     for (String line : lines.split("\n", 4)) {
       String[] pair = (line.contains("=") ? line : "=" + line).split("=", 2);
-      write(balsa, PutRequest.of(KeyLayout.concat(recipe.prefix(), bytes(pair[0])), bytes(pair[1])));
+      write(
+          balsa, PutRequest.of(KeyLayout.concat(recipe.prefix(), bytes(pair[0])), bytes(pair[1])));
     }
     try {
       recipe.use().of(balsa);
@@ -215,7 +244,8 @@ final class RecipesTarget implements FuzzTarget {
         throw e;
       }
     }
-    write(balsa, new DeleteRangeRequest(recipe.prefix(), KeyRange.prefixEnd(recipe.prefix()), false));
+    write(
+        balsa, new DeleteRangeRequest(recipe.prefix(), KeyRange.prefixEnd(recipe.prefix()), false));
     recipe.use().of(balsa);
     return false;
   }

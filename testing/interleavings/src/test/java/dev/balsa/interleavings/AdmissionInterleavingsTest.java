@@ -37,7 +37,8 @@ class AdmissionInterleavingsTest {
         () -> {
           RequestLifecycle request = new RequestLifecycle();
           return concurrently(
-              request::giveUp, () -> request.propose() ? "answered " + request.answer() : "dropped");
+              request::giveUp,
+              () -> request.propose() ? "answered " + request.answer() : "dropped");
         },
         "[NOT_DONE, dropped]",
         "[UNKNOWN, answered false]",

@@ -40,7 +40,8 @@ final class SteppingClassLoader extends ClassLoader {
 
   /** The calls that are a step. Each is assumed to be atomic. */
   private static final Pattern ATOMIC =
-      Pattern.compile("java/util/concurrent/(?!TimeUnit).*|java/util/Queue|java/lang/invoke/VarHandle");
+      Pattern.compile(
+          "java/util/concurrent/(?!TimeUnit).*|java/util/Queue|java/lang/invoke/VarHandle");
 
   /** The calls that go to the method of the same name in {@link Schedule}. */
   private static final Pattern REPLACED =
@@ -92,7 +93,8 @@ final class SteppingClassLoader extends ClassLoader {
   private MethodTransform steps(String file, MethodModel method) {
     return (builder, element) -> {
       switch (element) {
-        case AccessFlags flags -> builder.withFlags(flags.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
+        case AccessFlags flags ->
+            builder.withFlags(flags.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
         case CodeModel code -> builder.transformCode(code, new Steps(file, method));
         default -> builder.with(element);
       }

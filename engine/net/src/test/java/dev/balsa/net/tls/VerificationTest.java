@@ -115,7 +115,9 @@ class VerificationTest {
   @Test
   void neverDownloadsARevocationList() throws Exception {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
-      server.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0)).configureBlocking(false);
+      server
+          .bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0))
+          .configureBlocking(false);
       String url = "http://127.0.0.1:" + server.socket().getLocalPort();
       byte[] point = Der.of(0xa0, Der.of(0xa0, Der.ascii(AlternativeName.URI_NAME, url)));
       byte[] points = TestCertificate.extension("2.5.29.31", Der.sequence(Der.sequence(point)));

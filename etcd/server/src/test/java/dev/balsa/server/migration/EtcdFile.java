@@ -109,12 +109,14 @@ enum EtcdFile {
     List<String> lines = new ArrayList<>();
     long hash = Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision()));
     lines.add(line("revision", view.revision(), view.compactRevision(), hash));
-    view.scan(KeyRange.ALL, pair -> {
-      List<Long> numbers =
-          List.of(pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
-      int value = Arrays.hashCode(pair.value().toArray());
-      return lines.add(line("key", base64(pair.key()), numbers, value));
-    });
+    view.scan(
+        KeyRange.ALL,
+        pair -> {
+          List<Long> numbers =
+              List.of(pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+          int value = Arrays.hashCode(pair.value().toArray());
+          return lines.add(line("key", base64(pair.key()), numbers, value));
+        });
     for (var lease : view.leases().all()) {
       lines.add(line("lease", lease.id(), lease.ttlSeconds(), view.leases().keyCount(lease.id())));
     }

@@ -9,7 +9,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.etcd.lease.StoredLease;
-import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
@@ -180,7 +179,8 @@ class EtcdSnapshotTest {
     rejected(with("meta", EtcdSchema.FINISHED_COMPACTION, last), false, "the compact revision");
     rejected(with("auth", Bytes.utf8("authRevision"), last), false, "the auth revision");
     Bytes pair = Bytes.utf8("\n\1a");
-    rejected(with("key", KeyBucket.revisionKey(Long.MAX_VALUE, 0, true), pair), false, "a revision");
+    rejected(
+        with("key", KeyBucket.revisionKey(Long.MAX_VALUE, 0, true), pair), false, "a revision");
   }
 
   private static byte[] withLease(long id, long ttlSeconds) {

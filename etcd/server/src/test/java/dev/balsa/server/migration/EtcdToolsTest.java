@@ -203,13 +203,15 @@ class EtcdToolsTest {
   private static TextClient start(LocalCluster etcd, boolean logsIn, String... flags)
       throws IOException {
     etcd.start(1, flags);
-    Await.until("etcd serves clients", () -> {
-      etcd.requireAlive();
-      try (TextClient client = new TextClient(etcd.member(1).clientAddress(), null, null)) {
-        String error = client.call("KV/Range", "key:'k'").error();
-        return error.isEmpty() || error.contains("user name is empty");
-      }
-    });
+    Await.until(
+        "etcd serves clients",
+        () -> {
+          etcd.requireAlive();
+          try (TextClient client = new TextClient(etcd.member(1).clientAddress(), null, null)) {
+            String error = client.call("KV/Range", "key:'k'").error();
+            return error.isEmpty() || error.contains("user name is empty");
+          }
+        });
     return logsIn ? logIn(etcd) : new TextClient(etcd.member(1).clientAddress(), null, null);
   }
 

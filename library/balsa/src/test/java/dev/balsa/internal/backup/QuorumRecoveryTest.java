@@ -47,10 +47,7 @@ class QuorumRecoveryTest {
   private final List<ServerSocket> listeners = new ArrayList<>();
 
   private static MemberConfig cluster(Path root, String name, String... addresses) {
-    return MemberConfig.at(addresses)
-        .name(name)
-        .settings(SETTINGS)
-        .directory(root.resolve("data"));
+    return MemberConfig.at(addresses).name(name).settings(SETTINGS).directory(root.resolve("data"));
   }
 
   private static void fill(Path root) throws IOException {
@@ -142,11 +139,10 @@ class QuorumRecoveryTest {
         catchThrowable(() -> NewCluster.createMember(survivor(root), next, 1, /* force= */ false));
     assertThat(Arrays.asList(restore, recovery))
         .filteredOn(Objects::nonNull)
-        .allSatisfy(
-            rejection ->
-                assertThat(rejection)
-                    .isInstanceOf(FormerClusterRunningException.class)
-                    .hasMessageContaining(addresses[1]));
+        .allSatisfy(rejection ->
+            assertThat(rejection)
+                .isInstanceOf(FormerClusterRunningException.class)
+                .hasMessageContaining(addresses[1]));
     assertThat(Files.exists(restored)).isEqualTo(restores);
     assertThat(survivor(root).formerName()).isEqualTo(recovers ? "new" : "former");
   }
@@ -156,16 +152,15 @@ class QuorumRecoveryTest {
     ServerSocket listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
     listeners.add(listener);
     Thread.ofPlatform()
-        .start(
-            () -> {
-              try {
-                while (true) {
-                  listener.accept().close();
-                }
-              } catch (IOException closed) {
-                // The test has ended.
-              }
-            });
+        .start(() -> {
+          try {
+            while (true) {
+              listener.accept().close();
+            }
+          } catch (IOException closed) {
+            // The test has ended.
+          }
+        });
   }
 
   @AfterEach

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the journal of two groups whose own files have lost their writes. A rejected journal
- * replays nothing, a replay writes only within a segment, and each group is then rejected or usable.
+ * replays nothing, a replay writes only within a segment, and each group is then rejected or
+ * usable.
  */
 final class JournalTarget implements FuzzTarget {
   private static final LogSettings SETTINGS = LogTarget.SETTINGS;
@@ -61,7 +62,10 @@ final class JournalTarget implements FuzzTarget {
         log.append(new HardState(1, 1), List.of(entry));
         log.sync();
       }
-      lost = groups.disks.stream().map(each -> each.afterPowerFailure(CrashOutcome.BYTES_LOST)).toList();
+      lost =
+          groups.disks.stream()
+              .map(each -> each.afterPowerFailure(CrashOutcome.BYTES_LOST))
+              .toList();
       valid = ValidFiles.on(disk.copy());
     }
     valid.files().keySet().removeIf(name -> !name.endsWith(".segment"));
@@ -82,14 +86,13 @@ final class JournalTarget implements FuzzTarget {
     Groups groups = new Groups(lost.stream().map(MemoryDisk::copy).toList());
     int[] writes = {0};
     for (MemoryDisk disk : groups.disks) {
-      disk.listen(
-          operation -> {
-            if (operation instanceof Operation.Write write) {
-              long end = write.position() + write.bytes().length();
-              that(write.position() >= 0 && end <= SETTINGS.segmentBytes(), "outside a segment");
-              writes[0]++;
-            }
-          });
+      disk.listen(operation -> {
+        if (operation instanceof Operation.Write write) {
+          long end = write.position() + write.bytes().length();
+          that(write.position() >= 0 && end <= SETTINGS.segmentBytes(), "outside a segment");
+          writes[0]++;
+        }
+      });
     }
     Journal opened;
     try {
@@ -101,7 +104,8 @@ final class JournalTarget implements FuzzTarget {
     long entries = 0;
     try (Journal journal = opened) {
       for (int group = 0; group < 2; group++) {
-        entries += groups.rejected.contains(group) ? 0 : use(journal, group, groups.disks.get(group));
+        entries +=
+            groups.rejected.contains(group) ? 0 : use(journal, group, groups.disks.get(group));
       }
     }
     return entries == 3 && opened.replayedWrites() > 0;

@@ -39,7 +39,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Sequences in which every kind of command succeeds, and which reach states that are hard to find. */
+/**
+ * Sequences in which every kind of command succeeds, and which reach states that are hard to find.
+ */
 final class CommandSeeds {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");

@@ -120,7 +120,8 @@ final class CommandsTarget implements FuzzTarget {
       switch (step) {
         case Step.Submit(Request request) -> propose(encode(request));
         case Step.InSession(long id, long number, long below, long millis, Request request) ->
-            propose(new SessionCommand.Numbered(id, number, below, millis, encode(request)).encode());
+            propose(
+                new SessionCommand.Numbered(id, number, below, millis, encode(request)).encode());
         case Step.OfSessions(SessionCommand command) -> propose(command.encode());
         case Step.OfApplication(Replica.Ledger.Change change) -> {
           Bytes json = Bytes.wrap(Replica.LEDGER.commands().encode(change));

@@ -112,7 +112,8 @@ final class SnapshotsTarget implements FuzzTarget {
   private static Bytes withHash(Bytes content) {
     String rejection = restore(new Replica(), withTrailer(content, 0));
     Matcher computed = COMPUTED_HASH.matcher(String.valueOf(rejection));
-    return withTrailer(content, computed.find() ? Long.parseUnsignedLong(computed.group(1), 16) : 0);
+    return withTrailer(
+        content, computed.find() ? Long.parseUnsignedLong(computed.group(1), 16) : 0);
   }
 
   private static Bytes withTrailer(Bytes content, long hash) {

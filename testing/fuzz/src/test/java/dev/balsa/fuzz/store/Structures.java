@@ -60,7 +60,8 @@ final class Structures {
                   SMALL_HISTORY.withStoreBytes(2_000),
                   new StoreLimits(64, 64, 256, 4, 2, 1 << 20, 400, 3, 0)),
           SessionLimits.class,
-              List.of(SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
+              List.of(
+                  SessionLimits.DEFAULT, SMALL_SESSIONS, new SessionLimits(1, 1, 1024, 1024, 100)));
 
   /** Reflection is too slow to repeat for every value. */
   private static final Map<Class<?>, List<Class<?>>> KINDS = new HashMap<>();

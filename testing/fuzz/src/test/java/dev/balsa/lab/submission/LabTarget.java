@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.faults.FileTrees;
 import dev.balsa.fuzz.Changes;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.lab.evidence.EvidencePage;
@@ -11,7 +12,6 @@ import dev.balsa.lab.transcript.DigestChain;
 import dev.balsa.lab.transcript.InconsistencyException;
 import dev.balsa.lab.transcript.Line;
 import dev.balsa.lab.transcript.TranscriptReader;
-import dev.balsa.faults.FileTrees;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -125,7 +125,8 @@ final class TlsTarget implements FuzzTarget {
         case NAMES -> verify(signed(leafBody(body)), issuer, null);
         case CONSTRAINTS -> verify(leaf, signed(issuerBody(body)), null);
         case REVOCATION_LIST ->
-            verify(leaf, issuer, List.of(lists.getFirst(), Pem.revoked(FILE, sign(body)).getFirst()));
+            verify(
+                leaf, issuer, List.of(lists.getFirst(), Pem.revoked(FILE, sign(body)).getFirst()));
       }
       return true;
     } catch (CertificateFilesException | CertificateException declared) {

@@ -182,7 +182,8 @@ final class ClientPortTarget implements FuzzTarget {
     if (input.charAt(0) == JSON && !paths.isEmpty()) {
       String body;
       try {
-        Message message = method.prototype().getParserForType().parseFrom(request.getBytes(ISO_8859_1));
+        Message message =
+            method.prototype().getParserForType().parseFrom(request.getBytes(ISO_8859_1));
         body = ByteString.copyFromUtf8(JsonParts.print(message)).toString(ISO_8859_1);
       } catch (InvalidProtocolBufferException notProtobuf) {
         body = request;
@@ -199,7 +200,10 @@ final class ClientPortTarget implements FuzzTarget {
     String all = ":method POST :scheme http :authority h content-type application/grpc te trailers";
     List<String> words = List.of((":path " + path + " " + all).split(" ", -1));
     for (int i = 0; i < words.size(); i++) {
-      headers.append(i % 2 == 0 ? "\0" : "").append((char) words.get(i).length()).append(words.get(i));
+      headers
+          .append(i % 2 == 0 ? "\0" : "")
+          .append((char) words.get(i).length())
+          .append(words.get(i));
     }
     return PREFACE
         + frame(1, 4, 1, headers.toString())

@@ -73,7 +73,8 @@ final class RequestsTarget implements FuzzTarget {
           {"compare":[{"key":"YQ==","target":"MOD","result":1,"mod_revision":"2"}],
           "success":[{"requestRange":{"key":"YQ==","range_end":"AA==","revision":2,"limit":1e1}}],
           "failure":[{"request_put":{"key":"YQ==","value":"Yg\\n==","prev_kv":true}},
-          {"request_txn":{"success":[{"request_delete_range":{"key":"Yg"}}]}}],"x":null}""",
+          {"request_txn":{"success":[{"request_delete_range":{"key":"Yg"}}]}}],"x":null}\
+          """,
           "{\"create_request\":{\"key\":\"YQ==\",\"filters\":[\"NOPUT\",1],\"watch_id\":-1}}",
           "{\"name\":\"\\u00e9\",\"options\":{\"no_password\":true}}");
 
@@ -102,7 +103,8 @@ final class RequestsTarget implements FuzzTarget {
         Request request = KvRequests.txn(txn);
         Bytes response = Commands.encodeResponse(new Store().view().attempt(request).response());
         seeds.add(input(Format.SESSION_REQUEST, 0, Commands.encodeRequest(request)));
-        seeds.add(input(Format.SESSION_RESPONSE, 0, new SessionResult.Done(response, true).encode()));
+        seeds.add(
+            input(Format.SESSION_RESPONSE, 0, new SessionResult.Done(response, true).encode()));
       }
     }
     String token = Objects.requireNonNull(tokens.sign(USER, Instant.EPOCH));
@@ -166,7 +168,8 @@ final class RequestsTarget implements FuzzTarget {
     try {
       if (format == Format.PROTOBUF) {
         var _ = fields.overheadBytes(Protos.bytes(content), type.getDescriptorForType());
-        return DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(content.toArray());
+        return DiscardUnknownFieldsParser.wrap(type.getParserForType())
+            .parseFrom(content.toArray());
       }
       Message.Builder builder = type.newBuilderForType();
       json.read(content.slice(0, json.objectEnd(content, 0)), builder);

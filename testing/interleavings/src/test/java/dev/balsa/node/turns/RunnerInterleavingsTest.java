@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 @FaultsTest
 @ExtendWith(Interleavings.class)
 class RunnerInterleavingsTest {
-  static final List<String> RUNNERS = List.of("dedicated", "shared", "core", "core, virtual caller");
+  static final List<String> RUNNERS =
+      List.of("dedicated", "shared", "core", "core, virtual caller");
 
   private static final Observers OBSERVERS = Observers.of();
   private static final long HOUR = TimeUnit.HOURS.toNanos(1);

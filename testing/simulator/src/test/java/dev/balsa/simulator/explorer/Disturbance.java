@@ -15,8 +15,8 @@ import java.util.stream.LongStream;
  * <i>fault</i> interferes with the next delivery.
  *
  * @param occurrence tells apart deliveries with the same label, counting from 1
- * @param isolated the servers that are cut off from the others until the cluster is idle again, with
- *     bit i for server i
+ * @param isolated the servers that are cut off from the others until the cluster is idle again,
+ *     with bit i for server i
  */
 record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) implements Step {
   /** Enough for a no-op or a configuration, but not for a command. */
@@ -102,7 +102,9 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
               .<Input>map(target -> new Input.Notify(new Event.ChangeMembership(0, target)))
               .toList();
       case DISCONNECT ->
-          when(follows && server.leader() != HardState.NONE, new Event.Disconnected(server.leader()));
+          when(
+              follows && server.leader() != HardState.NONE,
+              new Event.Disconnected(server.leader()));
       case FILL -> when(!server.diskFull(), new Event.DiskFull(SPARE_BYTES));
       case FREE -> when(server.diskFull(), new Event.DiskHasRoom());
       case RELEASE, HOLD, REPEAT, LOSE, STALL, BATCH -> List.of();
@@ -120,10 +122,9 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
   /** The core requires that the ID of a removed member is never used again. */
   private static boolean reusesNoId(MembershipTarget target, ServerState leader, Cluster cluster) {
     return target.voters().stream()
-        .allMatch(
-            id ->
-                leader.configuration().isMember(id)
-                    || (cluster.model().configuration(id).isNone() && cluster.server(id).term() == 0));
+        .allMatch(id ->
+            leader.configuration().isMember(id)
+                || (cluster.model().configuration(id).isNone() && cluster.server(id).term() == 0));
   }
 
   /** Returns the faults that can affect the next delivery. */
@@ -157,7 +158,10 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
   @Override
   public String toString() {
     List<Long> ids =
-        LongStream.range(1, Integer.SIZE).filter(id -> Cluster.contains(isolated, id)).boxed().toList();
+        LongStream.range(1, Integer.SIZE)
+            .filter(id -> Cluster.contains(isolated, id))
+            .boxed()
+            .toList();
     return kind.name().toLowerCase(Locale.ROOT)
         + " "
         + delivery.label()

@@ -54,8 +54,8 @@ class ExplorerTest {
   }
 
   /**
-   * The search continues from the first server that had a fingerprint, but a replay runs the core in
-   * every turn. If an omitted field mattered, or a line were ambiguous, the two would diverge.
+   * The search continues from the first server that had a fingerprint, but a replay runs the core
+   * in every turn. If an omitted field mattered, or a line were ambiguous, the two would diverge.
    */
   @FaultsTest
   @ParameterizedTest

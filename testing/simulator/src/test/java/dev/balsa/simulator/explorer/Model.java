@@ -115,8 +115,8 @@ final class Model {
   /**
    * Returns the time that passes on another clock while the given time passes on a server's. Clocks
    * drift in the way that is worst for a lease: a leader's is as slow as allowed, and the clock of
-   * a server that times out is as fast as allowed. The others are slightly slower than that, so that
-   * their promises expire but their timers do not.
+   * a server that times out is as fast as allowed. The others are slightly slower than that, so
+   * that their promises expire but their timers do not.
    */
   static long driftedNanos(long nanos, boolean serverLeads, boolean otherLeads) {
     long slowest = 1000 - DRIFT_PERMILLE;

@@ -17,7 +17,8 @@ public final class MutantRuns {
    * @param deeper the names of the models that continue
    * @param statesMax the limit for each model
    * @param progressCostMax the cost up to which progress is checked
-   * @return the model, the cost, the reason and the scenario of the first violation, or an empty list
+   * @return the model, the cost, the reason and the scenario of the first violation, or an empty
+   *     list
    */
   public static List<String> search(List<String> deeper, int statesMax, int progressCostMax) {
     List<Model> continued = deeper.stream().map(Models::named).toList();

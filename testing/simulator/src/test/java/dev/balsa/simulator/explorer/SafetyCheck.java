@@ -133,7 +133,8 @@ final class SafetyCheck {
     check(
         !isMember(removed, committed)
             || servers.stream()
-                .anyMatch(other -> other.pendingDiskRequests() > 0 && !isMember(removed, other.log())),
+                .anyMatch(
+                    other -> other.pendingDiskRequests() > 0 && !isMember(removed, other.log())),
         "a member is told that it was removed");
   }
 

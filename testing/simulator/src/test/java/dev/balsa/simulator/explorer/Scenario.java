@@ -66,8 +66,8 @@ final class Scenario {
     List<Disturbance> moves = Disturbance.moves(cluster, ALL);
     return moves.stream()
         .filter(move -> line.startsWith(move.toString()))
-        .flatMap(
-            move -> IntStream.range(0, 1 << cluster.servers().size()).mapToObj(i -> move.isolating(i << 1)))
+        .flatMap(move ->
+            IntStream.range(0, 1 << cluster.servers().size()).mapToObj(i -> move.isolating(i << 1)))
         .filter(move -> move.toString().equals(line))
         .findFirst()
         .orElseThrow(() -> new ImpossibleLineException(line, moves));

@@ -117,8 +117,8 @@ final class Server {
   }
 
   /**
-   * Lets a follower consider every vote request. Without leases, clocks are unrelated, so its leader
-   * may always have been silent for long enough; and an ignored request equals a lost one.
+   * Lets a follower consider every vote request. Without leases, clocks are unrelated, so its
+   * leader may always have been silent for long enough; and an ignored request equals a lost one.
    */
   private void expireLeaderContactBefore(Event event) {
     if (!model.hasLeases()
@@ -259,7 +259,8 @@ final class Server {
         "the core's log differs from its writes");
     long durable = core.durableIndex();
     check(
-        durable <= log.lastIndex() && (isDurable(disk, durable) || isDurable(durableLog(), durable)),
+        durable <= log.lastIndex()
+            && (isDurable(disk, durable) || isDurable(durableLog(), durable)),
         "an entry counts as durable but is not on the disk");
     check(appliedIndex <= durable, "an entry is applied before it is durable");
     // A new server has no configuration until it receives one in an entry or a snapshot.

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /**
  * Checks that the explorer detects planted bugs. {@code -Dbalsa.effort=long} searches for all
  * mutants of the core, and {@code -Dbalsa.mutants=M01,R3} for the named ones. It must find those
- * that {@code docs/internals/mutants.md} lists as found; {@code -Dbalsa.mutants.write=true} writes the results there.
+ * that {@code docs/internals/mutants.md} lists as found; {@code -Dbalsa.mutants.write=true} writes
+ * the results there.
  */
 @FaultsTest
 class ExplorerMutantsTest {
@@ -31,7 +32,10 @@ class ExplorerMutantsTest {
   /** The limit for each model. */
   static final int STATES_MAX = 15_000;
 
-  /** The models that are searched beyond cost 1, for each section of the page. A regression names its own. */
+  /**
+   * The models that are searched beyond cost 1, for each section of the page. A regression names
+   * its own.
+   */
   private static final Map<String, List<String>> DEEPER =
       Map.of(
           "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
@@ -129,14 +133,13 @@ class ExplorerMutantsTest {
     boolean all = Effort.choose(false, false, named.getFirst().isEmpty());
     List<DynamicTest> tests = new ArrayList<>();
     MutantsPage.sections()
-        .forEach(
-            (section, mutants) -> {
-              for (Mutant mutant : mutants) {
-                if (mutant.isInCore() && (all || named.contains(mutant.id()))) {
-                  tests.add(dynamicTest(mutant.id(), () -> compareWithPage(mutant, section)));
-                }
-              }
-            });
+        .forEach((section, mutants) -> {
+          for (Mutant mutant : mutants) {
+            if (mutant.isInCore() && (all || named.contains(mutant.id()))) {
+              tests.add(dynamicTest(mutant.id(), () -> compareWithPage(mutant, section)));
+            }
+          }
+        });
     return tests.stream();
   }
 

@@ -47,7 +47,8 @@ final class MutantsPage {
       """;
 
   /** The row of a mutant: all cells but the last, the ID, and the last cell. */
-  private static final Pattern ROW = Pattern.compile("(?m)^(\\| (\\w+)\\*? \\| \\[.*\\|)([^|\\n]*)\\|$");
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^(\\| (\\w+)\\*? \\| \\[.*\\|)([^|\\n]*)\\|$");
 
   record Row(String id, boolean hard, String where, String what, int seeds, String property) {}
 

@@ -250,7 +250,9 @@ class DurabilityStoriesTest {
           s.await("the follower in the third term", () -> s.term(follower) > secondTerm);
           s.run(0.6);
           // A snapshot of entries applied now could survive the crash that loses the term.
-          assertThat(s.appliedIndex(follower)).isEqualTo(applied).isLessThan(s.appliedIndex(leader));
+          assertThat(s.appliedIndex(follower))
+              .isEqualTo(applied)
+              .isLessThan(s.appliedIndex(leader));
           s.cutPower(follower);
 
           // The follower restarts in the first term and receives messages from the deposed leader.

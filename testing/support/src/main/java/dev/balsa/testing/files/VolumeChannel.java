@@ -102,7 +102,7 @@ final class VolumeChannel extends FileChannel {
       public boolean isValid() {
         return isOpen();
       }
-    
+
       @Override
       public void release() {}
     };

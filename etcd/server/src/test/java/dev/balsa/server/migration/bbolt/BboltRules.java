@@ -53,12 +53,13 @@ public final class BboltRules {
   private SortedMap<String, SortedMap<Bytes, Bytes>> buckets(long root, long freeList) {
     used.set(0, 2);
     SortedMap<String, SortedMap<Bytes, Bytes>> buckets = new TreeMap<>();
-    tree(node(root), 1).forEach((name, value) -> {
-      ByteBuffer bucket = from(ByteBuffer.wrap(value.toArray()), 0);
-      boolean isInline = bucket.getLong(0) == 0;
-      require(isInline ? bucket.getShort(24) == 2 : value.length() == 16, "value of a bucket");
-      buckets.put(name.utf8(), tree(isInline ? from(bucket, 16) : node(bucket.getLong(0)), 0));
-    });
+    tree(node(root), 1)
+        .forEach((name, value) -> {
+          ByteBuffer bucket = from(ByteBuffer.wrap(value.toArray()), 0);
+          boolean isInline = bucket.getLong(0) == 0;
+          require(isInline ? bucket.getShort(24) == 2 : value.length() == 16, "value of a bucket");
+          buckets.put(name.utf8(), tree(isInline ? from(bucket, 16) : node(bucket.getLong(0)), 0));
+        });
     if (freeList != NO_FREE_LIST) {
       ByteBuffer list = node(freeList);
       require(list.getShort(8) == 0x10, "type of the free list");
