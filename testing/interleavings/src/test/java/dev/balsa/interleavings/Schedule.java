@@ -3,7 +3,6 @@ package dev.balsa.interleavings;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +21,6 @@ import java.util.function.IntUnaryOperator;
 public final class Schedule {
   private static final int STEPS_MAX = 10_000;
   private static final long NEVER = Long.MAX_VALUE / 2;
-  private static final BooleanSupplier ALWAYS = () -> true;
 
   private static Schedule current;
 
@@ -45,7 +43,7 @@ public final class Schedule {
 
   private final IntUnaryOperator choices;
   private final List<Task> tasks = new ArrayList<>();
-  private final Map<Object, Task> owners = new IdentityHashMap<>(4);
+  private final IdentityHashMap<Object, Task> owners = new IdentityHashMap<>(4);
   private final List<Step> steps = new ArrayList<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private Task running;
@@ -191,7 +189,7 @@ public final class Schedule {
       self.timeoutNanos = nanos < NEVER - nanos() ? nanos() + nanos : NEVER;
       self.canRun = () -> condition.getAsBoolean() || nanos() >= self.timeoutNanos;
       pause();
-      self.canRun = ALWAYS;
+      self.canRun = () -> true;
       self.timeoutNanos = NEVER;
     }
     return condition.getAsBoolean();
@@ -263,7 +261,7 @@ public final class Schedule {
   }
 
   public static void start(Thread thread) {
-    current.task(thread).canRun = ALWAYS;
+    current.task(thread).canRun = () -> true;
     current.alive++;
     thread.start();
   }

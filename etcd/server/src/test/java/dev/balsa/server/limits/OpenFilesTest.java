@@ -3,8 +3,8 @@ package dev.balsa.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.net.NetLimits;
+import dev.balsa.testing.Prerequisites;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class OpenFilesTest {
@@ -35,8 +35,8 @@ class OpenFilesTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
   void reportsFreeFileCount() {
+    Prerequisites.require(!OS.WINDOWS.isCurrentOs(), "a limit on open files");
     assertThat(OpenFiles.free()).isBetween(1L, OpenFiles.max() - 1);
   }
 }
