@@ -212,6 +212,7 @@ class SessionServiceTest {
 
   @Test
   void sizeLimitAndAlarmsApply() {
+    grant(Permission.Type.WRITE, "/machine/Bank", "");
     Client ann = open("ann");
     Bytes large = Bytes.wrap(new byte[StoreLimits.DEFAULT.commandBytesMax()]);
     assertRejected(() -> ann.send(PutRequest.of(A, large)), "too large");
@@ -220,6 +221,9 @@ class SessionServiceTest {
         .isEqualTo(new ErrorResponse(KvError.NO_SPACE));
     trusted(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT));
     assertThatThrownBy(() -> ann.send(new AddRequest(A, 1))).hasMessageContaining("corrupt");
+    ExecuteRequest.Builder command =
+        ExecuteRequest.newBuilder().setMachine(ExecuteRequest.Machine.newBuilder().setName("Bank"));
+    assertThatThrownBy(() -> ann.send(command)).hasMessageContaining("corrupt");
   }
 
   @Test
@@ -232,6 +236,10 @@ class SessionServiceTest {
       http.send(RawHttp.request("GET", "/metrics", ""));
       assertThat(http.receive().body())
           .contains("\nbalsa_client_sessions 2\n")
+          .contains("\nbalsa_limit_usage{limit=\"sessions\"} 2\n")
+          .contains("\nbalsa_limit_reached_total{limit=\"sessions\"} 1\n")
+          .contains("\nbalsa_limit_reached_total{limit=\"session_bytes\"} 0\n")
+          .containsPattern("\nbalsa_limit_usage\\{limit=\"session_bytes\"\\} [1-9]")
           .containsPattern("\nbalsa_client_session_bytes [1-9]");
     }
   }
