@@ -57,7 +57,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void rejectsSortOrdersAndFilters() throws Exception {
+  void rejectsSortOrdersFiltersAndEmptyKey() throws Exception {
     try (GrpcTestServer port = new GrpcTestServer()) {
       assertThatThrownBy(
               () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
@@ -66,6 +66,9 @@ class RangeStreamTest {
       assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setMinModRevision(1))))
           .cause()
           .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
+      assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().clearKey())))
+          .cause()
+          .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
     }
   }
 
