@@ -675,7 +675,9 @@
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
               <jvmArgs>-Xmx512m,-XX:ActiveProcessorCount=2,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1,-ea,-Dbalsa.effort=quick,--enable-native-access=ALL-UNNAMED</jvmArgs>
-              <threads>2</threads>
+              <!-- Many mutants leave a test waiting for a response, so a thread is often idle. -->
+              <threads>3</threads>
+              <mutationUnitSize>25</mutationUnitSize>
               <!-- In milliseconds. It must cover the class loading of the first test in a JVM. -->
               <timeoutConstant>20000</timeoutConstant>
               <outputFormats>CSV,HTML</outputFormats>
