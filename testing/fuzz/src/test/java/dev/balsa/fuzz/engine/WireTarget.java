@@ -120,7 +120,7 @@ final class WireTarget implements FuzzTarget {
     for (Frame frame; (frame = Frame.read(in, HelloFrame.BODY_BYTES_MAX, CRC)) != null; ) {
       HelloFrame decoded = HelloFrame.decode(frame.body());
       that(Arrays.equals(bytes(decoded::encode), frame.body()), "a handshake has two encodings");
-      Liveness liveness = Liveness.values()[Math.floorMod(frame.groupId(), 3)];
+      Liveness liveness = List.of(Liveness.values()).get(Math.floorMod(frame.groupId(), 3));
       var existing = new ExistingConnection(frame.groupId() >>> 8, liveness);
       Hello hello = decoded.hello();
       if (admission.checkInbound(hello, _ -> null, existing, 0) instanceof Verdict.Admit) {
