@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.net.NetLimits;
 import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 
@@ -35,6 +36,7 @@ class OpenFilesTest {
   }
 
   @Test
+  @SystemTest
   void reportsFreeFileCount() {
     Prerequisites.require(!OS.WINDOWS.isCurrentOs(), "a limit on open files");
     assertThat(OpenFiles.free()).isBetween(1L, OpenFiles.max() - 1);
