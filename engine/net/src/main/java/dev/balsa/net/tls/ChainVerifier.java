@@ -287,6 +287,13 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       }
       validator.validate(
           CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
+      // If the JVM sets ocsp.enable, a positive OCSP response makes the validator skip the lists.
+      for (X509Certificate each : path) {
+        require(
+            revoked == null || revoked.stream().noneMatch(list -> list.isRevoked(each)),
+            each,
+            "was revoked; issue a new one");
+      }
     }
   }
 

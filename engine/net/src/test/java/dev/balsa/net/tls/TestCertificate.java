@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,16 +60,31 @@ record TestCertificate(
             subject,
             keys.getPublic().getEncoded(),
             Der.of(0xa3, Der.sequence(extensions)));
-    Signature signature = Signature.getInstance("SHA256withECDSA");
-    signature.initSign((issuer == null ? keys : issuer.keys).getPrivate());
-    signature.update(body);
-    byte[] signed = Der.sequence(body, ALGORITHM, Der.bits(signature.sign()));
+    InputStream signed = sign(issuer == null ? keys : issuer.keys, body);
     return new TestCertificate(
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(signed)),
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(signed),
         keys,
         issuer);
+  }
+
+  /** Returns a revocation list with one entry, which is valid as long as this certificate. */
+  X509CRL revoke(BigInteger serialNumber) throws GeneralSecurityException {
+    byte[] from = Der.time(certificate.getNotBefore().toInstant());
+    byte[] body =
+        Der.sequence(
+            ALGORITHM,
+            certificate.getSubjectX500Principal().getEncoded(),
+            from,
+            Der.time(certificate.getNotAfter().toInstant()),
+            Der.sequence(Der.sequence(Der.integer(serialNumber), from)));
+    return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(sign(keys, body));
+  }
+
+  private static InputStream sign(KeyPair keys, byte[] body) throws GeneralSecurityException {
+    Signature signature = Signature.getInstance("SHA256withECDSA");
+    signature.initSign(keys.getPrivate());
+    signature.update(body);
+    return new ByteArrayInputStream(Der.sequence(body, ALGORITHM, Der.bits(signature.sign())));
   }
 
   static byte[] host(String name) {

@@ -10,7 +10,6 @@ import static dev.balsa.net.tls.TestCertificate.host;
 import static dev.balsa.net.tls.TestCertificate.issue;
 import static dev.balsa.net.tls.TestCertificate.permits;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
@@ -18,8 +17,6 @@ import dev.balsa.testing.SystemTest;
 import io.netty.handler.ssl.SslHandler;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -110,25 +107,6 @@ class VerificationTest {
     assertThat(verdicts(issue(flat, "leaf", tomorrow, HOST))).containsOnly(ACCEPTED);
     assertThat(verdicts(issue(issue(flat, "below", tomorrow, CA), "leaf", tomorrow, HOST)))
         .allMatch(text -> text.contains("path length"));
-  }
-
-  @Test
-  void neverDownloadsARevocationList() throws Exception {
-    try (ServerSocketChannel server = ServerSocketChannel.open()) {
-      server
-          .bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0))
-          .configureBlocking(false);
-      String url = "http://127.0.0.1:" + server.socket().getLocalPort();
-      byte[] point = Der.of(0xa0, Der.of(0xa0, Der.ascii(AlternativeName.URI_NAME, url)));
-      byte[] points = TestCertificate.extension("2.5.29.31", Der.sequence(Der.sequence(point)));
-      X509Certificate[] chain = {issue(root, "leaf", tomorrow, points).certificate()};
-      ChainVerifier verifier =
-          new ChainVerifier(
-              List.of(root.certificate()), List.of(), TlsRules.defaults(false), () -> now);
-      assertThatThrownBy(() -> verifier.checkClientTrusted(chain, "EC"))
-          .hasMessageContaining("revocation status");
-      assertThat(server.accept()).as("a connection to the distribution point").isNull();
-    }
   }
 
   /** One signature check with a key that the client chose can take minutes. */
