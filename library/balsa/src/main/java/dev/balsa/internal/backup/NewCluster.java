@@ -179,9 +179,9 @@ public final class NewCluster {
 
   /**
    * Recovers a survivor in a crash-safe order. The identity changes first, so the former members
-   * reject this one from then on. The initial voters and the configuration change last, so the
-   * member cannot become leader before the restore is in its log. After a crash, the recovery can
-   * be repeated.
+   * reject this one from then on. The initial voters and the configuration change last, so unless
+   * the member already was the only voter, it cannot become leader before the restore is in its
+   * log. After a crash, the recovery can be repeated.
    */
   private static void recover(MemberConfig former, NewMember target) throws IOException {
     String address = former.member(target.member()).address();

@@ -42,8 +42,8 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Like {@link #look}, but also accepts a member whose recovery under the new name was
-   * interrupted, so that the same command can be repeated.
+   * Like {@link #look}, but also accepts a member whose recovery under the new name was interrupted
+   * and that has not been started since.
    */
   public static NewCluster.Survivor survivor(
       String formerName, String newName, Path directory, long member) {
