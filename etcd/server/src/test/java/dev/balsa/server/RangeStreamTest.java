@@ -25,6 +25,7 @@ class RangeStreamTest {
           List.of(
               ALL.toBuilder(),
               ALL.toBuilder().setLimit(6),
+              ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.ASCEND),
               ALL.toBuilder().setLimit(20),
               ALL.toBuilder().setRevision(15),
               ALL.toBuilder().setKeysOnly(true),
@@ -56,7 +57,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void rejectsSortOrdersAndFilters() throws Exception {
+  void rejectsSortOrdersFiltersAndEmptyKey() throws Exception {
     try (GrpcTestServer port = new GrpcTestServer()) {
       assertThatThrownBy(
               () -> rest(open(port, ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND))))
@@ -65,6 +66,9 @@ class RangeStreamTest {
       assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().setMinModRevision(1))))
           .cause()
           .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
+      assertThatThrownBy(() -> rest(open(port, ALL.toBuilder().clearKey())))
+          .cause()
+          .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.balsa.net.tls;
 
+import static dev.balsa.net.tls.Link.ACCEPTED;
 import static dev.balsa.net.tls.TestCertificate.CA;
 import static dev.balsa.net.tls.TestCertificate.CA_WITHOUT_INTERMEDIATES;
 import static dev.balsa.net.tls.TestCertificate.CODE_SIGNING;
@@ -13,8 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.SystemTest;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests certificate verification in each role, using in-memory handshakes. */
 class VerificationTest {
-  private static final String ACCEPTED = "accepted";
   private static final Certificates.Watcher SILENT =
       new Certificates.Watcher() {
         @Override
@@ -357,44 +355,6 @@ class VerificationTest {
           .as(verdict)
           .isEqualTo(verdict.equals(ACCEPTED));
       return verdict;
-    }
-  }
-
-  private record Link(EmbeddedChannel client, EmbeddedChannel server) implements AutoCloseable {
-    Link(SslHandler client, SslHandler server) {
-      this(channel(client), channel(server));
-    }
-
-    private static EmbeddedChannel channel(SslHandler handler) {
-      handler.setHandshakeTimeoutMillis(0);
-      return new EmbeddedChannel(handler);
-    }
-
-    /** Delivers all pending records; returns the first failure as the log would show it. */
-    String exchange() {
-      try {
-        while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
-          deliver(client, server);
-          deliver(server, client);
-        }
-        return ACCEPTED;
-      } catch (DecoderException e) {
-        return String.valueOf(TlsFailure.text(e, null));
-      }
-    }
-
-    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
-      for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-        to.writeInbound(bytes);
-      }
-    }
-
-    @Override
-    public void close() {
-      for (EmbeddedChannel each : List.of(client, server)) {
-        each.pipeline().close();
-        each.releaseOutbound();
-      }
     }
   }
 }

@@ -92,6 +92,23 @@ final class PermissionsTest {
   }
 
   @Test
+  void variantsOfMethodsHaveTheirOwnRules() {
+    TextClient ann = member.login("ann");
+    root.callOk("Lease/LeaseRevoke", "ID:7");
+    for (String method :
+        List.of("Lease/LeaseTimeToLive", "Lease/LeaseLeases", "Maintenance/Alarm", "KV/Txn")) {
+      assertEquals(NO_USER, member.anonymous.call(method, "").error(), method);
+      ann.callOk(method, "");
+    }
+    assertEquals(DENIED, ann.call("KV/Txn", "compare{key:'secret/7'}").error());
+    // A candidate learns about the other candidates, so it must be allowed to read their keys.
+    root.callOk("Auth/RoleGrantPermission", "name:'ann' perm{permType:READWRITE key:'w/9'}");
+    ann.callOk("Lease/LeaseGrant", "ID:9 TTL:1000");
+    assertEquals(DENIED, ann.call("Lock/Lock", "name:'w' lease:9").error());
+    assertEquals(DENIED, ann.call("Election/Campaign", "name:'w' lease:9").error());
+  }
+
+  @Test
   void adminPathsRequireRoot() {
     TextClient ann = member.login("ann");
     for (String path :
@@ -169,6 +186,20 @@ final class PermissionsTest {
     assertEquals(DENIED, ann.call("Lock/Lock", "name:'a' lease:7").error());
     assertEquals("ann", ann.callOk("Auth/UserGet", "name:'ann'").get("roles.0"));
     ann.callOk("Auth/RoleGet", "role:'ann'");
+  }
+
+  @Test
+  void usersAndRolesAreListedUntilDeleted() {
+    assertEquals("root", root.callOk("Auth/UserList", "").get("users.1"));
+    assertEquals("root", root.callOk("Auth/RoleList", "").get("roles.1"));
+    assertEquals("Yg==", root.callOk("Auth/RoleGet", "role:'ann'").get("perm.0.range_end"));
+    assertEquals("AA==", root.callOk("Auth/RoleGet", "role:'root'").get("perm.0.range_end"));
+    root.callOk("Auth/UserDelete", "name:'ann'");
+    root.callOk("Auth/RoleDelete", "role:'ann'");
+    assertEquals("root", root.callOk("Auth/UserList", "").get("users.0"));
+    assertEquals("root", root.callOk("Auth/RoleList", "").get("roles.0"));
+    root.callOk("Auth/AuthDisable", "");
+    member.anonymous.callOk("KV/Range", "key:'secret/7'");
   }
 
   /** Opens a stream and waits for its first response. */

@@ -3,7 +3,10 @@ package dev.balsa.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.net.NetLimits;
+import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.SystemTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 
 class OpenFilesTest {
   @Test
@@ -33,7 +36,9 @@ class OpenFilesTest {
   }
 
   @Test
+  @SystemTest
   void reportsFreeFileCount() {
-    assertThat(OpenFiles.free()).isPositive();
+    Prerequisites.require(!OS.WINDOWS.isCurrentOs(), "a limit on open files");
+    assertThat(OpenFiles.free()).isBetween(1L, OpenFiles.max() - 1);
   }
 }
