@@ -28,7 +28,7 @@ final class MutantsOfStorage {
                         }
                         log.append(write.hardState(), write.start(), write.entries());\
               """),
-          usual(
+          hard(
               "D1",
               "scrubbed data not verified",
               LOG + "segments/Scrub.java",

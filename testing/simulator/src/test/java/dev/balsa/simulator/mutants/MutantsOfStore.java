@@ -31,11 +31,12 @@ final class MutantsOfStore {
               "return elapsedMillis > MARGIN_MILLIS;",
               "return false;"),
           usual(
-              "KV3",
-              "lost tick never retried",
-              KV + "duties/Ticks.java",
-              "nowNanos - proposedNanos >= RETRY_MILLIS * MILLI",
-              "false"),
+                  "KV3",
+                  "lost tick never retried",
+                  KV + "duties/Ticks.java",
+                  "nowNanos - proposedNanos >= RETRY_MILLIS * MILLI",
+                  "false")
+              .and("proposedMillis < expiryMillis && expiryMillis <= clockMillis", "false"),
           usual(
               "KV4",
               "leases that expire together share a revision",
