@@ -15,7 +15,7 @@ import java.util.function.IntUnaryOperator;
  * One execution of a scenario, in which only one thread runs at a time. The code that {@link
  * SteppingClassLoader} has rewritten calls the static methods in place of the JDK's.
  *
- * <p>A parked thread never wakes up spuriously, and the clock advances by itself only when all
+ * <p>A parked thread never wakes up spuriously, and the scheduler advances the clock only when all
  * threads are blocked. A lost wake-up is therefore a deadlock, or a late event.
  */
 public final class Schedule {
