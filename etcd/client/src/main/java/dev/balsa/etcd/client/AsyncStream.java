@@ -22,18 +22,9 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
   <R extends Message> AsyncStream(EtcdClient client, Rpc<Q, R> rpc, Consumer<R> receiver) {
     Endpoint endpoint = client.endpoints.inOrder().getFirst();
     Attempt attempt = new Attempt(endpoint, rpc, false);
-    ClientCall<Q, R> started;
-    // The caller may be serving a gRPC request, whose end or deadline would cancel the stream.
-    Context previous = Context.ROOT.attach();
-    try {
-      started = endpoint.newCall(rpc.descriptor(), attempt.options());
-    } finally {
-      Context.ROOT.detach(previous);
-    }
-    call = started;
     Metadata headers = client.headers(rpc);
     String token = headers.get(Headers.TOKEN);
-    started.start(
+    ClientCall.Listener<R> listener =
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(R response) {
@@ -56,8 +47,16 @@ public final class AsyncStream<Q extends Message> implements AutoCloseable {
               completion.completeExceptionally(failure);
             }
           }
-        },
-        headers);
+        };
+    // The caller needs a started call, so this cannot wait. At worst, it gets the previous error.
+    endpoint.endBackoff(() -> {});
+    // The caller may be serving a gRPC request, whose end or deadline would cancel the stream.
+    Context previous = Context.ROOT.attach();
+    try {
+      call = endpoint.start(rpc.descriptor(), attempt.options(), headers, listener);
+    } finally {
+      Context.ROOT.detach(previous);
+    }
     endpoint.add(this);
   }
 

@@ -35,6 +35,7 @@ final class Attempt extends ClientStreamTracer {
   @Override
   public void streamCreated(Attributes transport, Metadata headers) {
     sent = true;
+    endpoint.markConnected();
   }
 
   @Override
@@ -48,7 +49,8 @@ final class Attempt extends ClientStreamTracer {
    */
   ClientException failure(Status status, Metadata trailers) {
     String abortReason = endpoint.abortReason();
-    if (abortReason != null && status.getCode() == Status.Code.UNAVAILABLE && !responded) {
+    if (abortReason != null && !responded) {
+      // gRPC's code and description depend on how far the call got.
       status = Status.UNAVAILABLE.withDescription(abortReason);
     } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !responded) {
       // gRPC's own description is a dump of its internal state.

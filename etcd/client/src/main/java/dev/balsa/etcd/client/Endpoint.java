@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,10 @@ final class Endpoint implements AutoCloseable {
   private final String name;
   private final ManagedChannel channel;
   private final Set<AsyncStream<?>> streams = ConcurrentHashMap.newKeySet();
+
+  /** The number of threads that are in {@link #start}. */
+  private final AtomicInteger starting = new AtomicInteger();
+
   private volatile boolean connected;
   private volatile boolean draining;
   private volatile @Nullable String abortReason;
@@ -85,13 +91,40 @@ final class Endpoint implements AutoCloseable {
         false);
   }
 
-  <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-    // gRPC would fail every call with the previous error during a backoff of up to two minutes.
-    // An idle channel resolves the host again and makes the call wait for a new connection.
-    if (isBackingOff()) {
+  /**
+   * Ends gRPC's backoff, during which every call fails with the previous error for up to two
+   * minutes. An idle channel resolves the host again and makes a call wait for a new connection.
+   *
+   * @param then runs afterward, on another thread if that thread is working on the channel
+   */
+  void endBackoff(Runnable then) {
+    if (isBackingOff() && !draining) {
+      channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, then);
       channel.enterIdle();
+    } else {
+      then.run();
     }
-    return channel.newCall(method, options);
+  }
+
+  /**
+   * Starts a call. Connecting begins first and may fail before the call has started, so {@link
+   * #drain} leaves the shutdown to this method. The call then reports why connecting failed.
+   */
+  <Q, R> ClientCall<Q, R> start(
+      MethodDescriptor<Q, R> method,
+      CallOptions options,
+      Metadata headers,
+      ClientCall.Listener<R> listener) {
+    starting.incrementAndGet();
+    try {
+      ClientCall<Q, R> call = channel.newCall(method, options);
+      call.start(listener, headers);
+      return call;
+    } finally {
+      if (starting.decrementAndGet() == 0 && draining) {
+        channel.shutdown();
+      }
+    }
   }
 
   boolean isBackingOff() {
@@ -100,19 +133,28 @@ final class Endpoint implements AutoCloseable {
 
   /** Runs an action once, when connecting fails, the connection breaks or it receives GOAWAY. */
   void onDisconnect(Runnable action) {
+    onDisconnect(action, false);
+  }
+
+  private void onDisconnect(Runnable action, boolean wasReady) {
     ConnectivityState state = channel.getState(false);
-    if (state == ConnectivityState.READY) {
-      connected = true;
-    } else if (connected
+    boolean isReady = state == ConnectivityState.READY;
+    if (isReady) {
+      markConnected();
+    } else if (wasReady
         || state == ConnectivityState.TRANSIENT_FAILURE
         || state == ConnectivityState.SHUTDOWN) {
       action.run();
       return;
     }
-    channel.notifyWhenStateChanged(state, () -> onDisconnect(action));
+    channel.notifyWhenStateChanged(state, () -> onDisconnect(action, isReady));
   }
 
-  /** Returns whether {@link #onDisconnect} has seen a completed handshake. */
+  /** Records a completed handshake. gRPC sends the waiting calls before it reports that state. */
+  void markConnected() {
+    connected = true;
+  }
+
   boolean hasConnected() {
     return connected;
   }
@@ -130,7 +172,9 @@ final class Endpoint implements AutoCloseable {
   /** Rejects new calls and ends the streams, but lets unary calls finish. */
   void drain() {
     draining = true;
-    channel.shutdown();
+    if (starting.get() == 0) {
+      channel.shutdown();
+    }
     // A stream of a connection that was never established fails with the more useful reason.
     if (connected) {
       streams.forEach(stream -> stream.cancel("the connection is being replaced"));
@@ -153,7 +197,7 @@ final class Endpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    abort("the client is closed");
   }
 
   @Override

@@ -67,7 +67,7 @@ final class SingleConnection implements Endpoints {
     // The kernel accepts connections for a frozen process, so the TCP timeout is not enough.
     afterConnectTimeout.execute(() -> {
       if (!created.hasConnected()) {
-        replace(created);
+        retire(created);
         created.abort("timed out while connecting");
       }
     });
@@ -81,21 +81,23 @@ final class SingleConnection implements Endpoints {
       abandoned = current;
     }
     if (abandoned != null) {
-      replace(abandoned);
+      retire(abandoned);
       abandoned.abort("the client abandoned the connection");
     }
   }
 
   private void replace(Endpoint endpoint) {
-    synchronized (this) {
-      if (closed || !endpoint.equals(current)) {
-        return;
-      }
+    retire(endpoint);
+    endpoint.drain();
+  }
+
+  /** Makes the next call open another connection, if the given one is still current. */
+  private synchronized void retire(Endpoint endpoint) {
+    if (!closed && endpoint.equals(current)) {
       current = null;
       draining.removeIf(Endpoint::isTerminated);
       draining.add(endpoint);
     }
-    endpoint.drain();
   }
 
   @Override
@@ -127,6 +129,6 @@ final class SingleConnection implements Endpoints {
         all.add(current);
       }
     }
-    all.forEach(endpoint -> endpoint.abort("the client is closed"));
+    all.forEach(Endpoint::close);
   }
 }

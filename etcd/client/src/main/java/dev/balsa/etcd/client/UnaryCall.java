@@ -110,17 +110,14 @@ final class UnaryCall<Q extends Message, R extends Message> {
       return;
     }
     Endpoint endpoint = round.get(failures.size());
+    endpoint.endBackoff(() -> sendTo(endpoint));
+  }
+
+  private void sendTo(Endpoint endpoint) {
     Attempt attempt = new Attempt(endpoint, rpc, isWrite);
     Metadata headers = client.headers(rpc);
     token = headers.get(Headers.TOKEN);
-    ClientCall<Q, R> call;
-    Context previous = context.attach();
-    try {
-      call = endpoint.newCall(rpc.descriptor(), withDeadline(attempt.options()));
-    } finally {
-      context.detach(previous);
-    }
-    call.start(
+    ClientCall.Listener<R> listener =
         new ClientCall.Listener<>() {
           private @Nullable R response;
 
@@ -139,8 +136,14 @@ final class UnaryCall<Q extends Message, R extends Message> {
               failed(endpoint, attempt.failure(error, trailers), trailers);
             }
           }
-        },
-        headers);
+        };
+    ClientCall<Q, R> call;
+    Context previous = context.attach();
+    try {
+      call = endpoint.start(rpc.descriptor(), withDeadline(attempt.options()), headers, listener);
+    } finally {
+      context.detach(previous);
+    }
     call.request(1);
     call.sendMessage(request);
     call.halfClose();
