@@ -1,6 +1,7 @@
 package dev.balsa.bench;
 
 import dev.balsa.bench.etcd.EtcdBench;
+import dev.balsa.bench.far.FarBench;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.groups.GroupsBench;
 import dev.balsa.bench.library.LibraryBench;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       LibraryBench.class,
       PeersBench.class,
+      FarBench.class,
       PathBench.class,
       RecipesBench.class,
       WaitersBench.class,

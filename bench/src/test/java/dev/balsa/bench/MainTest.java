@@ -66,6 +66,22 @@ class MainTest {
         .contains("\"restartSeconds\"", "\"good\":" + (code == 0));
   }
 
+  /** A leader change or a failed request appears in the results, and does not fail the run. */
+  @SystemTest
+  @Test
+  void farBenchmarkDelaysTheLinksAndTheSyncs() {
+    String command =
+        "far --systems=library --scenarios=slow-syncs --round-trip=3ms --seconds=0.02 --warm-up=0";
+    assertThat(run(command)).as("%s", err).isZero();
+    var lines = out.toString().lines().map(new JsonMapper()::readTree).toList();
+    assertThat(lines).hasSize(2);
+    // No machine is fast enough to go below these.
+    assertThat(lines.getFirst().path("measuredRoundTripMillis").asDouble()).isGreaterThan(2.99);
+    assertThat(lines.getFirst().path("measuredSyncMillis").asDouble()).isGreaterThan(4.99);
+    assertThat(lines.getLast().path("limit").asDouble()).isGreaterThan(7.99);
+    assertThat(directory).isEmptyDirectory();
+  }
+
   @Test
   void outOfRangeOptionIsUsageError() {
     assertThat(run("library --members=10")).isEqualTo(2);

@@ -149,6 +149,11 @@ public final class LoadGenerator implements AutoCloseable {
     return succeeded.sum();
   }
 
+  /** Returns the number of requests that have failed. */
+  public long failed() {
+    return failed.sum();
+  }
+
   /** Describes the requests that have failed, or returns empty if none has. */
   public Optional<String> failures() {
     long count = failed.sum();

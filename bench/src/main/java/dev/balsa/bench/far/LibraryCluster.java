@@ -1,0 +1,164 @@
+package dev.balsa.bench.far;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.balsa.bench.framework.InProcessCluster;
+import dev.balsa.bench.framework.MemberConfig;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.Entry;
+import dev.balsa.core.RoleName;
+import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Bootstrap;
+import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.net.NetSettings;
+import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.Counter;
+import dev.balsa.node.FrozenState;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.StateMachine;
+import dev.balsa.node.driver.RaftNode;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Members with the default settings in this process, each with a proxy and a {@link SlowDisk}. */
+final class LibraryCluster implements Cluster {
+  private static final long CLUSTER_ID = 0xFA7L;
+
+  private final Environment environment;
+  private final Map<Long, InetSocketAddress> proxies = new HashMap<>();
+  private final InProcessCluster<Member> cluster;
+
+  private record Member(DataDirectory directory, RaftNode node, Machine machine)
+      implements Closeable {
+    @Override
+    public void close() throws IOException {
+      node.close();
+      directory.close();
+    }
+  }
+
+  private static final class Machine implements StateMachine {
+    private final Map<Bytes, Bytes> values = new TreeMap<>();
+
+    @Override
+    public Bytes apply(Entry entry) {
+      values.put(entry.payload().slice(0, Long.BYTES), entry.payload());
+      return Bytes.EMPTY;
+    }
+
+    @Override
+    public FrozenState freeze() {
+      List<Bytes> frozen = List.copyOf(values.values());
+      return out -> {
+        DataOutputStream data = new DataOutputStream(out);
+        data.writeInt(frozen.size());
+        for (Bytes value : frozen) {
+          data.writeInt(value.length());
+          data.write(value.sharedArray(), value.sharedOffset(), value.length());
+        }
+      };
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      DataInputStream data = new DataInputStream(snapshot);
+      values.clear();
+      for (int left = data.readInt(); left > 0; left--) {
+        byte[] value = new byte[data.readInt()];
+        data.readFully(value);
+        values.put(Bytes.wrap(value, 0, Long.BYTES), Bytes.wrap(value));
+      }
+    }
+  }
+
+  /** Starts the members, without waiting for a leader. */
+  LibraryCluster(Environment environment, Path directory) throws Exception {
+    this.environment = environment;
+    this.cluster = InProcessCluster.start(SIZE, directory, this::open);
+  }
+
+  private Member open(MemberConfig config) throws IOException {
+    if (proxies.isEmpty()) {
+      for (Map.Entry<Long, InetSocketAddress> peer : config.addressesById().entrySet()) {
+        proxies.put(peer.getKey(), environment.proxy(peer.getValue().getPort()));
+      }
+    }
+    DataDirectory directory =
+        DataDirectory.open(
+            config.directory(), CLUSTER_ID, config.id(), Bootstrap.of(CLUSTER_ID, config.ids()));
+    long owner = directory.identity().directoryId();
+    Machine machine = new Machine();
+    RaftNode node =
+        RaftNode.start(
+            NodeSettings.of(config.id(), new Configuration(config.ids()), System.nanoTime()),
+            SegmentedLog.open(
+                new SlowDisk(directory.disk(), environment), LogSettings.DEFAULT.withOwner(owner)),
+            TcpTransport.of(NetSettings.of(directory.identity(), config.address(), proxies)),
+            machine);
+    return new Member(directory, node, machine);
+  }
+
+  private Member member(int id) {
+    return cluster.members().get(id - 1);
+  }
+
+  @Override
+  public int awaitLeader() throws IOException, InterruptedException {
+    Member leader = cluster.awaitLeader(each -> each.node().status().role() == RoleName.LEADER);
+    return cluster.members().indexOf(leader) + 1;
+  }
+
+  @Override
+  public CompletableFuture<?> put(int member, int key, int bytes) {
+    byte[] command = new byte[bytes];
+    ThreadLocalRandom.current().nextBytes(command);
+    ByteBuffer.wrap(command).putLong(key);
+    return member(member).node().propose(Bytes.wrap(command));
+  }
+
+  @Override
+  public CompletableFuture<?> read(int member, int key) {
+    Member reader = member(member);
+    Bytes bytes = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(key).array());
+    return reader.node().read(() -> requireNonNull(reader.machine().values.get(bytes)));
+  }
+
+  @Override
+  public void stop(int member) throws IOException {
+    member(member).close();
+  }
+
+  @Override
+  public void start(int member) throws Exception {
+    cluster.restart(member(member), this::open);
+  }
+
+  @Override
+  public long snapshotsTaken(int member) {
+    return member(member).node().count(Counter.SNAPSHOTS_TAKEN);
+  }
+
+  @Override
+  public boolean receivedSnapshot(int member) {
+    return member(member).node().count(Counter.SNAPSHOT_BYTES_RECEIVED) > 0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    cluster.close();
+  }
+}
