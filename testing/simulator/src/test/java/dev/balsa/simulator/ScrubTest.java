@@ -8,6 +8,7 @@ import dev.balsa.simulator.machine.OpenedLog;
 import dev.balsa.simulator.marks.SimMarks;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a running member detects corruption in unread data within a bounded time. */
@@ -61,6 +62,6 @@ class ScrubTest {
             .sorted()
             .toList();
     assertThat(segments).hasSizeGreaterThan(3);
-    return segments.getLast();
+    return Objects.requireNonNull(machine.process()).openSegment();
   }
 }

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * A segment file whose writes become durable through the {@link Journal} once it has its final
- * name. Until then, the file is synced directly. Supports a single writer thread.
+ * name and a durable header, by which replay identifies it. Until then, the file is synced directly.
+ * Supports one writer thread at a time.
  */
 final class JournaledFile implements Disk.File {
   private final Disk.File file;
@@ -18,6 +19,7 @@ final class JournaledFile implements Disk.File {
   private final long segmentId;
   private List<byte[]> unsynced = new ArrayList<>();
   private volatile boolean hasFinalName;
+  private boolean hasUnsyncedHeader;
 
   JournaledFile(Disk.File file, JournaledDisk disk, Journal journal, long segmentId) {
     this.file = file;
@@ -53,7 +55,8 @@ final class JournaledFile implements Disk.File {
   public void write(long position, ByteBuffer from) throws IOException {
     ByteBuffer rest = from.duplicate();
     file.write(position, from);
-    if (!hasFinalName || !disk.isJournaling()) {
+    hasUnsyncedHeader |= position == 0;
+    if (!isJournaled()) {
       return;
     }
     for (int at = (int) position; rest.hasRemaining(); ) {
@@ -65,8 +68,9 @@ final class JournaledFile implements Disk.File {
 
   @Override
   public void sync() throws IOException {
-    if (!hasFinalName || !disk.isJournaling()) {
+    if (!isJournaled()) {
       file.sync();
+      hasUnsyncedHeader = false;
       return;
     }
     List<byte[]> records = unsynced;
@@ -77,6 +81,10 @@ final class JournaledFile implements Disk.File {
       // The file is preallocated, so syncing it needs no additional space.
       file.sync();
     }
+  }
+
+  private boolean isJournaled() {
+    return hasFinalName && !hasUnsyncedHeader && disk.isJournaling();
   }
 
   /** Syncs the underlying file. May be called from any thread. */

@@ -74,7 +74,7 @@ public record LogBackup(
   public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
     DataDirectory.requireFinished(directory);
     FileFormats.check(directory);
-    if (segments(directory).isEmpty()) {
+    if (FileDisk.at(directory).list().stream().noneMatch(name -> SegmentHeader.idOf(name) > 0)) {
       throw new IllegalArgumentException(
           "no log found in " + directory + "; specify the data directory of a single-group member");
     }
@@ -155,7 +155,8 @@ public record LogBackup(
   }
 
   private static List<Long> segments(Path directory) throws IOException {
-    return LogWalk.ids(FileDisk.at(directory).list());
+    Disk disk = FileDisk.at(directory);
+    return LogWalk.ids(disk, disk.list());
   }
 
   private static void copySegments(Path from, Path to) throws IOException {
@@ -165,8 +166,10 @@ public record LogBackup(
       boolean wasOpen = id == ids.getLast();
       String name = SegmentHeader.fileName(id);
       Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
-      ids = segments(from);
-      // If the member sealed the segment during the copy, copy it again.
+      if (wasOpen) {
+        ids = segments(from);
+      }
+      // If the member finished the segment during the copy, copy it again.
       if (!wasOpen || id == ids.getLast()) {
         id++;
       }

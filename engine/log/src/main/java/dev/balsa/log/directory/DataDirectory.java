@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory that holds all durable data of one member. Only one process can open it at a time.
@@ -35,6 +36,8 @@ public final class DataDirectory implements AutoCloseable {
 
   /** The highest segment number seen so far. Guarded by this. */
   private long newestSegment;
+
+  private volatile @Nullable SegmentedLog openedLog;
 
   private DataDirectory(
       Path directory, DirectoryLock lock, FileDisk disk, IdentityFile identityFile) {
@@ -194,11 +197,19 @@ public final class DataDirectory implements AutoCloseable {
     return lock.isInPlace() && hasNewestSegment();
   }
 
-  /** An open log deletes only its oldest segments, so the highest number never decreases. */
+  /**
+   * An open log deletes only its oldest segments, so the highest number never decreases. That
+   * number may belong to the ready file, so the open segment is checked as well.
+   */
   private synchronized boolean hasNewestSegment() {
+    SegmentedLog log = openedLog;
+    long open = log == null ? 0 : log.openSegmentId();
     try {
-      long newest = disk.list().stream().mapToLong(SegmentHeader::idOf).max().orElse(0);
-      boolean isThere = newest >= newestSegment;
+      List<String> names = disk.list();
+      long newest = names.stream().mapToLong(SegmentHeader::idOf).max().orElse(0);
+      boolean hasOpen =
+          log == null || log.openSegmentId() > open || names.contains(SegmentHeader.fileName(open));
+      boolean isThere = hasOpen && newest >= newestSegment;
       newestSegment = Math.max(newest, newestSegment);
       return isThere;
     } catch (IOException unclear) {
@@ -233,6 +244,7 @@ public final class DataDirectory implements AutoCloseable {
     boolean remembered = false;
     try {
       identityFile.markLogCreated();
+      openedLog = log;
       hasNewestSegment();
       remembered = true;
       return log;

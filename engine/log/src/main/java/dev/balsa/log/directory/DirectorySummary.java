@@ -66,7 +66,7 @@ public record DirectorySummary(
     DirectoryLock.rejectIfHeld(directory);
     FileDisk disk = FileDisk.at(directory.toRealPath());
     IdentitySlot slot = IdentityFile.peek(disk, directory, clusterId, memberId);
-    List<Long> segments = LogWalk.ids(disk.list());
+    List<Long> segments = LogWalk.ids(disk, disk.list());
     if (slot == null || segments.isEmpty()) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
@@ -89,7 +89,8 @@ public record DirectorySummary(
     if (slot == null) {
       return List.of();
     }
-    DirectorySummary look = read(copy, slot, LogWalk.ids(FileDisk.at(copy).list()).getLast());
+    FileDisk disk = FileDisk.at(copy);
+    DirectorySummary look = read(copy, slot, LogWalk.ids(disk, disk.list()).getLast());
     return look.members().voters().stream().map(look::address).filter(a -> !a.isEmpty()).toList();
   }
 

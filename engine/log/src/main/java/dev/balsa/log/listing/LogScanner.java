@@ -124,7 +124,7 @@ public final class LogScanner {
   }
 
   private Snapshots.Found scan(LogListing listing) throws IOException {
-    List<Long> ids = LogWalk.ids(disk.list());
+    List<Long> ids = LogWalk.ids(disk, disk.list());
     long id = next(ids, 0);
     while (id > 0) {
       SegmentImage file;
@@ -136,7 +136,7 @@ public final class LogScanner {
         }
       } else {
         file = readStable(id);
-        ids = LogWalk.ids(disk.list());
+        ids = LogWalk.ids(disk, disk.list());
         if (next(ids, id) > 0) {
           // A running member has started the next segment, so reread this one now that it is
           // complete.

@@ -78,6 +78,11 @@ final class AppendBuffer {
     return Math.max(0, usable() - (last == null ? offset : last.end()));
   }
 
+  /** Makes the next batch start a new segment. No batch may be pending. */
+  void endSegment() {
+    offset = usable();
+  }
+
   /** Returns the next batch to write, or null if there is none. */
   public @Nullable Batch first() {
     return batches.peekFirst();

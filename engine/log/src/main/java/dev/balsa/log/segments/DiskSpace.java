@@ -76,7 +76,9 @@ final class DiskSpace implements Snapshots.SpareSpace {
       return;
     }
     long neededBytes = snapshots.recentBytes() + durable.bytesAfter(newest.index()) + segmentBytes;
-    long heldBytes = spares.bytes() + writer.next().allocatedBytes() + snapshots.draftBytes();
+    long obsoleteBytes = (durable.neededSegmentId() - writer.old().firstId()) * segmentBytes;
+    long heldBytes =
+        obsoleteBytes + spares.bytes() + writer.next().allocatedBytes() + snapshots.draftBytes();
     try {
       long surplusBytes = snapshots.freeBytes() - Math.max(0, neededBytes - heldBytes);
       lacksSnapshotSpace = surplusBytes < 0;

@@ -106,7 +106,7 @@ final class DurableEntries {
     }
   }
 
-  /** Returns the open segment. All earlier segments are sealed. */
+  /** See {@link SegmentedLog#openSegmentId}. */
   public long openSegmentId() {
     synchronized (lock) {
       return index.openSegmentId();

@@ -1,9 +1,12 @@
 package dev.balsa.log.segments;
 
 import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.disk.Checksum;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +47,47 @@ public final class LogWalk {
     this.settings = settings;
   }
 
-  /** Returns the sorted segment numbers found in a list of file names. */
-  public static List<Long> ids(List<String> names) {
-    return names.stream().map(SegmentHeader::idOf).filter(id -> id > 0).sorted().toList();
+  /**
+   * Returns the sorted numbers of the log's segments. A last file that is ready but has no header
+   * yet is not part of the log.
+   *
+   * @param names the files on the disk
+   * @throws java.nio.file.NoSuchFileException if a running member deleted a file concurrently
+   */
+  public static List<Long> ids(Disk disk, List<String> names) throws IOException {
+    List<Long> ids = names.stream().map(SegmentHeader::idOf).filter(id -> id > 0).sorted().toList();
+    boolean endsWithReady =
+        !ids.isEmpty() && ids.contains(ids.getLast() - 1) && isReady(disk, ids.getLast());
+    return endsWithReady ? ids.subList(0, ids.size() - 1) : ids;
+  }
+
+  /**
+   * Applies rule D2 to a header: it was never synced if its sector has the stamp of a lower segment
+   * and no batch records it as synced. {@link #finish} checks the previous segment's end mark.
+   */
+  private static boolean isReady(Disk disk, long id) throws IOException {
+    SegmentHeader header = readHeader(disk, id);
+    if (header != null && header.id() == id) {
+      return false;
+    }
+    SegmentHeader previous = readHeader(disk, id - 1);
+    if (previous == null) {
+      return false;
+    }
+    SegmentImage file = SegmentImage.of(disk, id);
+    return file.content().limit() >= SegmentHeader.BYTES
+        && file.isUnwritten(new Sectors(previous.owner(), id), 0)
+        && !file.isRecordedAsSynced(new Checksum(previous.owner(), id), 0);
+  }
+
+  private static @Nullable SegmentHeader readHeader(Disk disk, long id) throws IOException {
+    try (Disk.File file = disk.open(SegmentHeader.fileName(id))) {
+      ByteBuffer head = ByteBuffer.allocate(SegmentHeader.BYTES);
+      file.read(0, head);
+      return SegmentHeader.validate(head.flip(), file.sizeBytes()) == null
+          ? SegmentHeader.decode(head)
+          : null;
+    }
   }
 
   /** Returns whether a segment has an end mark, which implies that the next segment must exist. */
@@ -112,7 +153,9 @@ public final class LogWalk {
     }
     if (last.end() instanceof SegmentScan.End.Sealed seal) {
       throw damaged(
-          seal.nextId(), 0, "the segment is missing, but " + last.name() + " refers to it");
+          seal.nextId(),
+          0,
+          "the segment or its header is missing, but " + last.name() + " refers to it");
     }
   }
 

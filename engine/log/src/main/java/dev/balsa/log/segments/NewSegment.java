@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A segment file under construction. It has a temporary name until it is complete and durable, so a
- * crash leaves either a complete segment or none. Not thread-safe.
+ * A segment file under construction. It has a temporary name until it is filled and durable, so a
+ * crash leaves either a complete file or none. Not thread-safe.
  */
 public final class NewSegment {
   /*
@@ -134,9 +134,18 @@ public final class NewSegment {
   Disk.File complete(SegmentHeader header) throws IOException {
     fill(segmentBytes);
     file.write(0, header.encode());
+    publish();
+    return file;
+  }
+
+  /** Syncs the filled file and durably gives it its final name. */
+  void publish() throws IOException {
     file.sync();
     disk.rename(SegmentHeader.newFileName(id), SegmentHeader.fileName(id));
     disk.sync();
+  }
+
+  Disk.File file() {
     return file;
   }
 

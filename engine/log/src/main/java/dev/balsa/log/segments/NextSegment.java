@@ -8,8 +8,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preallocates the segment after the open one. May be used concurrently by two threads: the log
- * writer and a background thread that preallocates segments.
+ * Preallocates the segment after the open one. When it is <em>ready</em>, the file is durable under
+ * its final name and lacks only the header. May be used concurrently by two threads: the log writer
+ * and a background thread that preallocates segments.
  */
 public final class NextSegment {
   /*
@@ -47,7 +48,7 @@ public final class NextSegment {
   private volatile boolean isTakenOver;
 
   private volatile boolean isDiskFull;
-  private volatile boolean complete;
+  private volatile boolean isReady;
   private volatile @Nullable IOException failure;
   private volatile @Nullable NewSegment segment;
 
@@ -59,7 +60,7 @@ public final class NextSegment {
 
   /** Returns whether {@link #preallocateChunk} has work to do. */
   public boolean needsPreallocation() {
-    return wantedId != 0 && !complete && !isDiskFull && !isTakenOver && failure == null;
+    return wantedId != 0 && !isReady && !isDiskFull && !isTakenOver && failure == null;
   }
 
   /**
@@ -72,26 +73,42 @@ public final class NextSegment {
     if (!needsPreallocation()) {
       return false;
     }
+    NewSegment making;
     try {
-      fill(CHUNK_BYTES).sync();
-      complete = segment != null && segment.full();
+      making = fill(CHUNK_BYTES);
     } catch (DiskFullException full) {
       segment = null;
       isDiskFull = true;
+      return true;
     } catch (IOException e) {
       failure = e;
       throw e;
     }
+    sync(making);
     return true;
   }
 
-  /**
-   * Delegates preallocation to another thread. By default, the appending thread preallocates
-   * incrementally on each sync.
-   *
-   * @param newWake called on the appending thread when {@link #needsPreallocation} becomes true
-   */
-  public void delegatePreallocation(Runnable newWake) {
+  /** Makes the filled part durable, and the segment ready if it is completely filled. */
+  private void sync(NewSegment making) throws IOException {
+    try {
+      if (making.full()) {
+        making.publish();
+        isReady = true;
+      } else {
+        making.sync();
+      }
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  boolean isReady() {
+    return isReady;
+  }
+
+  /** See {@link SegmentedLog#delegate}. */
+  void delegate(Runnable newWake) {
     wake = newWake;
   }
 
@@ -125,7 +142,7 @@ public final class NextSegment {
   }
 
   /**
-   * Completes the segment except for its header.
+   * Makes the segment ready.
    *
    * @throws DiskFullException if the disk is full; nothing is changed, and the call may be retried
    */
@@ -140,15 +157,20 @@ public final class NextSegment {
 
   private synchronized void finishAlone(long id) throws IOException {
     rejectIfFailed();
+    if (isReady) {
+      return;
+    }
     wantedId = id;
     isDiskFull = true;
+    NewSegment making;
     try {
-      fill(settings.segmentBytes());
+      making = fill(settings.segmentBytes());
     } catch (DiskFullException full) {
       segment = null;
       throw full;
     }
     isDiskFull = false;
+    sync(making);
   }
 
   /** Records that another file of this size did not fit. */
@@ -167,17 +189,17 @@ public final class NextSegment {
     return making == null ? 0 : making.filledBytes();
   }
 
-  /** Removes and returns the completed segment. Must be called after {@link #finish}. */
-  public synchronized NewSegment take(long id) throws IOException {
+  /** Removes and returns the ready file. Must be called after {@link #finish}. */
+  synchronized Disk.File take(long id) throws IOException {
     rejectIfFailed();
     NewSegment taken = segment;
-    if (taken == null || !taken.full() || taken.id() != id) {
+    if (taken == null || !isReady || taken.id() != id) {
       throw new IllegalStateException("segment " + id + " is not ready");
     }
     segment = null;
-    complete = false;
+    isReady = false;
     wantedId = 0;
-    return taken;
+    return taken.file();
   }
 
   /** Closes the file, which is deleted at the next start. */

@@ -26,7 +26,8 @@ public final class Recovery {
    * old file in place, and the next start deletes the new one. The end mark of the previous segment
    * is rewritten for the same reason: it is the only record there that may not be durable. Syncing
    * the rename makes all names durable, including that of the latest snapshot. If the copy does
-   * not fit, the segment is rewritten in place.
+   * not fit, the segment is rewritten in place. A ready file is deleted and never continued,
+   * because it may hold parts of an unacknowledged first batch, stamped with the next number.
    */
   private static final int CHUNK_BYTES = 2000 * Sectors.CONTENT_BYTES;
 
@@ -110,7 +111,7 @@ public final class Recovery {
     Recovery recovery =
         new Recovery(disk, settings, reserve, SpareSegments.find(disk, names, settings));
     LogWalk walk = new LogWalk(recovery.replay, settings);
-    List<Long> ids = LogWalk.ids(names);
+    List<Long> ids = LogWalk.ids(disk, names);
     LogWalk.Segment secondLast = null;
     LogWalk.Segment last = null;
     for (long id : ids) {
@@ -128,7 +129,8 @@ public final class Recovery {
     recovery.snapshot = snapshots.newest();
     recovery.firstSegmentId = ids.isEmpty() ? 1 : ids.getFirst();
     for (String name : names) {
-      if (SegmentHeader.isNew(name)) {
+      boolean isReady = last != null && SegmentHeader.idOf(name) > last.header().id();
+      if (isReady || SegmentHeader.isNew(name)) {
         disk.delete(name);
       }
     }
@@ -249,7 +251,8 @@ public final class Recovery {
             offset,
             sequence,
             chain);
-    SegmentWriter writer = new SegmentWriter(next, file, header, offset);
+    OldSegments old = new OldSegments(spares, firstSegmentId, header.id());
+    SegmentWriter writer = new SegmentWriter(next, old, file, header, offset);
     return new Outcome(replay, snapshot, firstSegmentId, appendBuffer, writer, reserve, spares);
   }
 }

@@ -35,6 +35,7 @@ public final class Scrub implements AutoCloseable {
   private final Disk disk;
   private final LogSettings settings;
   private final DurableEntries durable;
+  private final OldSegments old;
   private final Snapshots snapshots;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private Disk.@Nullable File segment;
@@ -49,10 +50,16 @@ public final class Scrub implements AutoCloseable {
 
   private long lastIndex;
 
-  Scrub(Disk disk, LogSettings settings, DurableEntries durable, Snapshots snapshots) {
+  Scrub(
+      Disk disk,
+      LogSettings settings,
+      DurableEntries durable,
+      OldSegments old,
+      Snapshots snapshots) {
     this.disk = disk;
     this.settings = settings;
     this.durable = durable;
+    this.old = old;
     this.snapshots = snapshots;
   }
 
@@ -83,7 +90,7 @@ public final class Scrub implements AutoCloseable {
 
   private boolean openSegment() throws IOException {
     segmentId = Math.max(segmentId, durable.neededSegmentId());
-    while (segmentId < durable.openSegmentId()) {
+    while (segmentId < old.firstUnsealedId()) {
       try {
         Disk.File opened = disk.open(SegmentHeader.fileName(segmentId));
         segment = opened;

@@ -3,6 +3,7 @@ package dev.balsa.log.segments;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
+import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,19 @@ public final class SegmentImage {
   boolean hasUnwritten(Sectors sectors, int from, int to) {
     for (int at = from; at < to; at += Sectors.CONTENT_BYTES) {
       if (isUnwritten(sectors, at)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a later batch records the sector at the offset as synced. */
+  boolean isRecordedAsSynced(Checksum checksum, int offset) {
+    for (int at = offset + Sectors.CONTENT_BYTES;
+        at < content.limit();
+        at += Sectors.CONTENT_BYTES) {
+      BatchFrame later = BatchFrame.decode(content, at, checksum);
+      if (later != null && later.syncedBytes() > offset) {
         return true;
       }
     }

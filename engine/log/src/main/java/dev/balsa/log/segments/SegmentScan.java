@@ -161,14 +161,8 @@ public final class SegmentScan {
   }
 
   private End unlessSynced(int offset, End end) {
-    for (BatchFrame later = next(offset + Sectors.CONTENT_BYTES);
-        later != null;
-        later = next(later.offset() + Sectors.CONTENT_BYTES)) {
-      if (later.syncedBytes() > offset) {
-        return new End.Damaged(
-            offset, "the batch is incomplete, but a later batch records it as synced");
-      }
-    }
-    return end;
+    return image.isRecordedAsSynced(checksum, offset)
+        ? new End.Damaged(offset, "the batch is incomplete, but a later batch records it as synced")
+        : end;
   }
 }

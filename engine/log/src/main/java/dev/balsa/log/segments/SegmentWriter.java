@@ -6,20 +6,31 @@ import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes to the open segment and rolls over to the next one. Not thread-safe. */
 final class SegmentWriter {
+  /** An early roll leaves at most 1/8 of a segment unused. */
+  private static final int UNUSED_PART = 8;
+
   private final NextSegment next;
+  private final OldSegments old;
   private Disk.File file;
   private SegmentHeader header;
   private Sectors sectors;
   private Checksum checksum;
   private int writtenBytes;
   private int syncedBytes;
+  private int largestSyncBytes;
+
+  /** The previous segment, until the header of the open one is durable. */
+  private OldSegments.@Nullable Unsealed previous;
 
   /** Creates a writer for an open segment that is durable up to {@code syncedBytes}. */
-  SegmentWriter(NextSegment next, Disk.File file, SegmentHeader header, int syncedBytes) {
+  SegmentWriter(
+      NextSegment next, OldSegments old, Disk.File file, SegmentHeader header, int syncedBytes) {
     this.next = next;
+    this.old = old;
     this.file = file;
     this.header = header;
     this.sectors = new Sectors(header.owner(), header.id());
@@ -28,8 +39,11 @@ final class SegmentWriter {
     this.syncedBytes = syncedBytes;
   }
 
-  /** Writes a batch to the open segment. */
+  /** Writes a batch to the open segment, preceded by the header if it is the first. */
   public void write(Batch batch) throws IOException {
+    if (batch.opens() != null) {
+      file.write(0, header.encode());
+    }
     int end = batch.end();
     file.write(Sectors.position(batch.offset()), batch.finished(checksum, sectors, syncedBytes));
     writtenBytes = end;
@@ -40,7 +54,21 @@ final class SegmentWriter {
     file.sync();
     int bytes = writtenBytes - syncedBytes;
     syncedBytes = writtenBytes;
+    largestSyncBytes = Math.max(largestSyncBytes, bytes);
+    if (previous != null) {
+      old.add(previous);
+      previous = null;
+    }
     next.wrote(header, syncedBytes, bytes);
+  }
+
+  /**
+   * Returns whether the next batch should start the next segment although the open one has space
+   * left. Batches that are split between two segments need a sync for each.
+   */
+  boolean shouldRollEarly(int remainingBytes) {
+    return remainingBytes < Math.min(largestSyncBytes, header.segmentBytes() / UNUSED_PART)
+        && next.isReady();
   }
 
   /**
@@ -61,26 +89,31 @@ final class SegmentWriter {
     return next;
   }
 
+  OldSegments old() {
+    return old;
+  }
+
   public long segmentId() {
     return header.id();
   }
 
   /**
-   * Seals the open segment, which must be durable, and starts the next one, which must be prepared.
+   * Leaves the open segment, which must be durable, for the next one, which must be prepared.
+   * Performs no I/O.
    */
   public void roll(SegmentHeader newHeader) throws IOException {
     if (writtenBytes != syncedBytes) {
       throw new IllegalStateException("segment " + header.id() + " is not durable yet");
     }
-    Disk.File newFile = next.take(newHeader.id()).complete(newHeader);
-    seal(file, header, syncedBytes, newHeader);
-    file.close();
+    Disk.File newFile = next.take(newHeader.id());
+    previous = new OldSegments.Unsealed(file, header, syncedBytes, newHeader);
     file = newFile;
     header = newHeader;
     sectors = new Sectors(header.owner(), header.id());
     checksum = new Checksum(header.owner(), header.id());
-    writtenBytes = SegmentHeader.BYTES;
-    syncedBytes = SegmentHeader.BYTES;
+    writtenBytes = 0;
+    syncedBytes = 0;
+    largestSyncBytes = 0;
   }
 
   /**
@@ -100,6 +133,10 @@ final class SegmentWriter {
 
   /** Closes the files without syncing them. */
   public void close() throws IOException {
+    old.close();
+    if (previous != null) {
+      previous.file().close();
+    }
     file.close();
     next.close();
   }

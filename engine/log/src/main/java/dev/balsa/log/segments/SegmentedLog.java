@@ -41,9 +41,6 @@ public final class SegmentedLog implements AutoCloseable {
    * with the same bytes at the same position. isFull() reports a full disk while the open segment
    * still has space.
    */
-  /** Maximum number of segments deleted per sync, which limits write latency. */
-  static final int DELETES_PER_SYNC = 8;
-
   private final Disk disk;
   private final LogSettings settings;
   private final Snapshots snapshots;
@@ -51,10 +48,9 @@ public final class SegmentedLog implements AutoCloseable {
   private final AppendBuffer appendBuffer;
   private final SegmentWriter writer;
   private final DiskSpace space;
-  private final SpareSegments spares;
+  private final OldSegments old;
   private final ArrayList<Batch> written = new ArrayList<>();
   private final DurableEntries durable;
-  private long firstSegmentId;
   private long appendedTerm;
   private volatile long durableTerm;
   private volatile @Nullable IOException failure;
@@ -66,12 +62,11 @@ public final class SegmentedLog implements AutoCloseable {
     this.settings = settings;
     this.appendBuffer = outcome.appendBuffer();
     this.writer = outcome.writer();
-    this.spares = outcome.spares();
+    this.old = writer.old();
     this.durable = new DurableEntries(replay, outcome.firstSegmentId());
     this.space = new DiskSpace(settings.segmentBytes(), outcome, durable);
     this.snapshots = new Snapshots(disk, settings, space, outcome.snapshot());
     this.recovered = outcome.recovered();
-    this.firstSegmentId = outcome.firstSegmentId();
     this.appendedTerm = replay.hardState().term();
     this.durableTerm = appendedTerm;
   }
@@ -96,7 +91,7 @@ public final class SegmentedLog implements AutoCloseable {
     try {
       log.follow(found, foundStart);
       log.snapshots.sweep();
-      log.deleteUnneeded(Long.MAX_VALUE);
+      log.deleteUnneeded();
       log.tryAllocate();
       opened = true;
       return log;
@@ -123,10 +118,31 @@ public final class SegmentedLog implements AutoCloseable {
 
   /** Creates a scrub that checks this log for corruption. It must be closed before the log. */
   public Scrub scrub() {
-    return new Scrub(disk, settings, durable, snapshots);
+    return new Scrub(disk, settings, durable, old, snapshots);
   }
 
-  /** Returns the next segment, for use by the preallocation thread. */
+  /**
+   * Delegates the work of {@link #nextSegment} and {@link #oldSegments} to a background thread, so
+   * that {@link #sync} syncs only once. By default, the appending thread does that work.
+   *
+   * @param wake called on the appending thread when there is work
+   */
+  public void delegate(Runnable wake) {
+    writer.next().delegate(wake);
+    old.delegate(wake);
+  }
+
+  /** Returns the segments before the open one, for use by the background thread. */
+  public OldSegments oldSegments() {
+    return old;
+  }
+
+  /** Returns the number of the last segment with durable data. Thread-safe. */
+  public long openSegmentId() {
+    return durable.openSegmentId();
+  }
+
+  /** Returns the next segment, for use by the background thread. */
   public NextSegment nextSegment() {
     return writer.next();
   }
@@ -165,8 +181,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Makes all appended data durable, then deletes up to {@value #DELETES_PER_SYNC} obsolete
-   * segments.
+   * Makes all appended data durable. Unless the work is {@linkplain #delegate delegated}, also
+   * seals a finished segment and deletes a few obsolete ones.
    *
    * @throws DiskFullException if there is no space for a new segment or, on some file systems, for
    *     a write to an allocated one. The unwritten data stays in memory, and the call may be
@@ -187,7 +203,14 @@ public final class SegmentedLog implements AutoCloseable {
     }
     syncWritten();
     durableTerm = appendedTerm;
-    deleteUnneeded(DELETES_PER_SYNC);
+    if (writer.shouldRollEarly(remainingBytes()) && !isFull()) {
+      appendBuffer.endSegment();
+    }
+    try {
+      old.synced(durable.neededSegmentId());
+    } catch (IOException e) {
+      throw failed(e);
+    }
   }
 
   /** Returns the highest term that is known to be durable. Thread-safe. */
@@ -226,7 +249,7 @@ public final class SegmentedLog implements AutoCloseable {
     rejectIfFailed();
     try {
       if (isFull()) {
-        deleteUnneeded(Long.MAX_VALUE);
+        deleteUnneeded();
       }
       space.allocate(snapshots);
       return !isFull();
@@ -333,6 +356,12 @@ public final class SegmentedLog implements AutoCloseable {
 
   private void prepare() throws IOException {
     try {
+      // Recovery accepts a missing end mark only in the last two segments.
+      old.finishSealing();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+    try {
       prepareReclaimingSpace();
     } catch (DiskFullException full) {
       throw full;
@@ -342,23 +371,21 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   private void prepareReclaimingSpace() throws IOException {
+    boolean hasObsolete = old.firstId() < durable.neededSegmentId();
     try {
       writer.prepare();
     } catch (DiskFullException full) {
-      if (firstSegmentId == durable.neededSegmentId()) {
+      if (!hasObsolete) {
         throw full;
       }
-      deleteUnneeded(Long.MAX_VALUE);
+      deleteUnneeded();
       writer.prepare();
     }
   }
 
-  private void deleteUnneeded(long most) throws IOException {
+  private void deleteUnneeded() throws IOException {
     try {
-      for (long i = 0; i < most && firstSegmentId < durable.neededSegmentId(); i++) {
-        spares.recycle(firstSegmentId);
-        firstSegmentId++;
-      }
+      old.finishRecycling(durable.neededSegmentId());
     } catch (IOException e) {
       throw failed(e);
     }
@@ -412,5 +439,6 @@ public final class SegmentedLog implements AutoCloseable {
     if (first != null) {
       throw new FailedLogException(first);
     }
+    old.rejectIfFailed();
   }
 }

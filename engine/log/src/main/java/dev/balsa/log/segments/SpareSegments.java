@@ -3,9 +3,9 @@ package dev.balsa.log.segments;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
  * A pool of old segment files, recycled because their blocks are already allocated. Thread-safe.
@@ -25,7 +25,7 @@ final class SpareSegments {
 
   private final Disk disk;
   private final int segmentBytes;
-  private final Deque<Long> ids = new ArrayDeque<>();
+  private final Deque<Long> ids = new ConcurrentLinkedDeque<>();
 
   private SpareSegments(Disk disk, int segmentBytes) {
     this.disk = disk;
@@ -68,8 +68,8 @@ final class SpareSegments {
     disk.sync();
   }
 
-  /** Returns the size of all spares. */
-  synchronized long bytes() {
+  /** Returns the size of all spares, without waiting for a sync that holds the monitor. */
+  long bytes() {
     return (long) ids.size() * segmentBytes;
   }
 

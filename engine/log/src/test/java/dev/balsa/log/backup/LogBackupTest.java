@@ -86,6 +86,32 @@ class LogBackupTest {
     return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH);
   }
 
+  /** Fills a part of the first segment, and prepares the second as the background thread does. */
+  private void makeSecondSegmentReady() throws IOException {
+    log.delegate(() -> {});
+    append(1, 5, "a".repeat(4000), "b".repeat(4000), "c".repeat(4000));
+    assertThat(log.nextSegment().preallocateChunk()).isTrue();
+    assertThat(directory.path().resolve("0000000002.segment")).exists();
+  }
+
+  @Test
+  void omitsReadySegment() throws IOException {
+    makeSecondSegmentReady();
+    LogBackup backup = backup();
+    assertThat(backup.lastIndex()).isEqualTo(3);
+    assertThat(backup.directory().resolve("0000000002.segment")).doesNotExist();
+    assertThat(restore(backup, 3).commands()).contains("c".repeat(4000));
+  }
+
+  @Test
+  void readySegmentDoesNotHideLossOfOpenSegment() throws IOException {
+    makeSecondSegmentReady();
+    assertThat(directory.isInPlace()).isTrue();
+    Files.delete(directory.path().resolve("0000000001.segment"));
+    assertThat(directory.isInPlace()).isFalse();
+    assertThatThrownBy(this::backup).isInstanceOf(DamagedLogException.class);
+  }
+
   private static NewMember member(Path path) {
     return new NewMember(path, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
   }

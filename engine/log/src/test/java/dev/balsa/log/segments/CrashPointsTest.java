@@ -50,7 +50,7 @@ public class CrashPointsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void recoversFromKillAtEveryByteOfWrite(boolean snapshots) throws IOException {
-    Workload workload = Workload.run(snapshots ? 3 : 1, 14, snapshots);
+    Workload workload = Workload.run(snapshots ? 4 : 1, 14, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
       Operation operation = workload.operations.get(i);
@@ -69,7 +69,7 @@ public class CrashPointsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, -1, -2, -3})
+  @ValueSource(longs = {1, 2, -1, -2, -4})
   void recoversFromPowerFailureAtEveryOperation(long seed) throws IOException {
     Workload workload = Workload.run(seed, 25, seed < 0);
     MemoryDisk disk = new MemoryDisk();
@@ -93,7 +93,7 @@ public class CrashPointsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void recoversFromPowerFailureDuringRecovery(boolean snapshots) throws IOException {
-    Workload workload = Workload.run(9, 20, snapshots);
+    Workload workload = Workload.run(snapshots ? 10 : 9, 20, snapshots);
     MemoryDisk disk = new MemoryDisk();
     for (int i = 0; i < workload.operations.size(); i++) {
       if (i % 7 == 0) {

@@ -258,7 +258,7 @@ public class DamageTest {
   }
 
   public static List<String> segments(MemoryDisk disk) throws IOException {
-    return disk.list().stream().filter(name -> SegmentHeader.idOf(name) > 0).toList();
+    return LogWalk.ids(disk, disk.list()).stream().map(SegmentHeader::fileName).toList();
   }
 
   private static String nextName(String name) {

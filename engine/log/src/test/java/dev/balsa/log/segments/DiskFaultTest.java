@@ -41,20 +41,27 @@ class DiskFaultTest {
   @ParameterizedTest
   @EnumSource
   void errorAtAnyOperationFailsLogWithoutDataLoss(Done done) throws IOException {
-    injectErrorAtEveryOperation(done, false);
+    injectErrorAtEveryOperation(done, 7, false);
   }
 
   /** Injects the errors while snapshots are written and received and segments are deleted. */
   @ParameterizedTest
   @EnumSource
   void errorAtAnyOperationLosesNoSnapshot(Done done) throws IOException {
-    injectErrorAtEveryOperation(done, true);
+    injectErrorAtEveryOperation(done, 3, true);
   }
 
-  private static void injectErrorAtEveryOperation(Done done, boolean snapshots) throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void errorInBackgroundWorkLosesNothing(Done done) throws IOException {
+    injectErrorAtEveryOperation(done, 4, true);
+  }
+
+  private static void injectErrorAtEveryOperation(Done done, long seed, boolean snapshots)
+      throws IOException {
     int failures = 0;
     for (int at = 0; ; at++) {
-      Workload workload = Workload.on(snapshots ? 3 : 7, snapshots);
+      Workload workload = Workload.on(seed, snapshots);
       Failing failing = new Failing(workload.disk, at, done);
       workload.disk.listen(failing);
       try (SegmentedLog log = SegmentedLog.open(workload.disk, Workload.SETTINGS)) {

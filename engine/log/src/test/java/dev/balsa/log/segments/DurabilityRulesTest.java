@@ -157,7 +157,7 @@ class DurabilityRulesTest {
   }
 
   /** Returns an outcome that loses only the given write. */
-  private static CrashOutcome without(int lost) {
+  static CrashOutcome without(int lost) {
     return new CrashOutcome() {
       @Override
       public boolean keeps(int write, int sector, int sectors) {

@@ -53,7 +53,7 @@ final class LogSpeed {
       throws IOException {
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
         SegmentedLog log = data.openLog(LogSettings.DEFAULT);
-        Maker maker = ahead ? new Maker(log.nextSegment()) : null) {
+        Maker maker = ahead ? new Maker(log) : null) {
       log.append(new HardState(1, 1), List.of());
       Bytes payload = Bytes.wrap(new byte[bytes]);
       long[] nanos = new long[syncs];
@@ -90,20 +90,20 @@ final class LogSpeed {
 
   /** A thread that preallocates segments. */
   private static final class Maker implements AutoCloseable {
-    private final NextSegment next;
+    private final SegmentedLog log;
     private final Thread thread;
     private volatile boolean closed;
 
-    Maker(NextSegment next) {
-      this.next = next;
-      next.delegatePreallocation(() -> {});
+    Maker(SegmentedLog log) {
+      this.log = log;
+      log.delegate(() -> {});
       this.thread = Thread.ofPlatform().start(this::run);
     }
 
     private void run() {
       try {
         while (!closed) {
-          if (!next.preallocateChunk()) {
+          if (!log.oldSegments().step() && !log.nextSegment().preallocateChunk()) {
             LockSupport.parkNanos(200_000);
           }
         }

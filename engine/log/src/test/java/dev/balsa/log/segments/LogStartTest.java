@@ -133,7 +133,7 @@ class LogStartTest {
       List<Operation> operations = new ArrayList<>();
       disk.listen(operations::add);
       start(log, 400, 1);
-      assertThat(segments()).hasSize(before.size() - SegmentedLog.DELETES_PER_SYNC);
+      assertThat(segments()).hasSize(before.size() - OldSegments.DELETES_PER_SYNC);
       for (int i = 0; i < before.size(); i++) {
         log.sync();
       }

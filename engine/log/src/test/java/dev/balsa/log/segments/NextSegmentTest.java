@@ -47,7 +47,7 @@ class NextSegmentTest {
   void logWritesOnlyHeaderIntoPreallocatedSegment() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.delegatePreallocation(() -> {});
+      log.delegate(() -> {});
       assertThat(next.needsPreallocation()).isFalse();
       write(log);
       assertThat(next.needsPreallocation()).isTrue();
@@ -60,8 +60,7 @@ class NextSegmentTest {
           writes.add(write.bytes().length());
         }
       });
-      int segments = DamageTest.segments(disk).size();
-      while (DamageTest.segments(disk).size() == segments) {
+      while (log.openSegmentId() == 1) {
         write(log);
       }
       assertThat(writes).contains(Sectors.SECTOR_BYTES).allMatch(bytes -> bytes < 1500);
@@ -74,7 +73,7 @@ class NextSegmentTest {
   void preallocationErrorFailsLog() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.delegatePreallocation(() -> {});
+      log.delegate(() -> {});
       write(log);
       disk.listen(operation -> {
         if (operation instanceof Operation.Sync sync) {
@@ -100,7 +99,7 @@ class NextSegmentTest {
   void logReportsFullDiskAndRetries() throws IOException {
     try (SegmentedLog log = open()) {
       NextSegment next = log.nextSegment();
-      next.delegatePreallocation(() -> {});
+      log.delegate(() -> {});
       write(log);
       disk.listen(operation -> {
         if (operation instanceof Operation.Create) {
@@ -125,7 +124,7 @@ class NextSegmentTest {
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS.withSizes(12 << 20, 1800))) {
       log.append(new HardState(1, 1), List.of());
       NextSegment next = log.nextSegment();
-      next.delegatePreallocation(() -> {});
+      log.delegate(() -> {});
       while (!next.needsPreallocation()) {
         write(log);
       }
@@ -154,7 +153,7 @@ class NextSegmentTest {
       begun.await();
       finishing.set(true);
       next.finish(2);
-      assertThat(pieces).hasValueLessThanOrEqualTo(2);
+      assertThat(pieces).as("two chunks and the writer's own sync").hasValueLessThanOrEqualTo(3);
       making.get();
       disk.listen(operation -> {});
     }
@@ -167,7 +166,7 @@ class NextSegmentTest {
     List<Entry> entries = new ArrayList<>();
     try (SegmentedLog log = SegmentedLog.open(FileDisk.at(directory), settings)) {
       NextSegment next = log.nextSegment();
-      next.delegatePreallocation(() -> {});
+      log.delegate(() -> {});
       log.append(new HardState(1, 1), List.of());
       CompletableFuture<Void> writing =
           CompletableFuture.runAsync(() -> {
@@ -182,6 +181,7 @@ class NextSegmentTest {
             }
           });
       while (!writing.isDone()) {
+        log.oldSegments().step();
         next.preallocateChunk();
       }
       writing.get();

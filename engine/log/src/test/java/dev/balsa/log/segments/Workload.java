@@ -37,11 +37,14 @@ public final class Workload {
   private final List<Integer> attemptedAt = new ArrayList<>();
   private final Random random;
   private final boolean snapshots;
+  private final boolean delegates;
+  private int steps;
   private int acked;
 
   private Workload(long seed, boolean snapshots) {
     this.random = new Random(seed);
     this.snapshots = snapshots;
+    this.delegates = seed % 2 == 0;
   }
 
   /** Runs a workload on a healthy disk, without snapshots. */
@@ -49,21 +52,15 @@ public final class Workload {
     return run(seed, syncs, false);
   }
 
-  /** Runs a workload on a healthy disk. For even seeds, most segments are preallocated. */
+  /** Runs a workload on a healthy disk. */
   public static Workload run(long seed, int syncs, boolean snapshots) throws IOException {
     Workload workload = new Workload(seed, snapshots);
     workload.disk.listen(workload::note);
     try (SegmentedLog log = SegmentedLog.open(workload.disk, SETTINGS)) {
-      NextSegment next = log.nextSegment();
-      if (seed % 2 == 0) {
-        next.delegatePreallocation(() -> {});
-      }
       for (int i = 0; i < syncs; i++) {
         workload.step(log);
-        if (seed % 2 == 0 && i % 4 > 0) {
-          next.preallocateChunk();
-        }
       }
+      log.oldSegments().finishSealing();
     }
     return workload;
   }
@@ -75,8 +72,14 @@ public final class Workload {
     return new Workload(seed, snapshots);
   }
 
-  /** Performs several appends and one sync. */
+  /**
+   * Performs several appends and one sync. For even seeds, it also does the work of a background
+   * thread that sometimes falls behind.
+   */
   public void step(SegmentedLog log) throws IOException {
+    if (delegates) {
+      log.delegate(() -> {});
+    }
     if (snapshots && states.getLast().hardState().term() > 0) {
       switch (random.nextInt(5)) {
         case 0 -> take(log);
@@ -91,6 +94,13 @@ public final class Workload {
     }
     log.sync();
     acked = states.size() - 1;
+    if (delegates && steps % 5 > 1) {
+      log.oldSegments().step();
+    }
+    if (delegates && steps % 4 > 0) {
+      log.nextSegment().preallocateChunk();
+    }
+    steps++;
   }
 
   /** Returns the last acknowledged state. */

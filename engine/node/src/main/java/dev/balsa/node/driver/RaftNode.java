@@ -136,8 +136,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         new Snapshotter(
             log, settings.snapshots(), settings.scrub(), context, scheduler.snapshotWriter());
     AgentRunner segmentMaker =
-        runner(scheduler, Scheduler.Duty.SEGMENTS, new SegmentPreallocator(log.nextSegment()));
-    log.nextSegment().delegatePreallocation(segmentMaker::wake);
+        runner(scheduler, Scheduler.Duty.SEGMENTS, new SegmentPreallocator(log));
+    log.delegate(segmentMaker::wake);
     observers.started(settings, recovered, nowNanos);
     this.runners =
         List.of(

@@ -1,35 +1,42 @@
 package dev.balsa.node.driver;
 
 import dev.balsa.log.segments.NextSegment;
+import dev.balsa.log.segments.OldSegments;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.turns.Agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Preallocates the next log segment, so that the log writer does not have to wait for it. */
+/**
+ * Preallocates the next log segment, and seals and recycles old ones, so that the log writer does
+ * not have to wait for their syncs.
+ */
 final class SegmentPreallocator implements Agent {
   private final NextSegment next;
+  private final OldSegments old;
 
-  SegmentPreallocator(NextSegment next) {
-    this.next = next;
+  SegmentPreallocator(SegmentedLog log) {
+    this.next = log.nextSegment();
+    this.old = log.oldSegments();
   }
 
   /**
-   * Preallocates one chunk.
+   * Seals or recycles one segment, which may provide the next file, and preallocates one chunk.
    *
    * @throws UncheckedIOException if the disk fails
    */
   @Override
   public int doWork() {
     try {
-      return next.preallocateChunk() ? 1 : 0;
+      return (old.step() ? 1 : 0) + (next.preallocateChunk() ? 1 : 0);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot create the next log segment: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot write a log segment: " + e.getMessage(), e);
     }
   }
 
   @Override
   public boolean hasWork() {
-    return next.needsPreallocation();
+    return old.hasWork() || next.needsPreallocation();
   }
 
   @Override
@@ -37,7 +44,7 @@ final class SegmentPreallocator implements Agent {
     return Long.MAX_VALUE;
   }
 
-  /** Does nothing. An incomplete segment is removed at the next startup. */
+  /** Does nothing. The next startup completes or removes what is unfinished. */
   @Override
   public void close() {}
 }

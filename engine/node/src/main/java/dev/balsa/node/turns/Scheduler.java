@@ -48,7 +48,7 @@ public interface Scheduler {
     APPLIER("applier"),
     /** Writes, sends and receives snapshots. */
     SNAPSHOTS("snapshots"),
-    /** Preallocates log segments. */
+    /** Preallocates, seals and recycles log segments. */
     SEGMENTS("segments");
 
     private final String threadSuffix;

@@ -8,6 +8,7 @@ import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
+import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
@@ -132,6 +133,11 @@ public final class Incarnation implements NodeObserver {
 
   public Raft raft() {
     return quiescentCore.raft();
+  }
+
+  /** Returns the file name of the segment that the log is appending to. */
+  public String openSegment() {
+    return SegmentHeader.fileName(log.openSegmentId());
   }
 
   /** Starts running the agents. */

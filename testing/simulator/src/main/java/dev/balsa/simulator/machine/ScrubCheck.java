@@ -43,11 +43,7 @@ final class ScrubCheck {
     due = false;
     struck = machine.process();
     sinceNanos = world.nowNanos();
-    open =
-        machine.disk().files().keySet().stream()
-            .filter(name -> name.endsWith(SEGMENT))
-            .max(String::compareTo)
-            .orElse("");
+    open = struck == null ? "" : struck.openSegment();
   }
 
   /** Records that reads are stalled or slow until the given time. */

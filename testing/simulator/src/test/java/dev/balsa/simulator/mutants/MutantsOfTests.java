@@ -56,7 +56,7 @@ final class MutantsOfTests {
               usual(
                   "U2",
                   "torn write directly after the synced bytes treated as corruption",
-                  LOG + "segments/SegmentScan.java",
+                  LOG + "segments/SegmentImage.java",
                   "later.syncedBytes() > offset",
                   "later.syncedBytes() >= offset"),
               "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
