@@ -63,6 +63,24 @@ final class MutantsOfTests {
               "d2PowerFailureWithinOneSyncLeavesTornTail"),
           new Tested(
               usual(
+                  "U2b",
+                  "segment with a lost header is deleted as a ready file",
+                  LOG + "segments/LogWalk.java",
+                  "&& !file.isRecordedAsSynced(new Checksum(previous.owner(), id), 0)",
+                  ""),
+              "engine/log/src/test/java/dev/balsa/log/segments/SegmentRollTest.java",
+              "lostHeaderIsCorruptionIfEndMarkOrLaterBatchRecordsIt"),
+          new Tested(
+              usual(
+                  "U2c",
+                  "segment starts while two earlier segments lack their end marks",
+                  LOG + "segments/SegmentedLog.java",
+                  "old.finishSealing();",
+                  "old.rejectIfFailed();"),
+              "engine/log/src/test/java/dev/balsa/log/segments/SegmentRollTest.java",
+              "writerSealsBeforeNextRollIfBackgroundIsBehind"),
+          new Tested(
+              usual(
                   "U3",
                   "configuration truncated by a snapshot reappears after a restart",
                   LOG + "segments/Replay.java",
