@@ -137,7 +137,9 @@ class MemberCommandsTest {
     Run added = group.run("member add 4 " + group.peer(4));
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
-    JsonNode members = JsonMapper.shared().readTree(group.run("member list", "--json").out());
+    // Member 2 is the leader. A follower learns later that the change is committed.
+    Run listed = Run.client("member", "list", "--json", "--endpoints", group.client(2));
+    JsonNode members = JsonMapper.shared().readTree(listed.out());
     assertThat(members.get("members")).hasSize(4);
     assertThat(members.get("changing").booleanValue()).isFalse();
     assertThat(Run.client("get", "k", "--endpoints", group.client(4)).out()).isEqualTo("v\n");

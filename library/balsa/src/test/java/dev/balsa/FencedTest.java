@@ -91,7 +91,8 @@ class FencedTest {
       members.get(follower - 1).map("m", String.class).get("a");
       copy(directory.resolve("" + follower), copy);
       members.get(follower - 1).map("m", String.class).put("a", "2");
-      long written = leader.raftNode().status().commitIndex();
+      // The follower may respond before the leader knows that the write is committed.
+      long written = members.get(follower - 1).raftNode().status().appliedIndex();
       Await.until(
           "the follower has acknowledged the write",
           () ->

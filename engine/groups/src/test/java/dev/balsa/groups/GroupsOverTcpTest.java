@@ -179,13 +179,14 @@ class GroupsOverTcpTest {
   void failedGroupDoesNotAffectOthers() throws Exception {
     openAll();
     writeToAll(1, "first");
-    CompletableFuture<Bytes> poisoned = node(2, 7).propose(POISON);
-    assertThat(Await.failure(poisoned)).isNotNull();
-    // Without a majority the last member never learns that the command is committed.
-    assertThat(Await.failure(node(2, 7).terminated())).hasMessageContaining("cannot apply entry");
-    assertThat(site(2).groups().transport().groups()).isEqualTo(GROUPS - 1);
+    // A follower might never learn that the command is committed, because the others stop first.
+    long leader = node(1, 7).status().leader();
+    RaftNode poisoned = node(leader, 7);
+    assertThat(Await.failure(poisoned.propose(POISON))).isNotNull();
+    assertThat(Await.failure(poisoned.terminated())).hasMessageContaining("cannot apply entry");
+    assertThat(site(leader).groups().transport().groups()).isEqualTo(GROUPS - 1);
     for (int group = 0; group < GROUPS; group++) {
-      assertThat(node(2, group).status().phase())
+      assertThat(node(leader, group).status().phase())
           .isEqualTo(group == 7 ? NodeStatus.Phase.FAILED : NodeStatus.Phase.RUNNING);
     }
     for (int group = 0; group < GROUPS; group++) {

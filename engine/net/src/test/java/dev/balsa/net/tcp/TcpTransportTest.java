@@ -8,6 +8,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -170,7 +171,7 @@ class TcpTransportTest {
       one.awaitConnected(2);
       one.send(2, Members.heartbeat(1, 2, 1));
       one.awaitEvent("disconnected 2 OUTBOUND");
-      assertThat(done.getCount()).isZero();
+      Await.until("close has returned", () -> done.getCount() == 0);
     }
   }
 
