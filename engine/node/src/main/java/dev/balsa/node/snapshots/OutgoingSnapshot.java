@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * resent when the response to the last message shows that they are missing.
  */
 final class OutgoingSnapshot {
+  /** The number of times per resend interval that a transfer checks for a missing connection. */
+  private static final int CONNECTION_CHECKS = 10;
+
   private final long to;
   private final long term;
   private final SnapshotReader reader;
@@ -100,7 +103,7 @@ final class OutgoingSnapshot {
 
   /** Probes the follower if its response is overdue. */
   void probeIfOverdue(long nowNanos) {
-    if (nowNanos - sentNanos >= resendNanos()) {
+    if (nowNanos - sentNanos >= waitNanos()) {
       if (wanted.isEmpty()) {
         // The response to any chunk lists the chunks that are still missing.
         wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
@@ -113,9 +116,13 @@ final class OutgoingSnapshot {
 
   /**
    * Returns whether a chunk may be sent now. Only one chunk is sent before the first response,
-   * which reports what the follower already has.
+   * which reports what the follower already has. That chunk waits for a connection, because a
+   * follower that returns would otherwise wait for the next probe.
    */
   boolean canSend() {
+    if (!hasStarted() && !transport.isConnected(to)) {
+      return false;
+    }
     long chunks = hasResponded ? limits.chunksInFlight() : 1;
     return probeDue
         || (nextRange() != null && unacknowledgedBytes() < limits.chunkBytes() * chunks);
@@ -180,11 +187,16 @@ final class OutgoingSnapshot {
   }
 
   long deadlineNanos() {
-    return Math.min(sentNanos + resendNanos(), progressNanos + stallNanos());
+    return Math.min(sentNanos + waitNanos(), progressNanos + stallNanos());
   }
 
-  private long resendNanos() {
-    return limits.resendMillis() * 1_000_000L;
+  private boolean hasStarted() {
+    return hasResponded || next > 0;
+  }
+
+  private long waitNanos() {
+    long resendNanos = limits.resendMillis() * 1_000_000L;
+    return hasStarted() ? resendNanos : resendNanos / CONNECTION_CHECKS;
   }
 
   private long stallNanos() {

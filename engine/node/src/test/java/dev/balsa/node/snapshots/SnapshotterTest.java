@@ -254,6 +254,20 @@ class SnapshotterTest {
   }
 
   @Test
+  void startsSoonAfterFollowerConnects() {
+    start(FAST);
+    transport.unreachable.add(2L);
+    hand(new SnapshotterMessage.Send(2));
+    clock.advanceMillis(FAST.sending().resendMillis());
+    turn();
+    assertThat(sentTo(2)).isEmpty();
+    assertThat(snapshotter.deadlineNanos() - clock.nanos()).isEqualTo(10_000_000);
+    transport.unreachable.clear();
+    turn();
+    assertThat(sentTo(2)).extracting(PeerMessage.SnapshotChunk::position).containsExactly(0L);
+  }
+
+  @Test
   void lowSpaceDiscardsAllCoveredEntries() {
     start(FAST);
     hand(new SnapshotterMessage.Discard(1));
