@@ -48,7 +48,7 @@ final class FlagSettings {
             base.node()
                 .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
         .with(unlimitedHistory ? autoCompaction(flags) : base.compaction())
-        .with(snapshots(flags))
+        .with(snapshots(flags, base.snapshots()))
         .with(scrub(flags))
         .with(
             new StoreLimits(
@@ -79,10 +79,9 @@ final class FlagSettings {
             .getValue());
   }
 
-  private static SnapshotLimits snapshots(Flags flags) {
-    SnapshotLimits.Space space = SnapshotLimits.DEFAULT.space();
-    return SnapshotLimits.DEFAULT
-        .withLog(size(flags, Flag.SNAPSHOT_EVERY), size(flags, Flag.SNAPSHOT_KEPT))
+  private static SnapshotLimits snapshots(Flags flags, SnapshotLimits base) {
+    SnapshotLimits.Space space = base.space();
+    return base.withLog(size(flags, Flag.SNAPSHOT_EVERY), size(flags, Flag.SNAPSHOT_KEPT))
         .withFree(
             size(flags, Flag.SNAPSHOT_FREE_MIN),
             space.lowSpaceEveryBytes(),

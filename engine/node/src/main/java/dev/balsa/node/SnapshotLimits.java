@@ -25,6 +25,9 @@ public record SnapshotLimits(
   /** The number of chunks that the lowest allowed rate must send within the stall timeout. */
   private static final int CHUNKS_PER_STALL = 8;
 
+  /** The number of chunks in flight that keeps a local network busy. */
+  private static final int LOCAL_CHUNKS_IN_FLIGHT = 4;
+
   /** The snapshot size above which the limits scale with the size. */
   private static final long LARGE_BYTES = 256L * MIB;
 
@@ -37,7 +40,7 @@ public record SnapshotLimits(
           16 * MIB,
           32 * MIB,
           new Space(512 * MIB, MIB, 1_000),
-          new Sending(256 * KIB, 4, 500, 5_000, 64 * MIB));
+          new Sending(256 * KIB, 32, 500, 5_000, 64 * MIB));
 
   /** Validates the top-level limits. */
   public SnapshotLimits {
@@ -71,9 +74,9 @@ public record SnapshotLimits(
    *
    * @param chunkBytes the maximum chunk size; 1 KiB to 16 MiB; the default is 256 KiB
    * @param chunksInFlight the maximum amount of unacknowledged data per follower, in full chunks; 1
-   *     to 64; the default is 4
-   * @param resendMillis the time after which an unacknowledged chunk is resent; 1 to 60,000; the
-   *     default is 500
+   *     to 64; the default is 32. A transfer sends at most this much per round trip
+   * @param resendMillis the time without a response after which the follower is asked which chunks
+   *     it lacks; 1 to 60,000; the default is 500
    * @param stallMillis the time without progress after which a transfer is aborted. It restarts
    *     when the follower responds; {@code resendMillis} to 600,000; the default is 5,000
    * @param sendBytesPerSecond the maximum total send rate across all followers; eight chunks per
@@ -156,6 +159,25 @@ public record SnapshotLimits(
             sending.resendMillis,
             sending.stallMillis,
             newSendBytesPerSecond));
+  }
+
+  /**
+   * Returns a copy with at most the given number of bytes in flight per follower. The limit is not
+   * lowered below four chunks.
+   */
+  public SnapshotLimits limitedTo(long windowBytes) {
+    long chunks = Math.max(windowBytes / sending.chunkBytes, LOCAL_CHUNKS_IN_FLIGHT);
+    return new SnapshotLimits(
+        everyBytes,
+        keptBytes,
+        writeBytesPerSecond,
+        space,
+        new Sending(
+            sending.chunkBytes,
+            (int) Math.min(sending.chunksInFlight, chunks),
+            sending.resendMillis,
+            sending.stallMillis,
+            sending.sendBytesPerSecond));
   }
 
   /** Returns a copy with the given write rate. */

@@ -17,7 +17,16 @@ class SnapshotLimitsTest {
                 16 << 20,
                 32 << 20,
                 new SnapshotLimits.Space(512 << 20, 1 << 20, 1_000),
-                new SnapshotLimits.Sending(256 << 10, 4, 500, 5_000, 64 << 20)));
+                new SnapshotLimits.Sending(256 << 10, 32, 500, 5_000, 64 << 20)));
+  }
+
+  @Test
+  void limitedWindowKeepsFourChunksAndNeverGrows() {
+    assertThat(DEFAULT.limitedTo(2 << 20).sending().chunksInFlight()).isEqualTo(8);
+    assertThat(DEFAULT.limitedTo(0).sending().chunksInFlight()).isEqualTo(4);
+    assertThat(DEFAULT.limitedTo(Long.MAX_VALUE)).isEqualTo(DEFAULT);
+    SnapshotLimits twoChunks = new SnapshotLimits(1024, 0, 1024, 2, 1, 1);
+    assertThat(twoChunks.limitedTo(0)).isEqualTo(twoChunks);
   }
 
   @Test

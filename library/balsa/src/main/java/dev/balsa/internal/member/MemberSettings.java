@@ -107,7 +107,7 @@ public record MemberSettings(
             .withSnapshotFingerprintsMax(
                 (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
         NetLimits.DEFAULT,
-        SnapshotLimits.DEFAULT,
+        SnapshotLimits.DEFAULT.limitedTo(waitingBytes / arrayInflation(heapBytes)),
         StoreLimits.DEFAULT
             .withStoreBytes(
                 Math.min(StoreLimits.DEFAULT.storeBytesMax(), heapBytes / STORE_HEAP_DIVISOR))

@@ -9,6 +9,7 @@ import dev.balsa.codec.Codec;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.node.NodeLimits;
+import dev.balsa.node.SnapshotLimits;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -35,11 +36,24 @@ class MemberSettingsTest {
     }
   }
 
+  /** The receiver drops the chunks that exceed its queue, and they would be sent again. */
+  @Test
+  void snapshotWindowFitsInReceiversQueue() {
+    for (long heapBytes = 64 * MIB; heapBytes <= 64 * 1024 * MIB; heapBytes *= 2) {
+      MemberSettings memberSettings = MemberSettings.forHeap(heapBytes);
+      SnapshotLimits.Sending sending = memberSettings.snapshots().sending();
+      assertThat((sending.chunksInFlight() + 1L) * sending.chunkBytes())
+          .as("with a heap of %d bytes", heapBytes)
+          .isLessThan(memberSettings.node().queues().peerBytesMax());
+    }
+  }
+
   @Test
   void largeHeapUsesDefaultLimits() {
     MemberSettings memberSettings = MemberSettings.forHeap(8 * 1024 * MIB);
     assertThat(memberSettings.store()).isEqualTo(StoreLimits.DEFAULT);
     assertThat(memberSettings.node()).isEqualTo(NodeLimits.DEFAULT);
+    assertThat(memberSettings.snapshots()).isEqualTo(SnapshotLimits.DEFAULT);
   }
 
   @Test
