@@ -1,6 +1,9 @@
 package dev.balsa.groups;
 
 import dev.balsa.core.Check;
+import dev.balsa.core.Settings;
+import dev.balsa.net.NetLimits;
+import dev.balsa.node.NodeSettings;
 
 /**
  * The per-group limits of a {@link SharedTransport}.
@@ -23,5 +26,22 @@ public record GroupLimits(int groupsMax, int sharePercent) {
   public GroupLimits {
     Check.range("groupsMax", groupsMax, 1, 100_000);
     Check.range("sharePercent", sharePercent, 1, 100);
+  }
+
+  /**
+   * Returns a group's settings with windows that fit in its share of a send queue. The transport
+   * drops what exceeds the share, and the follower then discards the rest of the window.
+   *
+   * <p>Entries get half of the share, because the last message may exceed the window. A snapshot
+   * gets an eighth, because a member that returns may need one for many groups at the same time.
+   */
+  NodeSettings fit(NodeSettings settings, NetLimits network) {
+    long shareBytes = network.sizes().bulkBytesMax() * sharePercent / 100;
+    Settings consensus = settings.consensus();
+    long windowBytes =
+        Math.clamp(shareBytes / 2, consensus.appendBytesMax(), consensus.windowBytesMax());
+    return settings
+        .withConsensus(consensus.withWindowBytes(windowBytes))
+        .withSnapshots(settings.snapshots().limitedTo(shareBytes / 8));
   }
 }

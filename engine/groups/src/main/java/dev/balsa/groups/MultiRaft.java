@@ -99,6 +99,8 @@ public final class MultiRaft implements AutoCloseable {
    * group, which can then be started again.
    *
    * @param group the same number on all members, from 0 to 2,147,483,646
+   * @param settings the limits on unacknowledged entries and snapshot chunks are lowered to fit in
+   *     {@link GroupLimits#sharePercent}
    * @param logSettings small segments are best, because every group preallocates at least two
    * @param stateMachine empty; the latest snapshot and the log after it are applied
    * @throws IOException if the log cannot be opened; see {@link GroupLogs#openLog}
@@ -117,7 +119,9 @@ public final class MultiRaft implements AutoCloseable {
     synchronized (logs) {
       SegmentedLog log = logs.openLog(group, logSettings);
       try {
-        node = host.start(settings, log, transport.group(group), stateMachine, observers);
+        node =
+            host.start(
+                transport.fit(settings), log, transport.group(group), stateMachine, observers);
       } catch (RuntimeException e) {
         if (!log.isClosed()) {
           log.close();

@@ -6,6 +6,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.GroupSendQuota;
 import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import java.io.UncheckedIOException;
@@ -45,6 +46,11 @@ public final class SharedTransport implements AutoCloseable {
   public static SharedTransport start(
       NetSettings settings, GroupLimits limits, NetListener listener) {
     return new SharedTransport(settings, limits, listener);
+  }
+
+  /** Returns a group's settings with windows that fit in its share of the send queues. */
+  public NodeSettings fit(NodeSettings group) {
+    return limits.fit(group, settings.limits());
   }
 
   /**

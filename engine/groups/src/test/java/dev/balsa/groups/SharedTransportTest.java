@@ -3,6 +3,7 @@ package dev.balsa.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.Configuration;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetListener;
@@ -15,7 +16,9 @@ import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
@@ -29,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -272,6 +276,28 @@ class SharedTransportTest {
     }
   }
 
+  @Test
+  void fittedWindowsAreNotDroppedOnStalledLink() throws Exception {
+    try (ServerSocket server = RawPeer.listen(members.address(2))) {
+      Machine one = machine(1);
+      Group group = one.serve(1);
+      NodeSettings fitted = one.shared.fit(NodeSettings.of(1, Configuration.NONE, 1));
+      SnapshotLimits.Sending chunks = fitted.snapshots().sending();
+      long bytes =
+          fitted.consensus().windowBytesMax()
+              + fitted.consensus().commandBytesMax()
+              + (chunks.chunksInFlight() + 1L) * chunks.chunkBytes();
+      try (RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
+        one.awaitConnected(2, 1);
+        for (long sent = 0; sent < bytes; sent += 100_000) {
+          group.transport.send(2, Members.bulk(1, 2, 1, 100_000));
+        }
+        assertThat(one.link(2).dropped()).isZero();
+        awaitRounds(two, 1, 1);
+      }
+    }
+  }
+
   private static void flood(Machine one, Group greedy, PeerMessage message, long bytesMax) {
     long dropped = one.link(2).dropped();
     while (one.link(2).dropped() == dropped) {
@@ -300,7 +326,7 @@ class SharedTransportTest {
         found.add(Members.round(MessageCodec.decode(whole)));
       }
     }
-    assertThat(found).containsExactly(4711L, 4712L);
+    assertThat(found).containsExactlyElementsOf(LongStream.of(rounds).boxed().toList());
   }
 
   @Test
