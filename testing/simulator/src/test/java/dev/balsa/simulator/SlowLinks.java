@@ -10,8 +10,9 @@ public final class SlowLinks {
   /** The replication window of 16 KiB takes 1.6 election timeouts at this rate. */
   private static final long BYTES_PER_SECOND = 64 << 10;
 
-  /** A chunk takes longer than the resend interval, and a window takes five times as long. */
-  private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(20_000, 0, 8192, 4, 100, 3000);
+  /** A chunk takes longer than the resend interval, and a window longer than the stall timeout. */
+  private static final SnapshotLimits SNAPSHOTS =
+      new SnapshotLimits(20_000, 0, 8192, 12, 100, 900);
 
   private static final long SEEDS = 5;
 

@@ -38,6 +38,8 @@
  * <tr><td>a leader backtracks by term, not by entry</td><td>§5.3</td><td>BacktracksByTerm</td></tr>
  * <tr><td>no entry is sent twice without a fault</td><td>dissertation
  * §10.2.2</td><td>EntriesAreSentOnce</td></tr>
+ * <tr><td>no snapshot chunk is sent twice without a fault</td><td>decision
+ * 0006</td><td>machine.SnapshotResendCheck</td></tr>
  * <tr><td>a leader does not backtrack below acknowledged entries</td><td>Figure 2, Leaders:
  * nextIndex</td><td>StaysAboveAcknowledged</td></tr>
  * <tr><td>a snapshot is sent once, to a member that needs

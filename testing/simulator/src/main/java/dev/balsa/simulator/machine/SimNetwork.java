@@ -21,6 +21,7 @@ public final class SimNetwork {
   private static final class Link {
     final long from;
     final long to;
+    final SnapshotResendCheck chunks = new SnapshotResendCheck();
 
     /** The member that sent the last message. */
     long fromMember;
@@ -103,6 +104,9 @@ public final class SimNetwork {
 
   void send(long from, long to, PeerMessage message) {
     Link link = link(from, to);
+    if (message instanceof PeerMessage.SnapshotChunk chunk) {
+      world.guard(() -> link.chunks.sent(from, to, chunk));
+    }
     if (!link.connected || link.toMember != to) {
       return;
     }
@@ -182,7 +186,16 @@ public final class SimNetwork {
       }
       fault(link, SimMarks.OLD_CONNECTION);
     }
-    receiver.receive(from, message);
+    Incarnation process = receiver.process();
+    if (process != null && message instanceof PeerMessage.SnapshotChunk chunk) {
+      long dropped = process.node().status().messagesDropped();
+      receiver.receive(from, chunk);
+      if (process.node().status().messagesDropped() == dropped) {
+        link.chunks.arrived(chunk);
+      }
+    } else {
+      receiver.receive(from, message);
+    }
   }
 
   /** Blocks or unblocks one direction. */

@@ -15,6 +15,9 @@ class SlowLinkStoriesTest {
   private static final long MISSED_BYTES = VALUES * VALUE_BYTES;
   private static final long WINDOW_BYTES = 20_000;
 
+  /** With the simulator's small chunks, a snapshot alone is 1.3 times as large as its values. */
+  private static final long SNAPSHOT_BYTES_MAX = MISSED_BYTES * 15 / 10;
+
   @Test
   void heartbeatsThatOvertakeEntriesCauseNoResend() {
     SlowLinks.play(false, s -> assertCatchUp(s, () -> {}, MISSED_BYTES * 13 / 10));
@@ -44,7 +47,18 @@ class SlowLinkStoriesTest {
 
   @Test
   void slowSnapshotChunksAreNotResent() {
-    SlowLinks.play(true, s -> assertCatchUp(s, () -> {}, MISSED_BYTES * 13 / 10));
+    SlowLinks.play(true, s -> assertCatchUp(s, () -> {}, SNAPSHOT_BYTES_MAX));
+  }
+
+  /** The leader then depends on heartbeats that overtake a whole window of chunks. */
+  @Test
+  void leaderStaysWhileItsOnlyFollowerReceivesSnapshot() {
+    SlowLinks.play(
+        true,
+        s -> {
+          Runnable kill = () -> s.kill(s.others(s.leader()).getLast());
+          assertCatchUp(s, kill, SNAPSHOT_BYTES_MAX);
+        });
   }
 
   private static long laggard(Scenario s) {
@@ -53,6 +67,7 @@ class SlowLinkStoriesTest {
 
   private static void assertCatchUp(Scenario s, Runnable midway, long maxBytes) {
     long leader = s.leader();
+    long term = s.term(leader);
     long follower = laggard(s);
     s.kill(follower);
     // Distinct values, so that a snapshot cannot reuse chunks.
@@ -70,6 +85,7 @@ class SlowLinkStoriesTest {
     midway.run();
     s.settle(List.of(leader, follower));
     assertThat(s.leader()).isEqualTo(leader);
+    assertThat(s.term(leader)).isEqualTo(term);
     assertThat(SlowLinks.payloadBytes(s, leader, follower) - before)
         .isBetween(MISSED_BYTES, maxBytes);
   }

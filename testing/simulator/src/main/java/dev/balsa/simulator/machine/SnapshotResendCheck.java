@@ -1,0 +1,47 @@
+package dev.balsa.simulator.machine;
+
+import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.simulator.invariants.InvariantViolation;
+import java.util.ArrayDeque;
+
+/**
+ * Checks that a transfer sends each chunk of a snapshot over a link once, unless a chunk was lost,
+ * duplicated or reordered. A saturated link or a paused follower does not cause a resend.
+ */
+final class SnapshotResendCheck {
+  private final ArrayDeque<SnapshotChunk> inFlight = new ArrayDeque<>();
+  private long index;
+  private long sentEnd;
+  private boolean fault;
+
+  /** Checks a chunk that a member passes to its transport. */
+  void sent(long from, long to, SnapshotChunk chunk) {
+    inFlight.add(chunk);
+    if (chunk.meta().index() != index) {
+      index = chunk.meta().index();
+      sentEnd = 0;
+      fault = false;
+    }
+    // Each transfer starts at position 0, and a probe repeats the last byte.
+    boolean repeats =
+        chunk.position() > 0 && chunk.position() < sentEnd && chunk.bytes().length() > 1;
+    if (repeats && !fault) {
+      throw new InvariantViolation(
+          "no snapshot chunk is sent twice without a fault",
+          "member %d sends member %d byte %d of the snapshot at entry %d again"
+              .formatted(from, to, chunk.position(), index));
+    }
+    sentEnd = chunk.position() + chunk.bytes().length();
+  }
+
+  /** Records a chunk that has entered the receiver's queue, which reveals any earlier loss. */
+  void arrived(SnapshotChunk chunk) {
+    fault |= !chunk.equals(inFlight.peek());
+    if (inFlight.contains(chunk)) {
+      while (!chunk.equals(inFlight.peek())) {
+        inFlight.remove();
+      }
+      inFlight.remove();
+    }
+  }
+}

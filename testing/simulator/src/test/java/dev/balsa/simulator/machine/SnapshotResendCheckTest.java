@@ -1,0 +1,49 @@
+package dev.balsa.simulator.machine;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Configuration;
+import dev.balsa.core.SnapshotMeta;
+import dev.balsa.node.PeerMessage.SnapshotChunk;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SnapshotResendCheckTest {
+  private final SnapshotResendCheck check = new SnapshotResendCheck();
+
+  @Test
+  void rejectsResendOfChunkThatIsStillQueued() {
+    deliver(chunk(5, 0, 10));
+    check.sent(1, 2, chunk(5, 10, 10));
+    check.sent(1, 2, chunk(5, 19, 1));
+    assertResendIsRejected(5);
+  }
+
+  @Test
+  void lossAllowsResendOfThatSnapshotOnly() {
+    deliver(chunk(5, 0, 10));
+    check.sent(1, 2, chunk(5, 10, 10));
+    deliver(chunk(5, 19, 1));
+    deliver(chunk(5, 10, 10));
+
+    deliver(chunk(6, 0, 10));
+    deliver(chunk(6, 10, 10));
+    assertResendIsRejected(6);
+  }
+
+  private void assertResendIsRejected(long index) {
+    assertThatThrownBy(() -> check.sent(1, 2, chunk(index, 10, 10)))
+        .hasMessageContaining("byte 10 of the snapshot at entry " + index + " again");
+  }
+
+  private void deliver(SnapshotChunk chunk) {
+    check.sent(1, 2, chunk);
+    check.arrived(chunk);
+  }
+
+  private static SnapshotChunk chunk(long index, long position, int length) {
+    SnapshotMeta meta = new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L)));
+    return new SnapshotChunk(1, meta, 100, position, Bytes.wrap(new byte[length]));
+  }
+}
