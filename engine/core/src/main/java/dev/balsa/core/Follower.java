@@ -35,6 +35,9 @@ final class Follower implements Role {
    */
   private long verifiedIndex;
 
+  /** The highest {@code durableIndex} that the leader has sent. */
+  private long leaderDurableIndex;
+
   private long promisedIndex;
   private long echoedRound;
   private long latestPrevLogIndex;
@@ -102,6 +105,7 @@ final class Follower implements Role {
       return;
     }
     resetElectionTimer();
+    leaderDurableIndex = Math.max(leaderDurableIndex, request.durableIndex());
     RaftLog log = state.log();
     if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {
       reject(request);
@@ -205,6 +209,7 @@ final class Follower implements Role {
 
   @Override
   public Role rules() {
+    commitWithLeader();
     respond();
     if (state.nowNanos() - electionDeadlineNanos < 0) {
       return this;
@@ -236,6 +241,20 @@ final class Follower implements Role {
       return this;
     }
     return Candidate.campaign(state);
+  }
+
+  /**
+   * Applies the leader's commit rule to this server's disk and the leader's, which are a quorum
+   * (decision 0090). An entry of the current term came from the leader, so the logs match up to it.
+   */
+  private void commitWithLeader() {
+    long index = Math.min(leaderDurableIndex, state.log().durableIndex());
+    if (index > state.commitIndex()
+        && state.log().termOf(index) == state.term()
+        && state.hardStateDurable()) {
+      state.note(Mark.FOLLOWER_COMMITTED_FIRST);
+      state.commitTo(index);
+    }
   }
 
   private void respond() {

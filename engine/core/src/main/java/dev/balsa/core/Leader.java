@@ -103,10 +103,7 @@ final class Leader implements Role {
       log.append(new Entry(log.lastIndex() + 1, state.term(), EntryKind.COMMAND, command));
     }
     space.appended(proposal);
-    Progress forwarder = followers.find(proposal.forwarder());
-    if (forwarder != null) {
-      forwarder.awaits(log.lastIndex());
-    }
+    followers.awaits(proposal.forwarder(), log.lastIndex());
     int count = proposal.commands().size();
     state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
   }
@@ -135,6 +132,8 @@ final class Leader implements Role {
   private void read(Event.Read read) {
     if (read.byLease() && !state.settings().leases()) {
       state.reject(read.id(), Rejection.LEASES_OFF);
+    } else if (hasCommittedInTerm() && isConfirmedByForwarder(read)) {
+      serveForwarded(read);
     } else if (reads.size() + lease.size() >= state.settings().readsMax()) {
       state.reject(read.id(), Rejection.OVERLOADED);
     } else if (read.byLease() && hasCommittedInTerm()) {
@@ -145,6 +144,22 @@ final class Leader implements Role {
         state.note(Mark.READS_HELD);
       }
     }
+  }
+
+  /** The request itself shows that its sender was in this term after the read began. */
+  private boolean isConfirmedByForwarder(Event.Read read) {
+    return read.forwarderTerm() == state.term() && state.isQuorumWith(read.forwarder());
+  }
+
+  private void serveForwarded(Event.Read read) {
+    state.note(Mark.READ_CONFIRMED_BY_FORWARDER);
+    state.effects().readReady(read.id(), readIndex());
+    followers.awaits(read.forwarder(), readIndex());
+  }
+
+  /** Returns the highest index that any server may have committed in this term (decision 0090). */
+  private long readIndex() {
+    return Math.max(state.commitIndex(), replication.announcedDurableIndex());
   }
 
   /**
@@ -260,7 +275,7 @@ final class Leader implements Role {
     }
     advanceCommitIndex();
     change.rules();
-    lease.serve(followers, reads);
+    lease.serve(followers, reads, readIndex());
     boolean readsWait = hasCommittedInTerm() && reads.needsRound();
     if (readsWait || state.nowNanos() - heartbeatDeadlineNanos >= 0) {
       beginRound();
@@ -330,7 +345,7 @@ final class Leader implements Role {
     heartbeatDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
     lease.roundBegins(round);
     if (hasCommittedInTerm()) {
-      reads.roundBegins(round, state.commitIndex());
+      reads.roundBegins(round, readIndex());
       priorityTransfer.evaluate(followers);
     }
   }

@@ -64,7 +64,7 @@ final class Lease {
   }
 
   /** Serves the pending reads if the lease is valid; otherwise falls back to ReadIndex. */
-  void serve(ProgressTracker followers, ReadQueue reads) {
+  void serve(ProgressTracker followers, ReadQueue reads, long readIndex) {
     if (waiting.isEmpty()) {
       return;
     }
@@ -74,7 +74,7 @@ final class Lease {
     }
     state.note(Mark.LEASE_READ);
     while (!waiting.isEmpty()) {
-      state.effects().readReady(waiting.removeFirst(), state.commitIndex());
+      state.effects().readReady(waiting.removeFirst(), readIndex);
     }
   }
 

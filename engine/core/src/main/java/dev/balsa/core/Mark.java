@@ -31,6 +31,8 @@ public enum Mark {
   DEPARTED_SILENT("removed member did not answer in time"),
   ELECTION_WITHOUT_WINNER("election ended without a majority"),
   ENTRIES_DO_NOT_FIT("entries not taken in, the disk is full"),
+  /** A follower committed entries that are on its own disk and on the leader's. */
+  FOLLOWER_COMMITTED_FIRST("follower commits what it and the leader have stored"),
   FOLLOWER_RESUMED("follower found, entries stream again"),
   FOLLOWER_SILENT("follower silent, entries stop streaming"),
   FOLLOWER_WINDOW_FULL("follower's window is full"),
@@ -57,6 +59,7 @@ public enum Mark {
   PROPOSAL_HELD("proposal refused, leadership is being handed over"),
   PROPOSAL_WITHOUT_SPACE("proposal refused, no majority has space"),
   READS_HELD("read waits for the first commit of the term"),
+  READ_CONFIRMED_BY_FORWARDER("read confirmed by the follower that forwarded it"),
   READS_LOST("reads refused, leadership lost"),
   REFUSAL_LATE("late refusal ignored"),
   SNAPSHOT_INSTALLED("snapshot took the place of the log"),

@@ -100,6 +100,8 @@ public sealed interface Message {
    *     leadership (dissertation §6.4)
    * @param matchIndex the last index that the receiver has acknowledged to this leader as durable,
    *     or 0; a receiver that is missing any of these entries has lost data
+   * @param durableIndex an index up to which the leader's log is durable, if the leader and the
+   *     receiver are a quorum and the receiver's clients are waiting; otherwise 0 (decision 0090)
    */
   record AppendEntries(
       long from,
@@ -110,9 +112,10 @@ public sealed interface Message {
       List<Entry> entries,
       long leaderCommit,
       long round,
-      long matchIndex)
+      long matchIndex,
+      long durableIndex)
       implements Message {
-    /** Creates a request with a {@code matchIndex} of 0. */
+    /** Creates a request with a {@code matchIndex} and a {@code durableIndex} of 0. */
     public AppendEntries(
         long from,
         long to,
@@ -122,7 +125,7 @@ public sealed interface Message {
         List<Entry> entries,
         long leaderCommit,
         long round) {
-      this(from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit, round, 0);
+      this(from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit, round, 0, 0);
     }
 
     /**
@@ -130,7 +133,8 @@ public sealed interface Message {
      * transport sends it instead of a heartbeat that would overtake entries.
      */
     public AppendEntries withoutPosition() {
-      return new AppendEntries(from, to, term, 0, 0, List.of(), leaderCommit, round, matchIndex);
+      return new AppendEntries(
+          from, to, term, 0, 0, List.of(), leaderCommit, round, matchIndex, durableIndex);
     }
 
     /**

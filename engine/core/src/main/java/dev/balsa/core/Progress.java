@@ -50,6 +50,7 @@ final class Progress {
   private long echoedRound;
   private long sentRound;
   private long sentCommit;
+  private long sentDurable;
   private long awaitedIndex;
 
   private long installIndex;
@@ -180,15 +181,24 @@ final class Progress {
 
   /** Records that a client of the follower is waiting for the entry at the index to commit. */
   void awaits(long index) {
-    awaitedIndex = index;
+    awaitedIndex = Math.max(awaitedIndex, index);
+  }
+
+  /** Returns the highest index for which a client of the follower has waited. */
+  long awaitedIndex() {
+    return awaitedIndex;
   }
 
   /**
-   * Returns whether a client of the follower may be waiting for a commit index that has not been
-   * sent.
+   * Returns whether a waiting client of the follower may need the given commit index or durable
+   * index, because nothing that was sent lets the follower commit as far.
    */
-  boolean awaitsCommit() {
-    return sentCommit < awaitedIndex;
+  boolean needs(long index) {
+    return Math.max(sentCommit, sentDurable) < Math.min(awaitedIndex, index);
+  }
+
+  void sentDurable(long index) {
+    sentDurable = Math.max(sentDurable, index);
   }
 
   void sentEmpty(long round, long commitIndex) {

@@ -128,6 +128,14 @@ final class ProgressTracker {
     return null;
   }
 
+  /** Records that a client of the member, if it is a follower, waits for an entry to commit. */
+  void awaits(long member, long index) {
+    Progress follower = find(member);
+    if (follower != null) {
+      follower.awaits(index);
+    }
+  }
+
   /**
    * Stops tracking removed members once they have received the commit of their removal, or an
    * election timeout after that commit.

@@ -8,9 +8,9 @@ package dev.balsa.core;
 final class ReadQueue {
   /**
    * The maximum number of unconfirmed rounds started for reads. Further reads wait for a
-   * confirmation or for the next heartbeat.
+   * confirmation or for the next heartbeat, which on a long link doubles their latency.
    */
-  static final int ROUNDS_MAX = 4;
+  static final int ROUNDS_MAX = 64;
 
   private final LongQueue ids = new LongQueue();
   private final LongQueue rounds = new LongQueue();
@@ -32,13 +32,11 @@ final class ReadQueue {
     return withoutRound > 0 && rounds.size() < ROUNDS_MAX;
   }
 
-  /**
-   * Assigns all unassigned reads to a new round, with the current commitIndex as their read index.
-   */
-  void roundBegins(long round, long commitIndex) {
+  /** Assigns all unassigned reads to a new round. */
+  void roundBegins(long round, long readIndex) {
     if (withoutRound > 0) {
       rounds.add(round);
-      readIndexes.add(commitIndex);
+      readIndexes.add(readIndex);
       counts.add(withoutRound);
       withoutRound = 0;
     }

@@ -12,7 +12,8 @@ final class Replication {
    * Implementation note: commits. The commit index is piggybacked on the next entries or heartbeat,
    * so a stream of writes needs no extra messages. If nothing is sent within a short delay, an
    * empty AppendEntries carries it, for the benefit of follower reads. A follower whose clients are
-   * waiting for a commit receives it immediately.
+   * waiting for a commit receives it immediately. If that follower and the leader are a quorum, it
+   * receives the leader's durable index, which is known a round trip earlier (decision 0090).
    */
 
   /** The maximum time that a commit index waits to be piggybacked. */
@@ -23,6 +24,7 @@ final class Replication {
   private final DiskSpaceRules space;
   private boolean commitWaits;
   private long commitDeadlineNanos;
+  private long announcedDurableIndex;
 
   Replication(State state, DiskSpaceRules space) {
     this.state = state;
@@ -59,6 +61,11 @@ final class Replication {
     return commitDeadlineNanos;
   }
 
+  /** Returns the highest durable index that was sent. A follower may have committed up to it. */
+  long announcedDurableIndex() {
+    return announcedDurableIndex;
+  }
+
   private void replicate(Progress follower, long round, boolean commitDue) {
     if (follower.isStreaming()
         && !follower.nothingInFlight()
@@ -84,12 +91,25 @@ final class Replication {
       }
       sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
     }
+    long commitIndex = state.commitIndex();
     boolean sendCommit =
-        follower.lacksCommit(state.commitIndex()) && (commitDue || follower.awaitsCommit());
-    if (follower.isDue(round) || sendCommit) {
+        follower.lacksCommit(commitIndex) && (commitDue || follower.needs(commitIndex));
+    boolean sendDurable = follower.isStreaming() && follower.needs(durableIndexFor(follower));
+    if (follower.isDue(round) || sendCommit || sendDurable) {
       state.effects().send(appendEntries(follower, List.of(), round));
       follower.sentEmpty(round, state.commitIndex());
     }
+  }
+
+  /** Returns the durable index to send, or 0 if the follower must wait for the commit index. */
+  private long durableIndexFor(Progress follower) {
+    // Announce no more than is needed, because later reads wait for everything that was announced.
+    long index = Math.min(log.durableIndex(), follower.awaitedIndex());
+    boolean commitsThere =
+        index > state.commitIndex()
+            && log.configurations().latestIndex() <= state.commitIndex()
+            && state.isQuorumWith(follower.member());
+    return commitsThere ? index : 0;
   }
 
   private void readCold(Progress follower, int bytesMax, long round) {
@@ -145,6 +165,9 @@ final class Replication {
     // Probe a follower that needs a snapshot at index 0, where all logs match.
     long prevLogIndex = before < log.start().index() ? 0 : before;
     long prevLogTerm = prevLogIndex == 0 ? 0 : log.termOf(prevLogIndex);
+    long durableIndex = durableIndexFor(follower);
+    follower.sentDurable(durableIndex);
+    announcedDurableIndex = Math.max(announcedDurableIndex, durableIndex);
     return new Message.AppendEntries(
         state.id(),
         follower.member(),
@@ -154,6 +177,7 @@ final class Replication {
         entries,
         state.commitIndex(),
         round,
-        follower.matchIndex());
+        follower.matchIndex(),
+        durableIndex);
   }
 }

@@ -71,6 +71,11 @@ final class State {
     return log.configurations().latest();
   }
 
+  /** Returns whether this server and the given member are a quorum of the latest configuration. */
+  boolean isQuorumWith(long member) {
+    return configuration().isQuorum(voter -> voter == id || voter == member);
+  }
+
   Membership membership() {
     return membership;
   }

@@ -36,7 +36,13 @@ public final class Trace {
               + commands(propose.commands());
       case Event.ChangeMembership change ->
           "change #" + change.id() + " " + TraceMembers.line(change.change());
-      case Event.Read read -> "read #" + read.id() + (read.byLease() ? " by-lease" : "");
+      case Event.Read read -> 
+          "read #"
+              + read.id()
+              + (read.byLease() ? " by-lease" : "")
+              + (read.forwarder() == HardState.NONE
+                  ? ""
+                  : " from=" + member(read.forwarder()) + " term=" + read.forwarderTerm());
       case Event.TransferLeadership transfer ->
           "transfer #" + transfer.id() + " to=" + member(transfer.to());
       case Event.Persisted persisted -> "persisted " + persisted.sequence();
@@ -129,7 +135,8 @@ public final class Trace {
               + m.round()
               + (m.matchIndex() == 0 || m.matchIndex() == m.prevLogIndex()
                   ? ""
-                  : " match=" + m.matchIndex());
+                  : " match=" + m.matchIndex())
+              + (m.durableIndex() == 0 ? "" : " durable=" + m.durableIndex());
       case Message.AppendEntriesResponse m ->
           "AppendEntriesResponse"
               + head(m)

@@ -1,13 +1,19 @@
 package dev.balsa.core;
 
+import static dev.balsa.core.OneServer.append;
+import static dev.balsa.core.OneServer.entry;
 import static dev.balsa.core.OneServer.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Tests when the leader sends the commit index to followers. */
+/** Tests when followers learn of commits (decision 0090). */
 class CommitPropagationTest {
+  private static final Predicate<String> COMMITS = Pattern.compile("^commit ").asPredicate();
+
   @Test
   void piggybacksCommitIndexOnNextEntries() {
     OneServer server = committed();
@@ -28,15 +34,71 @@ class CommitPropagationTest {
   }
 
   @Test
-  void sendsCommitIndexImmediatelyToForwarder() {
+  void sendsCommitIndexImmediatelyToForwarderThatIsNoQuorum() {
+    OneServer server = OneServer.of(5).leader();
+    server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
+    assertThat(server.persisted()).isEmpty();
+    assertThat(server.receive(ok(2, 1, 1, 1, 2), ok(3, 1, 1, 1, 2)))
+        .containsExactly("send AppendEntries 1->3 term=1 prev=2/1 commit=2 round=1", "commit 2");
+  }
+
+  @Test
+  void sendsDurableIndexToForwarderInsteadOfAnImmediateCommit() {
+    OneServer server = OneServer.of(3).settled();
+    server.elapse(1);
+    server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
+    server.propose(2, "y");
+    assertThat(server.persisted())
+        .containsExactly(
+            "send AppendEntries 1->3 term=1 prev=3/1 commit=1 round=1 match=1 durable=2");
+    assertThat(server.receive(ok(3, 1, 1, 2, 3))).containsExactly("commit 3");
+  }
+
+  @Test
+  void sendsNoDurableIndexUntilTheConfigurationIsCommitted() {
+    OneServer server = OneServer.of(3).settled();
+    server.elapse(1);
+    server.change(1, List.of(1L, 2L, 3L), List.of(4L));
+    server.on(new Event.Propose(2, List.of(Bytes.utf8("x")), 3));
+    assertThat(server.persisted()).isEmpty();
+    assertThat(server.receive(ok(2, 1, 1, 1, 2))).anyMatch(line -> line.endsWith("durable=3"));
+  }
+
+  @Test
+  void followerCommitsOnlyEntriesOfItsTermThatBothDisksHave() {
+    OneServer follower = OneServer.inTerm(2, HardState.NONE, 3, 1);
+    assertThat(follower.receive(durable(0, 0, 3, entry(1, 1)))).noneMatch(COMMITS);
+    assertThat(follower.receive(durable(1, 1, 0, entry(2, 2), entry(3, 2), entry(4, 2))))
+        .noneMatch(COMMITS);
+    assertThat(follower.persisted()).contains("commit 3");
+  }
+
+  @Test
+  void followerForgetsTheDurableIndexOfAnEarlierLeader() {
+    OneServer follower = OneServer.inTerm(2, HardState.NONE, 3, 1);
+    follower.receive(durable(1, 1, 3));
+    follower.receive(append(3, 3, 1, 1, 0, 1, entry(2, 3)));
+    assertThat(follower.persisted()).noneMatch(COMMITS);
+  }
+
+  @Test
+  void readIndexCoversTheDurableIndexThatWasSent() {
     OneServer server = OneServer.of(3).settled();
     server.elapse(1);
     server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
     server.persisted();
-    assertThat(server.receive(ok(3, 1, 1, 1, 2)))
-        .containsExactly("send AppendEntries 1->3 term=1 prev=2/1 commit=2 round=1", "commit 2");
-    assertThat(server.elapse(1))
-        .containsExactly("send AppendEntries 1->2 term=1 prev=2/1 commit=2 round=1 match=1");
+    assertThat(server.on(new Event.Read(2, false, 2, 1)))
+        .contains(
+            "send AppendEntries 1->2 term=1 prev=2/1 commit=1 round=1 match=1 durable=2",
+            "read-ready #2 at=2");
+    server.on(new Event.Read(3));
+    assertThat(server.receive(ok(2, 1, 2, 2, 1))).containsExactly("read-ready #3 at=2");
+  }
+
+  /** Returns a request of leader 2 in term 2 that commits nothing. */
+  private static Message durable(long prev, long prevTerm, long durableIndex, Entry... entries) {
+    return new Message.AppendEntries(
+        2, 1, 2, prev, prevTerm, List.of(entries), 0, 1, 0, durableIndex);
   }
 
   /** Returns a leader that has just committed entry 2. */

@@ -94,23 +94,21 @@ public sealed interface PeerMessage {
    * Requests a read index from the leader. The sender must apply entries up to that index before it
    * serves a linearizable read (dissertation §6.4).
    *
+   * @param term the sender's currentTerm, read after all reads of this request began
    * @param byLease see {@link dev.balsa.core.Event.Read}
    */
-  record ForwardedRead(long id, boolean byLease) implements PeerMessage {
-    /** Creates a request for a read index that a majority confirms. */
-    public ForwardedRead(long id) {
-      this(id, false);
-    }
-  }
+  record ForwardedRead(long id, long term, boolean byLease) implements PeerMessage {}
 
   /**
    * The response to a {@link ForwardedRead}.
    *
    * @param rejection the reason for the rejection, or null
    * @param readIndex the read index, or 0 if rejected
+   * @param term the leader's term, or 0 if rejected; see {@link dev.balsa.core.Effect.ReadReady}
    * @param leader see {@link ForwardedProposalResponse}
    */
-  record ForwardedReadResponse(long id, @Nullable Rejection rejection, long readIndex, long leader)
+  record ForwardedReadResponse(
+      long id, @Nullable Rejection rejection, long readIndex, long term, long leader)
       implements PeerMessage {}
 
   /**

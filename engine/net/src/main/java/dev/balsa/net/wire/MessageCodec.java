@@ -89,8 +89,8 @@ public final class MessageCodec {
         yield sum;
       }
       case ForwardedProposalResponse response -> 1 + 8 + 1 + 3 * 8;
-      case ForwardedRead read -> 1 + 8 + 1;
-      case ForwardedReadResponse response -> 1 + 8 + 1 + 2 * 8;
+      case ForwardedRead read -> 1 + 2 * 8 + 1;
+      case ForwardedReadResponse response -> 1 + 8 + 1 + 3 * 8;
       case SnapshotChunk m -> 1 + SnapshotCodec.measure(m);
       case SnapshotChunkResponse m -> 1 + SnapshotCodec.measure(m);
       case StateHashes m -> 1 + StateHashCodec.measure(m);
@@ -110,7 +110,7 @@ public final class MessageCodec {
       case TimeoutNow m -> 0;
       case RequestVoteResponse m -> 1;
       case AppendEntries m -> {
-        long sum = 5 * 8 + 4;
+        long sum = 6 * 8 + 4;
         for (Entry entry : m.entries()) {
           sum += ENTRY_BYTES_MIN + entry.payload().length();
         }
@@ -143,6 +143,7 @@ public final class MessageCodec {
       case ForwardedRead m -> {
         out.writeByte(FORWARDED_READ);
         out.writeLong(m.id());
+        out.writeLong(m.term());
         out.writeBoolean(m.byLease());
       }
       case ForwardedReadResponse m -> {
@@ -150,6 +151,7 @@ public final class MessageCodec {
         out.writeLong(m.id());
         out.writeByte(RejectionCodec.number(m.rejection()));
         out.writeLong(m.readIndex());
+        out.writeLong(m.term());
         out.writeLong(m.leader());
       }
       case SnapshotChunk m -> {
@@ -227,6 +229,7 @@ public final class MessageCodec {
     out.writeLong(m.leaderCommit());
     out.writeLong(m.round());
     out.writeLong(m.matchIndex());
+    out.writeLong(m.durableIndex());
     List<Entry> entries = m.entries();
     int count = entries.size();
     out.writeInt(count);
@@ -283,10 +286,15 @@ public final class MessageCodec {
               in.count("firstIndex"),
               in.count("term"),
               in.count("leader"));
-      case FORWARDED_READ -> new ForwardedRead(in.anyLong("id"), in.bool("byLease"));
+      case FORWARDED_READ ->
+          new ForwardedRead(in.anyLong("id"), in.count("term"), in.bool("byLease"));
       case FORWARDED_READ_RESPONSE ->
           new ForwardedReadResponse(
-              in.anyLong("id"), RejectionCodec.read(in), in.count("readIndex"), in.count("leader"));
+              in.anyLong("id"),
+              RejectionCodec.read(in),
+              in.count("readIndex"),
+              in.count("term"),
+              in.count("leader"));
       case SNAPSHOT_CHUNK -> SnapshotCodec.chunk(in);
       case SNAPSHOT_CHUNK_RESPONSE -> SnapshotCodec.response(in);
       case STATE_HASHES -> StateHashCodec.hashes(in);
@@ -362,6 +370,7 @@ public final class MessageCodec {
     long leaderCommit = in.count("leaderCommit");
     long round = in.count("round");
     long matchIndex = in.count("matchIndex");
+    long durableIndex = in.count("durableIndex");
     int count = in.elements("entries", ENTRY_BYTES_MIN);
     if (prevLogIndex > Long.MAX_VALUE - count) {
       throw new MalformedBytesException(
@@ -385,7 +394,8 @@ public final class MessageCodec {
         List.of(entries),
         leaderCommit,
         round,
-        matchIndex);
+        matchIndex,
+        durableIndex);
   }
 
   private static List<Bytes> commands(ByteReader in) {

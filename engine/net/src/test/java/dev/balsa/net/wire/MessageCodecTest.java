@@ -100,7 +100,8 @@ public class MessageCodecTest {
                 List.of(new Entry(5, 8, EntryKind.COMMAND, Bytes.utf8("A"))),
                 6,
                 7,
-                3));
+                3,
+                9));
     assertThat(encode(append))
         .asHexString()
         .isEqualTo(
@@ -113,14 +114,15 @@ public class MessageCodecTest {
                 + "0000000000000006"
                 + "0000000000000007"
                 + "0000000000000003"
+                + "0000000000000009"
                 + "00000001"
                 + "0000000000000008"
                 + "01"
                 + "00000001"
                 + "41");
-    assertThat(encode(new PeerMessage.ForwardedReadResponse(-1, Rejection.OVERLOADED, 0, 2)))
+    assertThat(encode(new PeerMessage.ForwardedReadResponse(-1, Rejection.OVERLOADED, 0, 0, 2)))
         .asHexString()
-        .isEqualTo("23" + "FFFFFFFFFFFFFFFF" + "04" + "0000000000000000" + "0000000000000002");
+        .isEqualTo("23" + "FFFFFFFFFFFFFFFF" + "04" + "0000000000000000".repeat(2) + "0000000000000002");
   }
 
   @Test
@@ -134,7 +136,7 @@ public class MessageCodecTest {
             + "0000000000000005"
             + "0000000000000006"
             + "0000000000000007"
-            + "0000000000000000"
+            + "0000000000000000".repeat(2)
             + "00000001"
             + "0000000000000008"
             + "02"
@@ -145,8 +147,8 @@ public class MessageCodecTest {
     rejected("63", "message kind 99 is unknown to this version");
     rejected("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
     rejected(
-        "22" + "0000000000000001" + "00" + "00",
-        "a message of 11 bytes has 1 trailing bytes, at byte 10");
+        "22" + "0000000000000001".repeat(2) + "00" + "00",
+        "a message of 19 bytes has 1 trailing bytes, at byte 18");
     rejected("04" + "0000000000000000", "from is 0; member IDs must be positive");
     rejected(
         "04" + "0000000000000001" + "0000000000000002" + "FFFFFFFFFFFFFFFF",
@@ -167,13 +169,13 @@ public class MessageCodecTest {
         "invalid divergence: equalIndex 2, index 2, hashes {}");
     String append = "05" + "0000000000000001".repeat(3);
     rejected(
-        append + "7FFFFFFFFFFFFFFF" + "0000000000000001".repeat(4) + "00000001" + "00".repeat(13),
+        append + "7FFFFFFFFFFFFFFF" + "0000000000000001".repeat(5) + "00000001" + "00".repeat(13),
         "prevLogIndex 9223372036854775807 leaves no index for 1 entries");
     rejected(
-        append + "0000000000000001".repeat(5) + "00000001" + "0000000000000001" + "63" + "00000000",
+        append + "0000000000000001".repeat(6) + "00000001" + "0000000000000001" + "63" + "00000000",
         "entry kind 99 is not supported by this version");
     rejected(
-        append + "0000000000000001" + "0000000000000000".repeat(4) + "00000000",
+        append + "0000000000000001" + "0000000000000000".repeat(5) + "00000000",
         "invalid previous entry: term 0 at index 1 in term 1");
   }
 

@@ -152,10 +152,10 @@ final class Applier implements Agent {
           commitIndex = Math.max(commitIndex, committed.index());
       case ApplierMessage.Restore restore -> restore(restore.meta());
       case ApplierMessage.Ready ready -> {
-        if (ready.readIndex() <= appliedIndex.get()) {
+        if (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm) {
           ready.queries().forEach(this::confirmed);
         } else {
-          reads.add(ready.readIndex(), ready.queries());
+          reads.add(ready.readIndex(), ready.term(), ready.queries());
         }
       }
       case ApplierMessage.Failed ended ->
@@ -215,7 +215,7 @@ final class Applier implements Agent {
     }
     observers.restored(meta);
     pending.restored(meta.index(), meta.term());
-    reads.take(meta.index()).forEach(this::confirmed);
+    reads.take(meta.index(), meta.term()).forEach(this::confirmed);
   }
 
   /** Freezes the state between two entries. Another thread writes it. */
@@ -304,7 +304,7 @@ final class Applier implements Agent {
     policy.applied(entry.sizeBytes());
     observers.applied(entry, result);
     pending.applied(entry.index(), entry.term(), result);
-    reads.take(entry.index()).forEach(this::confirmed);
+    reads.take(entry.index(), entry.term()).forEach(this::confirmed);
   }
 
   private void expire() {

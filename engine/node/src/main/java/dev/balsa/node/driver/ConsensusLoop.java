@@ -237,7 +237,7 @@ final class ConsensusLoop implements Agent {
         requests.committed(commit.index());
         toApplier.add(new ApplierMessage.Committed(commit.index()));
       }
-      case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex());
+      case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex(), status.term());
       case Effect.Proposed proposed ->
           requests.proposed(proposed.id(), proposed.firstIndex(), proposed.term());
       case Effect.Refused rejected ->

@@ -83,7 +83,7 @@ public final class OpenRequests {
   private record Forwarded(long from, long id, boolean isRead) implements Open {
     PeerMessage rejected(Rejection rejection, long leaderHint) {
       return isRead
-          ? new ForwardedReadResponse(id, rejection, 0, leaderHint)
+          ? new ForwardedReadResponse(id, rejection, 0, 0, leaderHint)
           : new ForwardedProposalResponse(id, rejection, 0, 0, leaderHint);
     }
   }
@@ -100,6 +100,9 @@ public final class OpenRequests {
   private final Map<Long, Open> byId = new LinkedHashMap<>();
   private boolean isLeader;
   private long leader = HardState.NONE;
+
+  /** Equals the core's term while a leader is known, because a new term clears the leader. */
+  private long leaderTerm;
 
   /** True if this member is the leader and has a write in flight. */
   private boolean writeInFlight;
@@ -187,7 +190,7 @@ public final class OpenRequests {
   /** Adds forwarded reads. */
   public void add(long from, ForwardedRead request, List<Event> events) {
     long id = register(new Forwarded(from, request.id(), true));
-    events.add(new Event.Read(id, request.byLease()));
+    events.add(new Event.Read(id, request.byLease(), from, request.term()));
   }
 
   /** Adds an entry to the table and returns its ID. */
@@ -214,7 +217,7 @@ public final class OpenRequests {
           waiting.take(each -> each instanceof Proposal own && !reserve.forwards(own.command())),
           RequestErrors.ownDiskFull());
     }
-    waiting.dispatch(nowNanos, isLeader, leader, writeInFlight, events);
+    waiting.dispatch(nowNanos, isLeader, leader, leaderTerm, writeInFlight, events);
     release(nowNanos, events);
   }
 
@@ -239,13 +242,14 @@ public final class OpenRequests {
     }
   }
 
-  /** Called when a read index has been confirmed, locally or by the leader. */
-  public void ready(long id, long readIndex) {
+  /** Called when the leader of a term, which may be this member, has confirmed a read index. */
+  public void ready(long id, long readIndex, long term) {
     switch (byId.remove(id)) {
-      case Reads own -> toApplier.add(new ApplierMessage.Ready(readIndex, own.batch()));
+      case Reads own -> toApplier.add(new ApplierMessage.Ready(readIndex, term, own.batch()));
       case Forwarded other ->
           transport.send(
-              other.from(), new ForwardedReadResponse(other.id(), null, readIndex, HardState.NONE));
+              other.from(),
+              new ForwardedReadResponse(other.id(), null, readIndex, term, HardState.NONE));
       case null -> {}
       case Open other -> byId.put(id, other);
     }
@@ -303,7 +307,7 @@ public final class OpenRequests {
   public void handleResponse(long nowNanos, ForwardedReadResponse response) {
     Rejection rejection = response.rejection();
     if (rejection == null) {
-      ready(response.id(), response.readIndex());
+      ready(response.id(), response.readIndex(), response.term());
     } else {
       rejected(nowNanos, response.id(), rejection, response.leader());
     }
@@ -335,6 +339,7 @@ public final class OpenRequests {
   /** Called when the known leader changes. */
   public void changed(long nowNanos, Effect.LeaderChanged effect) {
     leader = effect.leader();
+    leaderTerm = effect.term();
     leaderChanged(nowNanos);
   }
 

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Linearizable reads that are waiting for their read index to be applied (dissertation §6.4).
+ * Linearizable reads that are waiting for their read index to be applied (dissertation §6.4), or
+ * for an entry of a later term, which shows that nothing more can commit in theirs (decision 0090).
  * Thread-safe.
  */
 public final class WaitingReads {
-  private record Batch(long readIndex, List<Query<?>> queries) {}
+  private record Batch(long readIndex, long term, List<Query<?>> queries) {}
 
   private final PriorityQueue<Batch> batches =
       new PriorityQueue<>(Comparator.comparingLong(Batch::readIndex));
@@ -21,9 +22,13 @@ public final class WaitingReads {
   /** The lowest pending read index, which lets most applies skip the lock. */
   private volatile long lowestIndex = Long.MAX_VALUE;
 
-  /** Adds reads that may run once the given index is applied. */
-  public synchronized void add(long readIndex, List<Query<?>> queries) {
-    batches.add(new Batch(readIndex, queries));
+  /** At most the lowest pending term. */
+  private volatile long lowestTerm = Long.MAX_VALUE;
+
+  /** Adds reads that the leader of the given term has confirmed. */
+  public synchronized void add(long readIndex, long term, List<Query<?>> queries) {
+    batches.add(new Batch(readIndex, term, queries));
+    lowestTerm = Math.min(lowestTerm, term);
     noteLowest();
   }
 
@@ -32,9 +37,9 @@ public final class WaitingReads {
     lowestIndex = lowest == null ? Long.MAX_VALUE : lowest.readIndex();
   }
 
-  /** Removes and returns the reads that may run now, in index order. */
-  public List<Query<?>> take(long appliedIndex) {
-    if (appliedIndex < lowestIndex) {
+  /** Removes and returns the reads that may run after the given entry is applied. */
+  public List<Query<?>> take(long appliedIndex, long appliedTerm) {
+    if (appliedIndex < lowestIndex && appliedTerm <= lowestTerm) {
       return List.of();
     }
     List<Query<?>> ready = new ArrayList<>();
@@ -44,6 +49,16 @@ public final class WaitingReads {
           batch = batches.peek()) {
         batches.remove();
         ready.addAll(batch.queries());
+      }
+      if (appliedTerm > lowestTerm) {
+        for (Iterator<Batch> all = batches.iterator(); all.hasNext(); ) {
+          Batch batch = all.next();
+          if (batch.term() < appliedTerm) {
+            all.remove();
+            ready.addAll(batch.queries());
+          }
+        }
+        lowestTerm = appliedTerm;
       }
       noteLowest();
     }

@@ -127,7 +127,12 @@ final class WaitingRequests {
    *     commands are held
    */
   void dispatch(
-      long nowNanos, boolean isLeader, long leader, boolean writeInFlight, List<Event> events) {
+      long nowNanos,
+      boolean isLeader,
+      long leader,
+      long term,
+      boolean writeInFlight,
+      List<Event> events) {
     if (nowNanos < retryAtNanos) {
       return;
     }
@@ -139,8 +144,8 @@ final class WaitingRequests {
     if (!writeInFlight) {
       propose(nowNanos, to, isLeader, events);
     }
-    read(false, to, isLeader, events);
-    read(true, to, isLeader, events);
+    read(false, to, term, isLeader, events);
+    read(true, to, term, isLeader, events);
   }
 
   private void propose(long nowNanos, long to, boolean isLeader, List<Event> events) {
@@ -186,7 +191,7 @@ final class WaitingRequests {
     return batches;
   }
 
-  private void read(boolean byLease, long to, boolean isLeader, List<Event> events) {
+  private void read(boolean byLease, long to, long term, boolean isLeader, List<Event> events) {
     List<Query<?>> batch = new ArrayList<>();
     reads.removeIf(
         each -> each.consistency() instanceof Consistency.Lease == byLease && batch.add(each));
@@ -197,7 +202,7 @@ final class WaitingRequests {
     if (isLeader) {
       events.add(new Event.Read(id, byLease));
     } else {
-      transport.send(to, new ForwardedRead(id, byLease));
+      transport.send(to, new ForwardedRead(id, term, byLease));
     }
   }
 }

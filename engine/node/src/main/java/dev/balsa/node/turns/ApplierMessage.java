@@ -52,8 +52,11 @@ public sealed interface ApplierMessage
     public void drop(String reason) {}
   }
 
-  /** The read index of a batch of reads was confirmed. They may run once it is applied. */
-  record Ready(long readIndex, List<Query<?>> queries) implements ApplierMessage {
+  /**
+   * The leader of a term confirmed the read index of a batch of reads. They may run once that entry
+   * or an entry of a later term is applied.
+   */
+  record Ready(long readIndex, long term, List<Query<?>> queries) implements ApplierMessage {
     @Override
     public void drop(String reason) {
       NotDone cause = RequestErrors.stopped(reason);

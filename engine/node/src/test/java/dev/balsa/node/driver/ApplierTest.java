@@ -170,14 +170,33 @@ class ApplierTest {
   void linearizableReadWaitsForIndex() throws IOException {
     append(1, 1, "a", "b");
     Query<List<String>> early = Requests.query(Consistency.LINEARIZABLE, machine::applied);
-    hand(new Ready(2, List.of(early)), new Committed(1));
+    hand(new Ready(2, 1, List.of(early)), new Committed(1));
     turnUntilIdle();
     assertThat(early).isNotDone();
     hand(new Committed(2));
     turnUntilIdle();
     assertThat(early).isCompletedWithValue(List.of("a", "b"));
     Query<String> late = query("late");
-    hand(new Ready(2, List.of(late)));
+    hand(new Ready(2, 1, List.of(late)));
+    turnUntilIdle();
+    assertThat(late).isCompletedWithValue("late");
+  }
+
+  @Test
+  void readRunsOnceALaterTermShowsThatItsIndexWasLost() throws IOException {
+    append(1, 1, "a");
+    Query<List<String>> early = Requests.query(Consistency.LINEARIZABLE, machine::applied);
+    Query<String> ofNextLeader = query("next");
+    hand(new Ready(9, 1, List.of(early)), new Ready(3, 2, List.of(ofNextLeader)), new Committed(1));
+    turnUntilIdle();
+    assertThat(early).isNotDone();
+    append(2, 2, "");
+    hand(new Committed(2));
+    turnUntilIdle();
+    assertThat(early).isCompletedWithValue(List.of("a"));
+    assertThat(ofNextLeader).isNotDone();
+    Query<String> late = query("late");
+    hand(new Ready(9, 1, List.of(late)));
     turnUntilIdle();
     assertThat(late).isCompletedWithValue("late");
   }
@@ -227,7 +246,7 @@ class ApplierTest {
     append(1, 1, "a");
     Proposal proposal = proposal("a", clock.nanos() + 1_000_000_000);
     Query<String> read = query("r", clock.nanos() + 1_000_000_000);
-    hand(new Appended(1, 1, List.of(proposal)), new Ready(1, List.of(read)));
+    hand(new Appended(1, 1, List.of(proposal)), new Ready(1, 1, List.of(read)));
     turnUntilIdle();
     assertThat(applier.deadlineNanos()).isEqualTo(clock.nanos() + 50_000_000);
     clock.advanceMillis(999);
@@ -259,7 +278,7 @@ class ApplierTest {
   void closeCompletesAllRequests() {
     Proposal filed = proposal("filed");
     Query<String> waiting = query("waiting");
-    hand(new Appended(1, 1, List.of(filed)), new Ready(1, List.of(waiting)));
+    hand(new Appended(1, 1, List.of(filed)), new Ready(1, 1, List.of(waiting)));
     turnUntilIdle();
     Proposal unread = proposal("unread");
     Query<String> local = query("local");

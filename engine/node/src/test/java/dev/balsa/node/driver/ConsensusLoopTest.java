@@ -220,7 +220,7 @@ class ConsensusLoopTest {
     clock.advanceMillis(50);
     turn(new Effect.ReadReady(1, 12));
     assertThat(drained(mailboxes.applier()))
-        .containsExactly(new ApplierMessage.Ready(12, List.of(query)));
+        .containsExactly(new ApplierMessage.Ready(12, core.status().term(), List.of(query)));
   }
 
   @Test
@@ -248,25 +248,25 @@ class ConsensusLoopTest {
   @Test
   void rejectionIncludesLeaderHint() {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"))));
-    arrive(3, new ForwardedRead(78));
+    arrive(3, new ForwardedRead(78, 4, false));
     turn(
         new Effect.Refused(1, Rejection.NOT_LEADER, 2),
         new Effect.Refused(2, Rejection.NOT_LEADER, 2));
     assertThat(transport.taken())
         .containsExactly(
             new Sent(3, new ForwardedProposalResponse(77, Rejection.NOT_LEADER, 0, 0, 2)),
-            new Sent(3, new ForwardedReadResponse(78, Rejection.NOT_LEADER, 0, 2)));
+            new Sent(3, new ForwardedReadResponse(78, Rejection.NOT_LEADER, 0, 0, 2)));
   }
 
   @Test
   void respondsToForwardedRead() {
-    arrive(3, new ForwardedRead(78));
+    arrive(3, new ForwardedRead(78, 4, false));
     turn();
-    assertThat(core.lastTurn()).containsExactly(new Event.Read(1));
+    assertThat(core.lastTurn()).containsExactly(new Event.Read(1, false, 3, 4));
     clock.advanceMillis(50);
     turn(new Effect.ReadReady(1, 12));
     assertThat(transport.taken())
-        .containsExactly(new Sent(3, new ForwardedReadResponse(78, null, 12, 0)));
+        .containsExactly(new Sent(3, new ForwardedReadResponse(78, null, 12, core.status().term(), 0)));
   }
 
   @Test

@@ -125,8 +125,8 @@ class OpenRequestsTest {
     Query<String> b = read("b", 5000);
     dispatch(1);
     assertThat(events).containsExactly(new Event.Read(1));
-    requests.ready(1, 9);
-    assertThat(toApplier).containsExactly(new Ready(9, List.of(a, b)));
+    requests.ready(1, 9, 5);
+    assertThat(toApplier).containsExactly(new Ready(9, 5, List.of(a, b)));
   }
 
   @Test
@@ -165,11 +165,11 @@ class OpenRequestsTest {
     leader(0, 2);
     Query<String> a = read("a", 5000);
     dispatch(1);
-    assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1)));
+    assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1, 5, false)));
     requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
     assertThat(toApplier).as("after a response of another kind").isEmpty();
-    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 0));
-    assertThat(toApplier).containsExactly(new Ready(10, List.of(a)));
+    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 6, 0));
+    assertThat(toApplier).containsExactly(new Ready(10, 6, List.of(a)));
   }
 
   @Test
@@ -181,7 +181,7 @@ class OpenRequestsTest {
     toApplier.clear();
     requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
     requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(99, null, 11, 5, 0));
-    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(99, null, 11, 0));
+    requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(99, null, 11, 5, 0));
     assertThat(toApplier).isEmpty();
   }
 
@@ -194,7 +194,7 @@ class OpenRequestsTest {
     leader(2, 3);
     dispatch(2);
     assertThat(transport.taken())
-        .containsExactly(forwarded(3, 1, "a"), new Sent(3, new ForwardedRead(2)));
+        .containsExactly(forwarded(3, 1, "a"), new Sent(3, new ForwardedRead(2, 5, false)));
   }
 
   @Test
@@ -260,7 +260,7 @@ class OpenRequestsTest {
     requests.messageReceived(3 * MILLIS, 2);
     dispatch(3);
     assertThat(transport.taken())
-        .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4)));
+        .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4, 5, false)));
     assertThat(b).isNotDone();
   }
 
@@ -285,7 +285,7 @@ class OpenRequestsTest {
     leader(3, 3);
     assertEndedUnknown(a);
     dispatch(3);
-    assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3)));
+    assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3, 5, false)));
   }
 
   @Test
@@ -399,14 +399,14 @@ class OpenRequestsTest {
     requests.rejected(1 * MILLIS, 2, Rejection.LEADERSHIP_LOST, 3);
     dispatch(2);
     assertThat(transport.taken())
-        .containsExactly(forwarded(3, 3, "a"), new Sent(3, new ForwardedRead(4)));
+        .containsExactly(forwarded(3, 3, "a"), new Sent(3, new ForwardedRead(4, 5, false)));
     assertThat(toApplier).isEmpty();
   }
 
   @Test
   void ignoresUnknownId() {
     requests.proposed(77, 1, 1);
-    requests.ready(77, 1);
+    requests.ready(77, 1, 5);
     requests.rejected(0, 77, Rejection.NOT_LEADER, 0);
     requests.transferred(new Effect.Transferred(77, TransferOutcome.DONE, 2));
     assertThat(toApplier).isEmpty();

@@ -44,6 +44,11 @@ public final class Clients {
       @Nullable CommandOutcome fate,
       long invoked) {}
 
+  private static final String KEY_PREFIX = "key";
+
+  /** The share of acknowledged writes whose client immediately reads the key at another member. */
+  private static final double READS_ELSEWHERE = 0.25;
+
   private final World world;
   private final SeededRandom random;
   private final SessionClients sessions;
@@ -118,7 +123,7 @@ public final class Clients {
       return;
     }
     int place = random.below(workload.keys());
-    String key = "key" + place;
+    String key = KEY_PREFIX + place;
     Bytes keyBytes = Bytes.utf8(key);
     double kind = random.nextDouble();
     if (kind < workload.reads()) {
@@ -168,7 +173,7 @@ public final class Clients {
   }
 
   private void read(int client, int place, Incarnation process) {
-    String key = "key" + place;
+    String key = KEY_PREFIX + place;
     Bytes keyBytes = Bytes.utf8(key);
     PendingRequest pending = register(client, key, new Action.Read(""), process, null);
     boolean byLease = random.happens(world.plan().leadership().leaseReads());
@@ -240,7 +245,21 @@ public final class Clients {
       pending.fate.inHistory = history.size();
     }
     history.add(new Operation<>(pending.client, pending.key, pending.invoked, moment(), action));
-    pause(pending.client);
+    if (pending.fate != null && !quiet && random.happens(READS_ELSEWHERE)) {
+      world.at(world.nowNanos(), () -> readElsewhere(pending));
+    } else {
+      pause(pending.client);
+    }
+  }
+
+  /** A follower can acknowledge a write before the other members know that it is committed. */
+  private void readElsewhere(PendingRequest write) {
+    Incarnation process = world.machine(1 + random.below(world.size())).process();
+    if (quiet || process == null || process == write.process || world.isLull()) {
+      pause(write.client);
+    } else {
+      read(write.client, Integer.parseInt(write.key.substring(KEY_PREFIX.length())), process);
+    }
   }
 
   /** Removes a pending request and returns whether it had already completed. */

@@ -13,6 +13,7 @@ import java.util.Map;
 /**
  * A leader announces commits to each member that has been sent the whole log: within a millisecond,
  * or in the same turn if a client of that member is waiting (docs/internals/life-of-a-write.md).
+ * A durable index that covers the client's entry replaces the second announcement.
  */
 final class CommitsAreAnnounced implements Property {
   /*
@@ -136,7 +137,7 @@ final class CommitsAreAnnounced implements Property {
     if (follower.toldIndex >= follower.untoldIndex) {
       follower.untoldIndex = 0;
     }
-    if (follower.toldIndex >= follower.awaitedIndex) {
+    if (Math.max(follower.toldIndex, request.durableIndex()) >= follower.awaitedIndex) {
       follower.awaitedIndex = 0;
     }
   }

@@ -9,7 +9,8 @@ import java.util.Map;
 
 /**
  * Only entries of the leader's current term are committed by counting replicas (§5.4.2, Figure 8),
- * so the commit index always advances to such an entry.
+ * so the commit index always advances to such an entry. This also applies to a follower that counts
+ * its own disk and the leader's (decision 0090).
  */
 final class CommitsOwnTerm implements Property {
   private final ObservedCluster cluster;
@@ -24,7 +25,24 @@ final class CommitsOwnTerm implements Property {
   public void committing(Member member, long index, boolean isNews) {
     if (isNews && member.role == RoleName.LEADER && member.log.termAt(index) == member.term) {
       announced = Math.max(announced, index);
+    } else if (isNews && index > announced && !hasLed(member)) {
+      announced = index;
+      if (member.log.termAt(index) != member.term) {
+        throw new InvariantViolation(
+            "a follower counts replicas only for its own term",
+            member
+                + " follows in term "
+                + member.term
+                + " and is the first to commit entry "
+                + index
+                + " of term "
+                + member.log.termAt(index));
+      }
     }
+  }
+
+  private static boolean hasLed(Member member) {
+    return member.role == RoleName.LEADER || member.roleBefore == RoleName.LEADER;
   }
 
   @Override

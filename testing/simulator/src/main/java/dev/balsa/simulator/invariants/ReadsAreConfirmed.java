@@ -12,7 +12,8 @@ import java.util.Map;
 /**
  * Unless it uses a lease, a leader serves a read only after a majority, including itself, has
  * acknowledged a round of its term that started after the request (dissertation §6.4). Otherwise
- * the read could miss the commits of a newer leader.
+ * the read could miss the commits of a newer leader. A follower that forwards a read in the
+ * leader's term confirms it without a round (decision 0088).
  */
 final class ReadsAreConfirmed implements Property {
   /*
@@ -44,10 +45,16 @@ final class ReadsAreConfirmed implements Property {
 
   @Override
   public void asking(Member member, Event request) {
-    if (request instanceof Event.Read read && !read.byLease()) {
+    if (request instanceof Event.Read read && !read.byLease() && !isConfirmed(member, read)) {
       Leadership leader = leaders.of(member);
       leader.sentRoundWhenAsked.put(read.id(), leader.sentRound);
     }
+  }
+
+  private boolean isConfirmed(Member member, Event.Read read) {
+    return read.forwarderTerm() == member.term
+        && Quorum.agrees(
+            cluster.activeConfiguration(member), id -> id == member.id || id == read.forwarder());
   }
 
   @Override

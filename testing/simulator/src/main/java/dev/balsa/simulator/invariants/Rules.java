@@ -18,6 +18,7 @@ final class Rules {
         new CommitsOwnTerm(cluster),
         new CommitsAreAnnounced(cluster, electionNanos),
         new FollowerCommits(),
+        new DurableIndexIsTrue(cluster),
         new BacktracksByTerm(),
         new EntriesAreSentOnce(cluster),
         new StaysAboveAcknowledged(),

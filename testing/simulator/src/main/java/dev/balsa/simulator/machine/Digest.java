@@ -124,7 +124,7 @@ public final class Digest {
       case Message.AppendEntries m -> {
         mix(m.prevLogIndex());
         mix(m.entries().size());
-        mix(m.leaderCommit());
+        mix(m.leaderCommit() * 31 + m.durableIndex());
         mix(m.round());
       }
       case Message.AppendEntriesResponse m -> {

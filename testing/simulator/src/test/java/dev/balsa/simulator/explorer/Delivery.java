@@ -1,6 +1,7 @@
 package dev.balsa.simulator.explorer;
 
 import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
 import dev.balsa.core.Trace;
 import java.util.Locale;
@@ -33,6 +34,10 @@ record Delivery(long from, long to, Input input, String label, long fingerprint)
           message.getClass().getSimpleName() + " " + message.from() + "->" + to;
       case Input.Notify(Event.TransferLeadership transfer) -> to + " to " + transfer.to();
       case Input.Notify(Event.ChangeMembership change) -> to + " to " + change.change().voters();
+      case Input.Notify(Event.Propose write) when write.forwarder() != HardState.NONE ->
+          to + " from " + write.forwarder();
+      case Input.Notify(Event.Read read) when read.forwarder() != HardState.NONE ->
+          to + " from " + read.forwarder();
       case Input.Install install -> "Snapshot " + install.from() + "->" + to;
       case Input.Action.SYNC -> "disk " + to;
       default -> Long.toString(to);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
@@ -28,6 +29,10 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
     HEARTBEAT,
     PROPOSE,
     READ,
+    /** A leader receives a command from another member. */
+    FORWARD_WRITE,
+    /** A leader receives a read from another member, even one that is in a different term. */
+    FORWARD_READ,
     TRANSFER,
     CHANGE,
     SNAPSHOT,
@@ -91,6 +96,15 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
       case PROPOSE -> when(server.leads(), new Event.Propose(0, List.of(Model.COMMAND)));
       case READ ->
           when(server.leads(), new Event.Read(cluster.commitIndex(), cluster.model().hasLeases()));
+      case FORWARD_WRITE ->
+          forwarded(server, cluster, by -> new Event.Propose(0, List.of(Model.COMMAND), by.id()));
+      case FORWARD_READ ->
+          forwarded(
+              server,
+              cluster,
+              by ->
+                  new Event.Read(
+                      cluster.commitIndex(), cluster.model().hasLeases(), by.id(), by.term()));
       case TRANSFER ->
           server.configuration().voters().stream()
               .filter(to -> server.leads() && to != server.id())
@@ -109,6 +123,14 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
       case FREE -> when(server.diskFull(), new Event.DiskHasRoom());
       case RELEASE, HOLD, REPEAT, LOSE, STALL, BATCH -> List.of();
     };
+  }
+
+  private static List<Input> forwarded(
+      ServerState leader, Cluster cluster, Function<ServerState, Event> request) {
+    return cluster.servers().stream()
+        .filter(by -> leader.leads() && by.id() != leader.id())
+        .<Input>map(by -> new Input.Notify(request.apply(by)))
+        .toList();
   }
 
   private static List<Input> when(boolean possible, Input input) {

@@ -4,6 +4,8 @@ import static dev.balsa.simulator.explorer.Disturbance.Kind.BATCH;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.CHANGE;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.DISCONNECT;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.FILL;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.FORWARD_READ;
+import static dev.balsa.simulator.explorer.Disturbance.Kind.FORWARD_WRITE;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.HEARTBEAT;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.HOLD;
 import static dev.balsa.simulator.explorer.Disturbance.Kind.LOSE;
@@ -67,6 +69,14 @@ final class Models {
           timeout 2 isolating [1, 4]
           lose AppendEntries 2->3
           timeout 1 isolating [2]
+          """;
+
+  /** Server 2 has committed entry 2, but the leader has not received its acknowledgment. */
+  private static final String UNKNOWN_COMMIT =
+      ONE_LEADER
+          + """
+          forward_write 1 from 2 isolating [3]
+          lose AppendEntriesResponse 2->1
           """;
 
   static final List<Model> ALL =
@@ -176,6 +186,35 @@ final class Models {
               .startingWith(ONE_LEADER + "heartbeat 1 isolating [3]\n".repeat(3))
               .allowing(READ, TIMEOUT, RESTART)
               .reaching(Mark.LEASE_READ, Mark.PRE_VOTE_IGNORED, Mark.PRE_VOTE_IGNORED_BY_PROMISE)
+              .upTo(3),
+          new Model("forwarded-reads", 3)
+              .withLearner()
+              .startingWith(ONE_LEADER + "propose 1")
+              .allowing(FORWARD_READ, TIMEOUT, LOSE)
+              .reaching(Mark.READ_CONFIRMED_BY_FORWARDER, Mark.READS_HELD, Mark.READS_LOST)
+              .upTo(3),
+          new Model("forwarded-writes", 3)
+              .startingWith(ONE_LEADER)
+              .allowing(FORWARD_WRITE, FORWARD_READ, READ, TIMEOUT, RESTART, HOLD, STALL)
+              .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.READ_CONFIRMED_BY_FORWARDER)
+              .upTo(3),
+          new Model("unknown-commit", 3)
+              .withLeases()
+              .startingWith(UNKNOWN_COMMIT)
+              .allowing(READ, FORWARD_READ, HEARTBEAT, TIMEOUT, RESTART, STALL)
+              .reaching(Mark.LEASE_READ, Mark.READ_CONFIRMED_BY_FORWARDER, Mark.LEADER_DEPOSED)
+              .upTo(3),
+          new Model("forwarded-figure-8", 3)
+              .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
+              .allowing(FORWARD_WRITE, HEARTBEAT, LOSE)
+              .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.COMMIT_OF_OLD_TERM_HELD)
+              .upTo(3),
+          new Model("forwarded-changes", 3)
+              .withLearner()
+              .withTarget(1, 2, 3, 4)
+              .startingWith(ONE_LEADER)
+              .allowing(FORWARD_WRITE, CHANGE, LOSE)
+              .reaching(Mark.FOLLOWER_COMMITTED_FIRST)
               .upTo(3));
 
   private Models() {}

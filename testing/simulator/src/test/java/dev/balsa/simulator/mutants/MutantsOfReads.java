@@ -1,10 +1,11 @@
 package dev.balsa.simulator.mutants;
 
+import static dev.balsa.simulator.mutants.Mutant.hard;
 import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
 
-/** Bugs in reads that bypass the log. */
+/** Bugs in reads that bypass the log, and in the commits of followers that they must observe. */
 final class MutantsOfReads {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
 
@@ -29,5 +30,59 @@ final class MutantsOfReads {
               "old responses confirm a new read",
               CORE + "ReadQueue.java",
               "rounds.add(round);",
-              "rounds.add(round - 1);"));
+              "rounds.add(round - 1);"),
+          hard(
+              "FR1",
+              "a forwarder confirms a read in any term",
+              CORE + "Leader.java",
+              "read.forwarderTerm() == state.term() && ",
+              "read.forwarder() != HardState.NONE && "),
+          usual(
+              "FR2",
+              "a forwarder confirms a read without being a quorum",
+              CORE + "Leader.java",
+              " && state.isQuorumWith(read.forwarder())",
+              ""),
+          usual(
+              "FR3",
+              "a forwarded read is served before the first commit of the term",
+              CORE + "Leader.java",
+              "hasCommittedInTerm() && isConfirmedByForwarder(read)",
+              "isConfirmedByForwarder(read)"),
+          usual(
+              "FC1",
+              "a round's read index omits what a follower has committed",
+              CORE + "Leader.java",
+              "reads.roundBegins(round, readIndex());",
+              "reads.roundBegins(round, state.commitIndex());"),
+          usual(
+              "FC2",
+              "a lease's read index omits what a follower has committed",
+              CORE + "Leader.java",
+              "lease.serve(followers, reads, readIndex());",
+              "lease.serve(followers, reads, state.commitIndex());"),
+          usual(
+              "FC3",
+              "a forwarded read omits what a follower has committed",
+              CORE + "Leader.java",
+              "readReady(read.id(), readIndex());",
+              "readReady(read.id(), state.commitIndex());"),
+          hard(
+              "FC4",
+              "a follower commits an old term's entry from the leader's disk",
+              CORE + "Follower.java",
+              "&& state.log().termOf(index) == state.term()",
+              ""),
+          usual(
+              "FC5",
+              "a leader announces entries that are not on its disk",
+              CORE + "Replication.java",
+              "Math.min(log.durableIndex(), follower.awaitedIndex())",
+              "follower.awaitedIndex()"),
+          usual(
+              "FC6",
+              "a leader announces its durable index outside a quorum",
+              CORE + "Replication.java",
+              "&& state.isQuorumWith(follower.member())",
+              ""));
 }
