@@ -104,8 +104,8 @@ final class Follower implements Role {
       state.effects().observe(new Effect.EntriesLost(request.matchIndex(), request.from()));
       return;
     }
-    resetElectionTimer();
     leaderDurableIndex = Math.max(leaderDurableIndex, request.durableIndex());
+    resetElectionTimer();
     RaftLog log = state.log();
     if (!log.holds(request.prevLogIndex(), request.prevLogTerm())) {
       reject(request);

@@ -47,7 +47,7 @@ class DiskReserveTest {
 
   private void heartbeat(long matchIndex, long commitIndex) {
     Message request =
-        new Message.AppendEntries(2, 1, 1, matchIndex, 1, List.of(), commitIndex, 1, matchIndex);
+        new Message.AppendEntries(2, 1, 1, matchIndex, 1, List.of(), commitIndex, 1, matchIndex, 0);
     reserve.mark(List.of(new Event.Received(request)));
   }
 

@@ -25,7 +25,7 @@ class SendQueueTest {
     int round = Integer.parseInt(name.substring(1));
     List<Entry> entries =
         name.charAt(0) == 'h' ? List.of() : List.of(new Entry(8, 1, EntryKind.NO_OP, Bytes.EMPTY));
-    var message = new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, entries, 5, round, 3));
+    var message = new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, entries, 5, round, 3, 6));
     var queued = new QueuedMessage(group, message, (int) message.memoryBytes());
     sendQueue.add(queued, nowNanos);
     return queued;
@@ -102,7 +102,7 @@ class SendQueueTest {
     sendQueue.settle();
     List<AppendEntries> sent = drain(OVERTAKE_NANOS);
     assertThat(sent).extracting(AppendEntries::prevLogIndex).containsExactly(7L, 0L, 7L, 7L);
-    assertThat(sent.get(1)).isEqualTo(new AppendEntries(1, 2, 1, 0, 0, List.of(), 5, 3, 3));
+    assertThat(sent.get(1)).isEqualTo(new AppendEntries(1, 2, 1, 0, 0, List.of(), 5, 3, 3, 6));
   }
 
   @Test

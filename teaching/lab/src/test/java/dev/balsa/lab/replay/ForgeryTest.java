@@ -267,7 +267,7 @@ class ForgeryTest {
     long index = 1L << 60;
     SnapshotMeta snapshot = new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L, 3L)));
     List<Entry> next = List.of(new Entry(index + 1, 1, EntryKind.NO_OP, Bytes.EMPTY));
-    Message append = new Message.AppendEntries(1, 2, 1, index, 1, next, index + 1, 0, 0);
+    Message append = new Message.AppendEntries(1, 2, 1, index, 1, next, index + 1, 0, 0, 0);
     Stream.of(
             new Line.Turn(0, List.of(new Event.SnapshotReceived(snapshot))),
             new Line.Turn(0, List.of(new Event.Persisted(4), new Event.Received(append))),

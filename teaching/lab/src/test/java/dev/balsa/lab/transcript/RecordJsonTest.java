@@ -34,7 +34,7 @@ class RecordJsonTest {
             Entry.of(10, 2, THREE));
     List<Event> events =
         List.of(
-            new Event.Received(new Message.AppendEntries(1, 2, 3, 7, 2, entries, 6, 5, 4)),
+            new Event.Received(new Message.AppendEntries(1, 2, 3, 7, 2, entries, 6, 5, 4, 0)),
             new Event.Received(new Message.AppendEntriesResponse(2, 1, 3, 5, false, 7, 0, 2, 6)),
             new Event.Received(new Message.PreVote(1, 2, 3, 7, 2)),
             new Event.Received(new Message.PreVoteResponse(2, 1, 3, 3, true, 0, 12)),

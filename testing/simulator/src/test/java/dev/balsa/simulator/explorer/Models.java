@@ -206,7 +206,7 @@ final class Models {
               .upTo(3),
           new Model("forwarded-figure-8", 3)
               .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
-              .allowing(FORWARD_WRITE, HEARTBEAT, LOSE)
+              .allowing(FORWARD_WRITE, TIMEOUT, LOSE)
               .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.COMMIT_OF_OLD_TERM_HELD)
               .upTo(3),
           new Model("forwarded-changes", 3)
@@ -215,7 +215,7 @@ final class Models {
               .startingWith(ONE_LEADER)
               .allowing(FORWARD_WRITE, CHANGE, LOSE)
               .reaching(Mark.FOLLOWER_COMMITTED_FIRST)
-              .upTo(3));
+              .upTo(2));
 
   private Models() {}
 

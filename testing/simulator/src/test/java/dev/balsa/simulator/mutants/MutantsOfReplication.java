@@ -178,7 +178,7 @@ final class MutantsOfReplication {
               "K2",
               "commit not announced early to a follower with a waiting client",
               CORE + "Progress.java",
-              "return sentCommit < awaitedIndex;",
+              "return Math.max(sentCommit, sentDurable) < Math.min(awaitedIndex, index);",
               "return false;"),
           usual(
               "K3",

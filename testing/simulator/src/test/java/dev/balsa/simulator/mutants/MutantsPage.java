@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Generates the page that lists each mutant and the check that detects it. */
 final class MutantsPage {
@@ -50,7 +52,11 @@ final class MutantsPage {
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\| (\\w+)\\*? \\| \\[.*\\|)([^|\\n]*)\\|$");
 
-  record Row(String id, boolean hard, String where, String what, int seeds, String property) {}
+  record Row(String id, boolean hard, String where, String what, int seeds, String property, double cpuSeconds) {
+    MutantSearch.Caught resultOf(Mutant mutant) {
+      return new MutantSearch.Caught(mutant, seeds, property, cpuSeconds);
+    }
+  }
 
   private MutantsPage() {}
 
@@ -64,8 +70,18 @@ final class MutantsPage {
     return sections;
   }
 
-  /** Writes the results of the seeds, and keeps the explorer's column. */
-  static void write(List<MutantSearch.Caught> caught) throws IOException {
+  /** Writes the given results, and keeps those of other mutants and the explorer's column. */
+  static void write(List<MutantSearch.Caught> results) throws IOException {
+    Map<String, Row> earlier = rows().stream().collect(Collectors.toMap(Row::id, row -> row));
+    List<MutantSearch.Caught> caught = new ArrayList<>();
+    for (Mutant mutant : Mutants.all()) {
+      Row row = earlier.get(mutant.id());
+      results.stream()
+          .filter(one -> one.mutant().equals(mutant))
+          .findFirst()
+          .or(() -> Optional.ofNullable(row).map(kept -> kept.resultOf(mutant)))
+          .ifPresent(caught::add);
+    }
     Map<String, String> explorer = explorerCells();
     StringBuilder page = new StringBuilder();
     page.append(introduction());
@@ -131,8 +147,8 @@ final class MutantsPage {
             ./mvnw -pl testing/simulator -am test -Dtest=MutantsTest -Dbalsa.mutants=M05
 
         This prints the change, the seed that detected it, and the violated property. Separate
-        multiple IDs with commas. To run all mutants, pass `-Dbalsa.effort=long` instead, and add
-        `-Dbalsa.mutants.write=true` to regenerate this page. The faults tier runs %d quickly
+        multiple IDs with commas. To run all mutants, pass `-Dbalsa.effort=long` instead. Add
+        `-Dbalsa.mutants.write=true` to update their rows here. The faults tier runs %d quickly
         detected mutants, selected by a checksum of the sources.
 
         Each search starts at seed %d, and each run injects faults for %d simulated seconds before
@@ -145,7 +161,7 @@ final class MutantsPage {
 
         For each bug in the core, the last column names the model in which the
         [explorer](explorer.md) finds it, and the cost of that run; cost 0 is the model's start
-        scenario. All models are searched at cost 1, and then one to four models that fit the
+        scenario. All models are searched at cost 1, and then one to six models that fit the
         section, up to %,d states each; progress is checked up to cost %d. "not found" refers only
         to these bounds. The explorer looks for harm, so it cannot find bugs that only waste time
         or messages, or that break a rule without a consequence. To update the column without
@@ -213,7 +229,7 @@ final class MutantsPage {
         boolean hard = cells[1].endsWith("*");
         String id = hard ? cells[1].substring(0, cells[1].length() - 1) : cells[1];
         int seeds = Integer.parseInt(cells[4].replace(",", ""));
-        rows.add(new Row(id, hard, cells[2], cells[3], seeds, cells[5]));
+        rows.add(new Row(id, hard, cells[2], cells[3], seeds, cells[5], Double.parseDouble(cells[6])));
       }
     }
     return rows;

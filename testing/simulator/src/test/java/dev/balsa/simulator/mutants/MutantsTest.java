@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Checks that the simulator detects planted bugs. By default it runs a few, selected by a checksum
  * of the sources. {@code -Dbalsa.effort=long} runs all of them, and {@code -Dbalsa.mutants=M01,R3}
- * the named ones. With all mutants, {@code -Dbalsa.mutants.write=true} writes the results to {@code
+ * the named ones. {@code -Dbalsa.mutants.write=true} writes their results to {@code
  * docs/internals/mutants.md}.
  */
 class MutantsTest {
@@ -84,7 +84,8 @@ class MutantsTest {
               MutantsPage.where(mutant),
               mutant.description(),
               found.seeds(),
-              found.property()));
+              found.property(),
+              found.cpuSeconds()));
     }
     assertThat(rows)
         .as("the page is outdated; regenerate it with -Dbalsa.mutants.write=true")
@@ -128,15 +129,7 @@ class MutantsTest {
               }));
     }
     if (Boolean.getBoolean("balsa.mutants.write")) {
-      tests.add(
-          dynamicTest(
-              "write the page",
-              () -> {
-                assertThat(detected)
-                    .as("the page requires all mutants")
-                    .hasSameSizeAs(Mutants.all());
-                MutantsPage.write(detected);
-              }));
+      tests.add(dynamicTest("write the page", () -> MutantsPage.write(detected)));
     }
     return tests.stream().onClose(executor::shutdownNow);
   }
