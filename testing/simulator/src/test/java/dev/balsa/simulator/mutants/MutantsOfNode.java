@@ -72,8 +72,8 @@ final class MutantsOfNode {
               "R20",
               "reads served without waiting for the read index",
               NODE + "driver/Applier.java",
-              "if (ready.readIndex() <= appliedIndex.get()) {",
-              "if (ready.readIndex() >= 0) {"),
+              "ready.readIndex() <= appliedIndex.get()",
+              "true"),
           usual(
               "N1",
               "commands keep waiting for a write of a deposed leader",

@@ -1,6 +1,5 @@
 package dev.balsa.simulator.mutants;
 
-import static dev.balsa.simulator.mutants.Mutant.hard;
 import static dev.balsa.simulator.mutants.Mutant.usual;
 
 import java.util.List;
@@ -31,7 +30,7 @@ final class MutantsOfReads {
               CORE + "ReadQueue.java",
               "rounds.add(round);",
               "rounds.add(round - 1);"),
-          hard(
+          usual(
               "FR1",
               "a forwarder confirms a read in any term",
               CORE + "Leader.java",
@@ -67,7 +66,7 @@ final class MutantsOfReads {
               CORE + "Leader.java",
               "readReady(read.id(), readIndex());",
               "readReady(read.id(), state.commitIndex());"),
-          hard(
+          usual(
               "FC4",
               "a follower commits an old term's entry from the leader's disk",
               CORE + "Follower.java",
