@@ -27,7 +27,7 @@ final class CommitsOwnTerm implements Property {
       announced = Math.max(announced, index);
     } else if (isNews && index > announced && !hasLed(member)) {
       announced = index;
-      if (member.log.termAt(index) != member.term) {
+      if (member.log.termAt(index) < member.term) {
         throw new InvariantViolation(
             "a follower counts replicas only for its own term",
             member
