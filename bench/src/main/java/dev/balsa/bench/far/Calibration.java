@@ -12,14 +12,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What the proxy and the disk achieve without a cluster. The physical limits derive from it.
+ * What the proxy and the disk achieve without a cluster. The limits derive from the fastest
+ * samples, so that a busy machine cannot make a result look better.
  *
- * @param roundTripMillis the median time for one byte to cross the proxy and return
+ * @param roundTripMillis the times for one byte to cross the proxy and return
  * @param bytesPerSecond the rate of one connection
- * @param syncMillis the median time to overwrite and sync one page
+ * @param syncMillis the times to overwrite and sync one page
  */
 record Calibration(
-    Conditions conditions, double roundTripMillis, double bytesPerSecond, double syncMillis) {
+    Conditions conditions, Samples roundTripMillis, double bytesPerSecond, Samples syncMillis) {
   private static final int SAMPLES = 15;
   private static final int PAGE_BYTES = 4096;
   private static final long TRANSFER_BYTES_MAX = 32 << 20;
@@ -41,7 +42,7 @@ record Calibration(
     }
   }
 
-  private static double roundTripMillis(Socket near, Socket far) throws IOException {
+  private static Samples roundTripMillis(Socket near, Socket far) throws IOException {
     Samples millis = new Samples();
     for (int i = 0; i < SAMPLES; i++) {
       long start = System.nanoTime();
@@ -51,7 +52,7 @@ record Calibration(
       near.getInputStream().skipNBytes(1);
       millis.add(i, (System.nanoTime() - start) / 1e6);
     }
-    return millis.median();
+    return millis;
   }
 
   /** Transfers what the link carries in a second, and measures from the first byte to the last. */
@@ -79,7 +80,7 @@ record Calibration(
     return received * 1e9 / (System.nanoTime() - start);
   }
 
-  private static double syncMillis(Disk disk) throws IOException {
+  private static Samples syncMillis(Disk disk) throws IOException {
     Samples millis = new Samples();
     try (Disk.File file = disk.create("calibration")) {
       for (int i = 0; i < SAMPLES; i++) {
@@ -90,12 +91,17 @@ record Calibration(
       }
     }
     disk.delete("calibration");
-    return millis.median();
+    return millis;
+  }
+
+  /** Returns the least time in which a majority can confirm a read. */
+  double readMillis() {
+    return roundTripMillis.min();
   }
 
   /** Returns the least time in which a majority can have synced a write. */
   double writeMillis() {
-    return roundTripMillis + syncMillis;
+    return roundTripMillis.min() + syncMillis.min();
   }
 
   /** Returns the highest rate of a connection, in MB/s. */
@@ -105,7 +111,7 @@ record Calibration(
         : conditions.bitsPerSecond() / 8e6;
   }
 
-  /** Returns the configured values beside the measured ones. */
+  /** Returns the configured values beside the measured medians. */
   Row row(Scenario scenario) {
     boolean limited = conditions.bitsPerSecond() != Conditions.UNLIMITED;
     boolean slow = conditions.slowSyncs().share() > 0;
@@ -115,11 +121,11 @@ record Calibration(
     return new Row()
         .add("scenario", "scenario", scenario.toString())
         .add("roundTripMillis", "round trip, ms", conditions.roundTrip().toNanos() / 1e6, 1)
-        .add("measuredRoundTripMillis", "measured ms", roundTripMillis, 2)
+        .add("measuredRoundTripMillis", "measured trip", roundTripMillis.median(), 2)
         .add("linkMegabits", "link, Mbit/s", megabits, 0)
-        .add("measuredLinkMegabits", "measured Mbit/s", bytesPerSecond * Byte.SIZE / 1e6, 1)
+        .add("measuredLinkMegabits", "measured link", bytesPerSecond * Byte.SIZE / 1e6, 1)
         .add("syncMillis", "sync, ms", conditions.sync().toNanos() / 1e6, 1)
-        .add("measuredSyncMillis", "measured sync", syncMillis, 2)
+        .add("measuredSyncMillis", "measured sync", syncMillis.median(), 2)
         .add("slowSyncPercent", "slow syncs, %", slowPercent, 1)
         .add("slowSyncMillis", "slow sync, ms", slowMillis, 1);
   }

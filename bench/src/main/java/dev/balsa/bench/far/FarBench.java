@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class FarBench extends Benchmark {
   private static final String LEGEND =
       """
-      The limit is the measured round trip for a read, that plus a sync for a write, and the link's rate for bulk data.
+      The limit is the fastest round trip for a read, that plus the fastest sync for a write, and the link rate for bulk data.
       Wire bytes are all bytes between the members; useful bytes are the written values, once for each receiver.
       The proxy gives each connection its own rate, and does not simulate TCP's window, slow start or packet loss.
       Only the library's syncs can be delayed, so scenarios with slow disks omit 'balsa etcd' (server) and etcd.\
@@ -74,8 +74,10 @@ public final class FarBench extends Benchmark {
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description = "Warm-up time in seconds for each system (default: ${DEFAULT-VALUE}).")
-  private double warmUpSeconds = 12;
+      description =
+          "Warm-up time in seconds for each system; at most 2 for etcd, which has no JIT compiler"
+              + " (default: ${DEFAULT-VALUE}).")
+  private double warmUpSeconds = 20;
 
   @Option(
       names = "--etcd",
@@ -112,7 +114,8 @@ public final class FarBench extends Benchmark {
       // In a used cluster, a snapshot would hold more than the follower has missed.
       boolean catchUp = supported.remove(Scenario.CATCH_UP);
       if (!supported.isEmpty() || (catchUp && subject == Subject.LIBRARY)) {
-        measure(subject, supported, warmUpSeconds, directory, report);
+        double warmUp = subject == Subject.ETCD ? Math.min(2, warmUpSeconds) : warmUpSeconds;
+        measure(subject, supported, warmUp, directory, report);
       }
       if (catchUp) {
         measure(subject, List.of(Scenario.CATCH_UP), 0, directory, report);

@@ -106,7 +106,7 @@ final class Loads {
   }
 
   private List<Result> reads(Calibration limits) throws IOException, InterruptedException {
-    double limit = limits.roundTripMillis();
+    double limit = limits.readMillis();
     int follower = follower();
     Run lone =
         measure(() -> LoadGenerator.closedLoop(1, _ -> cluster.read(follower, 0)), 0, duration);
@@ -167,7 +167,7 @@ final class Loads {
 
     long missed = (long) MISSED_PUTS * LARGE_BYTES;
     Traffic traffic = new Traffic(MISSED_PUTS, 0, environment.wireBytes() - wireBefore, missed);
-    double limit = limits.roundTripMillis() / 1e3 + missed / 1e6 / limits.megabytesPerSecond();
+    double limit = limits.readMillis() / 1e3 + missed / 1e6 / limits.megabytesPerSecond();
     String source = cluster.receivedSnapshot(follower) ? "a snapshot" : "the log";
     String note = format("from %s, after a start of %.1f s", source, (listening - launched) / 1e9);
     return new Result(Figure.CATCH_UP, seconds, limit, Double.NaN, traffic, note, leaderChange());
