@@ -61,7 +61,7 @@ public final class FarBench extends Benchmark {
               + " all).")
   private Set<Subject> subjects = EnumSet.allOf(Subject.class);
 
-  @Mixin private ConditionOptions conditions = new ConditionOptions();
+  @Mixin private final ConditionOptions conditions = new ConditionOptions();
 
   @Option(
       names = "--seconds",
@@ -91,7 +91,7 @@ public final class FarBench extends Benchmark {
       description = "Path to the balsa executable (default: ${DEFAULT-VALUE}).")
   private String balsa = CHECKOUT.resolve("balsa").toString();
 
-  @Mixin private ChartOption chart = new ChartOption();
+  @Mixin private final ChartOption chart = new ChartOption();
 
   private final Map<Scenario, Calibration> calibrations = new EnumMap<>(Scenario.class);
 
@@ -108,7 +108,8 @@ public final class FarBench extends Benchmark {
     }
     calibrate(directory);
     Report report = new Report(warmUpSeconds > 0);
-    for (Subject subject : EnumSet.copyOf(subjects)) {
+    // The external programs come first, so that a missing one ends the run early.
+    for (Subject subject : List.copyOf(EnumSet.copyOf(subjects)).reversed()) {
       List<Scenario> supported = new ArrayList<>(calibrations.keySet());
       supported.removeIf(scenario -> !subject.supports(conditionsOf(scenario)));
       // In a used cluster, a snapshot would hold more than the follower has missed.

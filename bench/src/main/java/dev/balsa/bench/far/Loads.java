@@ -30,12 +30,11 @@ final class Loads {
   /** Lets the leader finish the snapshot that the missed writes have started. */
   private static final Duration DOWNTIME_AFTER_WRITES = Duration.ofSeconds(3);
 
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
-
   /** A p99 needs more samples than a median, and the tail needs several snapshots. */
   private static final int P99_DURATION_FACTOR = 4;
 
   private static final int KEYS = 1024;
+  private static final double TIMEOUT_SECONDS = 120;
 
   private final Cluster cluster;
   private final Environment environment;
@@ -77,7 +76,7 @@ final class Loads {
 
   /** Writes the key that is read. A retry is harmless, and an election may still be under way. */
   private void createKey() throws IOException, InterruptedException {
-    retry(() -> cluster.put(leader, 0, SMALL_BYTES), "the first write");
+    retry(() -> cluster.put(leader, 0, SMALL_BYTES), TIMEOUT_SECONDS, "the first write");
   }
 
   List<Result> run(Scenario scenario, Calibration limits) throws Exception {
@@ -124,7 +123,8 @@ final class Loads {
     Run run = write(leader, 1, SMALL_BYTES, duration.multipliedBy(P99_DURATION_FACTOR));
     double p99 = run.millis(99);
     double slow = limits.conditions().slowSyncs().time().toNanos() / 1e6;
-    String note = format("%.2f x slow sync; p50 %.1f ms", p99 / slow, run.millis(50));
+    String ratio = slow > 0 ? format("%.2f x slow sync; ", p99 / slow) : "";
+    String note = ratio + format("p50 %.1f ms", run.millis(50));
     return new Result(
         Figure.SLOW_SYNCS, p99, limits.writeMillis(), slow, run.traffic, note, run.problem);
   }
@@ -158,22 +158,23 @@ final class Loads {
     environment.set(limits.conditions());
     Thread.sleep(DOWNTIME_AFTER_WRITES);
 
+    long missed = (long) MISSED_PUTS * LARGE_BYTES;
+    double limit = limits.readMillis() / 1e3 + missed / 1e6 / limits.megabytesPerSecond();
     long wireBefore = environment.wireBytes();
     long launched = System.nanoTime();
     cluster.start(follower);
     long listening = System.nanoTime();
-    retry(() -> cluster.read(follower, MISSED_PUTS - 1), "the catch-up");
+    retry(() -> cluster.read(follower, MISSED_PUTS - 1), TIMEOUT_SECONDS + 4 * limit, "the catch-up");
     double seconds = (System.nanoTime() - listening) / 1e9;
 
-    long missed = (long) MISSED_PUTS * LARGE_BYTES;
     Traffic traffic = new Traffic(MISSED_PUTS, 0, environment.wireBytes() - wireBefore, missed);
-    double limit = limits.readMillis() / 1e3 + missed / 1e6 / limits.megabytesPerSecond();
     String source = cluster.receivedSnapshot(follower) ? "a snapshot" : "the log";
     String note = format("from %s, after a start of %.1f s", source, (listening - launched) / 1e9);
     return new Result(Figure.CATCH_UP, seconds, limit, Double.NaN, traffic, note, leaderChange());
   }
 
-  private static void retry(Supplier<CompletableFuture<?>> request, String description)
+  private static void retry(
+      Supplier<CompletableFuture<?>> request, double timeoutSeconds, String description)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
@@ -181,7 +182,7 @@ final class Loads {
         request.get().get();
         return;
       } catch (ExecutionException e) {
-        if (System.nanoTime() - start > CATCH_UP_TIMEOUT.toNanos()) {
+        if ((System.nanoTime() - start) / 1e9 > timeoutSeconds) {
           throw new IOException(description + " did not complete: " + e.getCause(), e);
         }
         Thread.sleep(10);
@@ -216,7 +217,11 @@ final class Loads {
 
   private String leaderChange() throws IOException, InterruptedException {
     int before = leader;
+    // With a round trip above the election timeout, no leader would ever be elected.
+    Conditions conditions = environment.conditions();
+    environment.set(Conditions.LOCAL);
     leader = cluster.awaitLeader();
+    environment.set(conditions);
     return leader == before ? "" : "the leader changed";
   }
 
