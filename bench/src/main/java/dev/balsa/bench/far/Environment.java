@@ -26,12 +26,12 @@ final class Environment implements Closeable {
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   /**
-   * With a larger buffer, a sender would not notice a full link. A smaller one would hold too few of
-   * the loopback interface's 64 KiB segments, and TCP would stall.
+   * With a larger buffer, a sender would not notice a full link. A smaller one would hold too few
+   * of the loopback interface's 64 KiB segments, and TCP would stall.
    */
   private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
 
-  /** Bounds the memory for a receiver that does not read. Allows 1.6 GB/s at an 80 ms round trip. */
+  /** Bounds the memory if a receiver does not read. Allows 1.6 GB/s at an 80 ms round trip. */
   private static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
 
   private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();

@@ -39,10 +39,11 @@ import picocli.CommandLine.Option;
 public final class FarBench extends Benchmark {
   private static final String LEGEND =
       """
-      The limit is the fastest round trip for a read, that plus the fastest sync for a write, and the link rate for bulk data.
-      Wire bytes are all bytes between the members; useful bytes are the written values, once for each receiver.
-      The proxy gives each connection its own rate, and does not simulate TCP's window, slow start or packet loss.
-      Only the library's syncs can be delayed, so scenarios with slow disks omit 'balsa etcd' (server) and etcd.\
+      limit:     the fastest round trip for a read, plus a sync for a write; the link's rate for bulk data
+      wire MB:   all bytes between the members
+      useful MB: the written values, once for each member that needs them
+      Each connection has its own rate. TCP's window, slow start and packet loss are not simulated.
+      Only the library's syncs can be delayed, so rows with slow disks omit 'balsa etcd' (server) and etcd.\
       """;
 
   @Option(

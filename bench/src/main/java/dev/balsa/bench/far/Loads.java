@@ -164,7 +164,8 @@ final class Loads {
     long launched = System.nanoTime();
     cluster.start(follower);
     long listening = System.nanoTime();
-    retry(() -> cluster.read(follower, MISSED_PUTS - 1), TIMEOUT_SECONDS + 4 * limit, "the catch-up");
+    double timeoutSeconds = TIMEOUT_SECONDS + 4 * limit;
+    retry(() -> cluster.read(follower, MISSED_PUTS - 1), timeoutSeconds, "the catch-up");
     double seconds = (System.nanoTime() - listening) / 1e9;
 
     Traffic traffic = new Traffic(MISSED_PUTS, 0, environment.wireBytes() - wireBefore, missed);
@@ -192,7 +193,8 @@ final class Loads {
 
   private Run write(int member, int outstanding, int bytes, Duration time)
       throws IOException, InterruptedException {
-    return measure(() -> LoadGenerator.closedLoop(outstanding, _ -> put(member, bytes)), bytes, time);
+    return measure(
+        () -> LoadGenerator.closedLoop(outstanding, _ -> put(member, bytes)), bytes, time);
   }
 
   private CompletableFuture<?> put(int member, int bytes) {

@@ -63,7 +63,8 @@ final class ServerCluster implements Cluster {
 
   @Override
   public CompletableFuture<?> read(int member, int key) {
-    RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + key)).build();
+    RangeRequest read =
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + key)).build();
     return client(member).callAsync(Rpc.RANGE, read).thenApply(response -> response.getKvs(0));
   }
 
