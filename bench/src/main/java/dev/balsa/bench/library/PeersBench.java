@@ -1,16 +1,17 @@
 package dev.balsa.bench.library;
 
 import dev.balsa.bench.framework.Benchmark;
-import dev.balsa.bench.framework.Row;
+import dev.balsa.bench.framework.ChartOption;
 import dev.balsa.core.Check;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares Balsa with the Raft libraries in bench/peers, which {@code bin/bench} builds first. */
@@ -18,23 +19,19 @@ import picocli.CommandLine.Option;
     name = "peers",
     sortOptions = false,
     description = {
-      "Compares Balsa with other Raft libraries for Java.",
-      "In each round, each library runs three members in a separate JVM and syncs every write. The"
-          + " tables show the median results and the median per-round ratios. Use an "
-          + "otherwise idle machine."
+      "Compares Balsa with other Raft libraries for Java, in warm JVMs.",
+      "Each library runs three members in one JVM, syncs every write and takes snapshots. The JVMs"
+          + " take turns of one second, and are suspended in between. A turn does not count if the"
+          + " JIT compilers use more than "
+          + Turn.COMPILER_PERCENT_MAX
+          + "%% of its CPU time. Takes less than four minutes and 12 GB of memory. Use an otherwise"
+          + " idle machine."
     })
 public final class PeersBench extends Benchmark {
-  private static final Path PEERS = CHECKOUT.resolve("bench/peers");
-  private static final Path OUTPUT = PEERS.resolve("target");
+  private static final Path OUTPUT = PeerLibrary.MODULES.resolve("target");
 
-  private static final List<String> JVM =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-Xms2g",
-          "-Xmx2g",
-          "-XX:+UseParallelGC",
-          "--enable-native-access=ALL-UNNAMED",
-          "-cp");
+  /** Runs the code for small batches often, and leaves CPU time for the compilers. */
+  private static final int WARM_UP_OUTSTANDING = 4;
 
   @Option(
       names = "--outstanding",
@@ -45,54 +42,19 @@ public final class PeersBench extends Benchmark {
   private List<Integer> outstanding = List.of();
 
   @Option(
-      names = "--seconds",
-      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
-  private double seconds = 5;
-
-  @Option(
       names = "--warm-up",
-      description = "Warm-up time in seconds before each measurement (default: ${DEFAULT-VALUE}).")
-  private double warmUpSeconds = 5;
+      description = "Warm-up time of each JVM in seconds, 0 to 600 (default: ${DEFAULT-VALUE}).")
+  private int warmUpSeconds = 15;
 
   @Option(
       names = "--rounds",
-      description = "Number of rounds, 1 to 100 (default: ${DEFAULT-VALUE}).")
-  private int rounds = 3;
+      description = "Number of turns per library and level, 1 to 100 (default: ${DEFAULT-VALUE}).")
+  private int rounds = 8;
 
-  private enum Library {
-    BALSA("Balsa"),
-    BALSA_WITH_TLS("Balsa with TLS"),
-    JGROUPS("JGroups-raft"),
-    JRAFT("SOFAJRaft");
+  @Option(names = "--tls", description = "Also measure Balsa with TLS between members.")
+  private boolean tls;
 
-    private final String title;
-
-    Library(String title) {
-      this.title = title;
-    }
-
-    /** Returns the class path, the main class and its first arguments. */
-    List<String> program() throws IOException {
-      String own = System.getProperty("java.class.path");
-      return switch (this) {
-        case BALSA -> List.of(own, "dev.balsa.bench.Main", "library");
-        case BALSA_WITH_TLS -> List.of(own, "dev.balsa.bench.Main", "library", "--tls");
-        case JGROUPS -> List.of(classPath("jgroups"), "dev.balsa.bench.jgroups.JgroupsBench");
-        case JRAFT -> List.of(classPath("jraft"), "dev.balsa.bench.jraft.JraftBench");
-      };
-    }
-
-    private static String classPath(String module) throws IOException {
-      Path target = PEERS.resolve(module).resolve("target");
-      return target.resolve("classes")
-          + File.pathSeparator
-          + Files.readString(target.resolve("class-path")).strip();
-    }
-
-    Path log(int round) {
-      return OUTPUT.resolve(name().toLowerCase(Locale.ROOT) + "-" + round + ".log");
-    }
-  }
+  @Mixin private final ChartOption chart = new ChartOption();
 
   /** Defaults to a directory in the checkout, because the temporary one may be in memory. */
   public PeersBench() {
@@ -101,67 +63,95 @@ public final class PeersBench extends Benchmark {
 
   @Override
   protected boolean run(Path directory) throws IOException, InterruptedException {
+    Check.range("--warm-up", warmUpSeconds, 0, 600);
     Check.range("--rounds", rounds, 1, 100);
     outstanding.forEach(each -> Check.range("--outstanding", each, 1, 100_000));
     Files.createDirectories(OUTPUT);
-    PeersTable table = new PeersTable();
-    boolean complete = true;
-    List<Library> libraries = List.of(Library.values());
-    for (int round = 1; round <= rounds; round++) {
-      // Alternating the order keeps a library from always following the same other one.
-      for (Library library : round % 2 == 1 ? libraries : libraries.reversed()) {
-        progress("round %d of %d: %s".formatted(round, rounds, library.title));
-        List<String> rows = measure(library, round, directory);
-        for (String row : rows) {
-          table.add(library.title, round, row);
+    List<ContestantProcess> jvms = new ArrayList<>();
+    try {
+      progress("starting the JVMs, and waiting for the first elections");
+      for (PeerLibrary library : PeerLibrary.values()) {
+        if (tls || library != PeerLibrary.BALSA_WITH_TLS) {
+          String name = library.name().toLowerCase(Locale.ROOT);
+          jvms.add(
+              new ContestantProcess(
+                  library, directory.resolve(name), OUTPUT.resolve(name + ".log")));
         }
-        if (rows.isEmpty()) {
-          complete = false;
-          progress(
-              "%s failed and is omitted from this round; see %s. A busy machine can cause a leader change."
-                  .formatted(library.title, library.log(round)));
+      }
+      return report(measure(jvms));
+    } finally {
+      jvms.forEach(ContestantProcess::close);
+    }
+  }
+
+  private PeersTable measure(List<ContestantProcess> jvms)
+      throws IOException, InterruptedException {
+    for (ContestantProcess jvm : jvms) {
+      jvm.awaitReady();
+    }
+    for (ContestantProcess jvm : jvms) {
+      jvm.suspend();
+    }
+    // The levels ascend, so that work left over from a heavy load does not fall into a light one.
+    List<Integer> levels = outstanding.stream().distinct().sorted().toList();
+    int second = 0;
+    for (int level : warmUp(warmUpSeconds, levels)) {
+      progress("warming up: second %d of %d".formatted(++second, warmUpSeconds));
+      for (ContestantProcess jvm : jvms) {
+        jvm.takeTurn(level);
+      }
+    }
+    PeersTable table = new PeersTable();
+    for (int level : levels) {
+      for (int round = 1; round <= rounds; round++) {
+        progress("%d outstanding: round %d of %d".formatted(level, round, rounds));
+        for (ContestantProcess jvm : jvms) {
+          table.add(jvm.library(), level, jvm.takeTurn(level));
         }
       }
     }
-    print(libraries.stream().flatMap(each -> table.medians(each.title).stream()).toList());
-    if (!json()) {
-      print("");
+    progress("verifying that every member has every acknowledged write");
+    for (ContestantProcess jvm : jvms) {
+      jvm.finish();
     }
-    List<Row> ratios = new ArrayList<>();
-    ratios.addAll(table.ratios(Library.BALSA.title, Library.JGROUPS.title));
-    ratios.addAll(table.ratios(Library.BALSA.title, Library.JRAFT.title));
-    ratios.addAll(table.ratios(Library.BALSA_WITH_TLS.title, Library.BALSA.title));
-    print(ratios);
-    return complete;
+    for (ContestantProcess jvm : jvms) {
+      jvm.awaitVerified();
+    }
+    return table;
   }
 
-  /** Returns the library's JSON rows, or none if it failed. */
-  private List<String> measure(Library library, int round, Path directory)
-      throws IOException, InterruptedException {
-    Path data = directory.resolve("data");
-    List<String> command = new ArrayList<>(JVM);
-    command.addAll(library.program());
-    outstanding.forEach(each -> command.add("--outstanding=" + each));
-    command.addAll(
-        List.of(
-            "--json",
-            "--debug",
-            "--seconds=" + seconds,
-            "--warm-up=" + warmUpSeconds,
-            "--dir=" + data));
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectOutput(output.toFile())
-            .redirectError(library.log(round).toFile())
-            .start();
-    if (!process.waitFor(ofSeconds(outstanding.size() * (seconds + warmUpSeconds + 10) + 180))) {
-      process.destroyForcibly().waitFor();
+  /**
+   * Returns the outstanding writes for each second of the warm-up. Each of the ascending levels gets
+   * one early second, so that the recompilation that it causes ends before the measurement.
+   */
+  static List<Integer> warmUp(int seconds, List<Integer> levels) {
+    List<Integer> turns = new ArrayList<>(Collections.nCopies(seconds, WARM_UP_OUTSTANDING));
+    turns.addAll(seconds / 5, levels.reversed());
+    return turns.subList(0, seconds);
+  }
+
+  private boolean report(PeersTable table) throws IOException {
+    String conditions =
+        String.format(
+            Locale.ROOT,
+            "Warm JVMs on %d cores. Three members on loopback sync every write of %d bytes. Unless"
+                + " noted, each library takes a snapshot after every %d MiB of writes. Turns in which"
+                + " the JIT compilers used more than %d%% of the CPU time do not count.",
+            Runtime.getRuntime().availableProcessors(),
+            Contestant.BYTES,
+            Contestant.SNAPSHOT_EVERY_BYTES >> 20,
+            Turn.COMPILER_PERCENT_MAX);
+    if (!json()) {
+      print(conditions + "\n");
     }
-    delete(data);
-    // The other libraries also write to standard output.
-    return process.exitValue() != 0
-        ? List.of()
-        : Files.readAllLines(output).stream().filter(line -> line.startsWith("{")).toList();
+    print(table.results());
+    if (!json()) {
+      print("\nRatios to the better of JGroups-raft and SOFAJRaft in each column:\n");
+    }
+    print(table.ratios());
+    chart.write(table.chart(conditions));
+    List<String> cold = table.withoutWarmTurn();
+    cold.forEach(each -> progress("No turn counted for " + each + ". Increase --warm-up."));
+    return cold.isEmpty();
   }
 }

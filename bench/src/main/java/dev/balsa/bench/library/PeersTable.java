@@ -1,75 +1,162 @@
 package dev.balsa.bench.library;
 
+import dev.balsa.bench.framework.BarChart;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.BiFunction;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
-/** Collects the JSON rows of {@link ClusterBench} by library, and computes medians and ratios. */
+/** Computes the results of {@code bin/bench peers} from the turns that count. */
 final class PeersTable {
-  private static final JsonMapper MAPPER = new JsonMapper();
+  /**
+   * Throughput and CPU time are totals, because a median would omit what happens in only some turns,
+   * such as snapshots. Latencies are the medians of the turns.
+   */
+  private enum Metric {
+    THROUGHPUT("writesPerSecond", "writes/s", "", 0),
+    P50("p50Micros", "p50", " µs", 0),
+    P99("p99Micros", "p99", " µs", 0),
+    CPU("cpuMicrosPerOperation", "CPU", " µs/op", 1);
 
-  private record Metric(String key, String name, String unit) {}
+    private final String key;
+    private final String heading;
+    private final String unit;
+    private final int decimals;
 
-  private record Series(String library, int outstanding, Metric metric) {}
+    Metric(String key, String heading, String unit, int decimals) {
+      this.key = key;
+      this.heading = heading;
+      this.unit = unit;
+      this.decimals = decimals;
+    }
 
-  private static final List<Metric> METRICS =
-      List.of(
-          new Metric("writesPerSecond", "writes/s", ""),
-          new Metric("p50Micros", "p50", " µs"),
-          new Metric("p99Micros", "p99", " µs"),
-          new Metric("cpuMicrosPerOperation", "CPU", " µs/op"),
-          new Metric("peakMemoryMiB", "peak", " MiB"));
+    /** Returns NaN if no turn counts. */
+    double of(List<Turn> turns) {
+      List<Turn> warm = warm(turns);
+      double writes = sum(warm, Turn::writes);
+      return switch (this) {
+        case THROUGHPUT -> writes / sum(warm, Turn::seconds);
+        case P50 -> samples(warm, Turn::p50Micros).median();
+        case P99 -> samples(warm, Turn::p99Micros).median();
+        case CPU -> 1e6 * sum(warm, turn -> turn.cpuSeconds() - turn.compilerSeconds()) / writes;
+      };
+    }
 
-  private final Map<Series, Samples> samples = new HashMap<>();
-  private final Set<Integer> outstanding = new TreeSet<>();
-
-  void add(String library, int round, String json) {
-    JsonNode row = MAPPER.readTree(json);
-    int clients = row.path("outstanding").asInt();
-    outstanding.add(clients);
-    for (Metric metric : METRICS) {
-      samples(library, clients, metric).add(round, row.path(metric.key).asDouble(Double.NaN));
+    /** Returns NaN unless both peers have a result, because the missing one might be the better. */
+    double ofBetterPeer(Map<PeerLibrary, List<Turn>> libraries) {
+      double jgroups = of(libraries.getOrDefault(PeerLibrary.JGROUPS, List.of()));
+      double jraft = of(libraries.getOrDefault(PeerLibrary.JRAFT, List.of()));
+      return this == THROUGHPUT ? Math.max(jgroups, jraft) : Math.min(jgroups, jraft);
     }
   }
 
-  /** Returns a row for each number of outstanding writes that was measured. */
-  List<Row> medians(String library) {
-    return rows(library, false, (clients, metric) -> samples(library, clients, metric));
+  private final Map<Integer, Map<PeerLibrary, List<Turn>>> levels = new TreeMap<>();
+
+  void add(PeerLibrary library, int outstanding, Turn turn) {
+    levels
+        .computeIfAbsent(outstanding, _ -> new EnumMap<>(PeerLibrary.class))
+        .computeIfAbsent(library, _ -> new ArrayList<>())
+        .add(turn);
   }
 
-  /** Returns the medians of a library's results divided by those of another in the same round. */
-  List<Row> ratios(String library, String baseline) {
-    return rows(
-        library + " : " + baseline,
-        true,
-        (clients, metric) ->
-            samples(library, clients, metric).dividedBy(samples(baseline, clients, metric)));
-  }
-
-  private List<Row> rows(String name, boolean ratios, BiFunction<Integer, Metric, Samples> series) {
+  /** Returns a row for each level and library. */
+  List<Row> results() {
     List<Row> rows = new ArrayList<>();
-    for (int clients : outstanding) {
-      if (!Double.isNaN(series.apply(clients, METRICS.getFirst()).median())) {
-        Row row = new Row().add("name", "", name).add("outstanding", "outstanding", clients);
-        for (Metric metric : METRICS) {
-          String heading = ratios ? metric.name : metric.name + metric.unit;
-          row.add(metric.key, heading, series.apply(clients, metric).median(), ratios ? 2 : 0);
-        }
-        rows.add(row);
-      }
-    }
+    levels.forEach((level, libraries) ->
+        libraries.forEach((library, turns) -> rows.add(result(level, library, turns))));
     return rows;
   }
 
-  private Samples samples(String library, int clients, Metric metric) {
-    return samples.computeIfAbsent(new Series(library, clients, metric), _ -> new Samples());
+  private static Row result(int level, PeerLibrary library, List<Turn> turns) {
+    Row row = row("result", level, library);
+    for (Metric metric : Metric.values()) {
+      row.add(metric.key, metric.heading + metric.unit, metric.of(turns), metric.decimals);
+    }
+    List<Turn> warm = warm(turns);
+    Samples rates = samples(warm, turn -> turn.writes() / turn.seconds());
+    // Of all turns, so that it explains why some do not count.
+    double compilers = sum(turns, Turn::compilerSeconds) / sum(turns, Turn::cpuSeconds);
+    return row.add("writesPerSecondMin", "slowest turn", rates.min(), 0)
+        .add("writesPerSecondMax", "fastest turn", rates.max(), 0)
+        .add("snapshots", "snapshots", sum(warm, Turn::snapshots), 0)
+        .add("compilerPercent", "compilers %", 100 * compilers, 1)
+        .add("turnsCounted", "turns counted", warm.size())
+        .add("turns", "of", turns.size());
+  }
+
+  /** Returns Balsa's results divided by those of the peer that is better in each metric. */
+  List<Row> ratios() {
+    List<Row> rows = new ArrayList<>();
+    levels.forEach((level, libraries) ->
+        libraries.forEach((library, turns) -> {
+          if (library.isBalsa()) {
+            Row row = row("ratio", level, library);
+            for (Metric metric : Metric.values()) {
+              double ratio = metric.of(turns) / metric.ofBetterPeer(libraries);
+              row.add(metric.key, metric.heading, ratio, 2);
+            }
+            rows.add(row);
+          }
+        }));
+    return rows;
+  }
+
+  /** Names the rows that have no figures. */
+  List<String> withoutWarmTurn() {
+    List<String> names = new ArrayList<>();
+    levels.forEach((level, libraries) ->
+        libraries.forEach((library, turns) -> {
+          if (warm(turns).isEmpty()) {
+            names.add(library.title() + " at " + label(level));
+          }
+        }));
+    return names;
+  }
+
+  BarChart chart(String conditions) {
+    BarChart chart = new BarChart("Balsa and other Raft libraries for Java", conditions);
+    addBars(chart.panel("Throughput", "ratio, higher is better"), Metric.THROUGHPUT);
+    addBars(chart.panel("CPU time per write", "ratio, lower is better"), Metric.CPU);
+    return chart;
+  }
+
+  private void addBars(BarChart.Panel panel, Metric metric) {
+    panel.reference("the better of JGroups-raft and SOFAJRaft", 1);
+    levels.forEach((level, libraries) ->
+        libraries.forEach((library, turns) ->
+            panel.bar(
+                label(level), library.title(), metric.of(turns) / metric.ofBetterPeer(libraries))));
+  }
+
+  private static Row row(String kind, int level, PeerLibrary library) {
+    return new Row()
+        .addJson("kind", kind)
+        .add("outstanding", "outstanding", level)
+        .add("name", "library", library.title());
+  }
+
+  private static String label(int level) {
+    return String.format(Locale.ROOT, "%,d outstanding", level);
+  }
+
+  private static List<Turn> warm(List<Turn> turns) {
+    return turns.stream().filter(Turn::isWarm).toList();
+  }
+
+  private static double sum(List<Turn> turns, ToDoubleFunction<Turn> value) {
+    return turns.stream().mapToDouble(value).sum();
+  }
+
+  private static Samples samples(List<Turn> turns, ToDoubleFunction<Turn> value) {
+    Samples samples = new Samples();
+    for (int i = 0; i < turns.size(); i++) {
+      samples.add(i, value.applyAsDouble(turns.get(i)));
+    }
+    return samples;
   }
 }

@@ -1,53 +1,62 @@
 package dev.balsa.bench.library;
 
+import static dev.balsa.bench.library.PeerLibrary.BALSA;
+import static dev.balsa.bench.library.PeerLibrary.JGROUPS;
+import static dev.balsa.bench.library.PeerLibrary.JRAFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.bench.framework.ResultTable;
-import dev.balsa.bench.framework.Row;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PeersTableTest {
   private final PeersTable table = new PeersTable();
 
-  private void add(String library, int round, int outstanding, double writesPerSecond) {
-    Row row =
-        new Row()
-            .add("outstanding", "", outstanding)
-            .add("writesPerSecond", "", writesPerSecond, 0);
-    table.add(library, round, ResultTable.json(List.of(row)));
+  private static Turn turn(long writes, double cpuSeconds, double compilerSeconds) {
+    return new Turn(writes, 1, 1e6 / writes, 2e6 / writes, cpuSeconds, compilerSeconds, 1);
   }
 
   @Test
-  void ratioComparesResultsOfSameRound() {
-    add("A", 1, 1, 100);
-    add("A", 2, 1, 1000);
-    add("A", 3, 1, 30);
-    add("B", 1, 1, 25);
-    add("B", 2, 1, 500);
-    add("B", 3, 1, 30);
-    // The ratios are 4, 2 and 1. The ratio of the medians, 100 and 30, would be 3.3.
-    assertThat(ResultTable.json(table.ratios("A", "B")))
-        .isEqualTo("{\"name\":\"A : B\",\"outstanding\":1,\"writesPerSecond\":2}");
+  void figuresExcludeColdTurnsAndTimeOfCompilers() {
+    table.add(BALSA, 1, turn(10, 2, 0.21));
+    table.add(BALSA, 1, turn(1000, 2, 0.2));
+    table.add(BALSA, 1, turn(1000, 2, 0));
+    table.add(BALSA, 1, turn(4000, 2.2, 0));
+    assertThat(ResultTable.json(table.results()))
+        .contains(
+            "\"writesPerSecond\":2000,\"p50Micros\":1000,\"p99Micros\":2000,",
+            "\"cpuMicrosPerOperation\":1000,",
+            "\"writesPerSecondMin\":1000,\"writesPerSecondMax\":4000,",
+            "\"snapshots\":3,\"compilerPercent\":5,\"turnsCounted\":3,\"turns\":4}");
+    assertThat(table.withoutWarmTurn()).isEmpty();
   }
 
   @Test
-  void ignoresRoundInWhichLibraryFailed() {
-    add("A", 1, 1, 100);
-    add("A", 2, 1, 900);
-    add("B", 1, 1, 50);
-    assertThat(ResultTable.json(table.ratios("A", "B"))).endsWith("\"writesPerSecond\":2}");
-    assertThat(table.ratios("A", "C")).isEmpty();
-  }
-
-  @Test
-  void eachNumberOfOutstandingWritesHasItsOwnRow() {
-    add("A", 1, 64, 300);
-    add("A", 1, 1, 100);
-    add("A", 2, 1, 201);
-    assertThat(ResultTable.json(table.medians("A")).lines())
+  void ratioUsesPeerThatIsBetterInEachMetricAndLevel() {
+    table.add(BALSA, 64, turn(1000, 1, 0));
+    table.add(JGROUPS, 64, turn(100, 1, 0));
+    table.add(JRAFT, 64, turn(2000, 1, 0));
+    table.add(BALSA, 1, turn(1000, 1, 0));
+    table.add(JGROUPS, 1, turn(500, 2, 0));
+    table.add(JRAFT, 1, turn(250, 0.2, 0));
+    assertThat(ResultTable.json(table.ratios()).replace("\"", "").lines())
         .containsExactly(
-            "{\"name\":\"A\",\"outstanding\":1,\"writesPerSecond\":150.5}",
-            "{\"name\":\"A\",\"outstanding\":64,\"writesPerSecond\":300}");
+            "{kind:ratio,outstanding:1,name:Balsa,writesPerSecond:2,p50Micros:0.5,p99Micros:0.5,"
+                + "cpuMicrosPerOperation:1.25}",
+            "{kind:ratio,outstanding:64,name:Balsa,writesPerSecond:0.5,p50Micros:2,p99Micros:2,"
+                + "cpuMicrosPerOperation:2}");
+    assertThat(table.chart("Warm").svg())
+        .contains("1 outstanding: Balsa 2; JGroups-raft 1; SOFAJRaft 0.5.");
+  }
+
+  @Test
+  void thereIsNoRatioIfOnePeerIsCold() {
+    table.add(BALSA, 1, turn(1000, 1, 0));
+    table.add(JGROUPS, 1, turn(500, 1, 0));
+    table.add(JRAFT, 1, turn(100, 1, 0.5));
+    assertThat(table.ratios().getFirst().values()).containsOnlyKeys("kind", "outstanding", "name");
+    assertThat(ResultTable.json(table.results()))
+        .endsWith("\"compilerPercent\":50,\"turnsCounted\":0,\"turns\":1}");
+    assertThat(table.results().getLast().values()).doesNotContainKey("writesPerSecond");
+    assertThat(table.withoutWarmTurn()).containsExactly("SOFAJRaft at 1 outstanding");
   }
 }

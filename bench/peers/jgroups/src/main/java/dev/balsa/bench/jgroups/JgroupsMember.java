@@ -2,11 +2,16 @@ package dev.balsa.bench.jgroups;
 
 import dev.balsa.bench.framework.MapStateMachine;
 import dev.balsa.bench.framework.MemberConfig;
+import dev.balsa.bench.library.Contestant;
 import dev.balsa.bench.library.LibraryMember;
 import dev.balsa.core.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.JChannel;
@@ -34,7 +39,12 @@ import org.jgroups.raft.StateMachine;
 record JgroupsMember(RaftHandle handle, MapStateMachine machine) implements LibraryMember {
   private static final byte[] NO_RESULT = new byte[0];
 
-  static JgroupsMember start(MemberConfig config) throws Exception {
+  /** Runs a {@link Contestant} in the given data directory. */
+  public static void main(String[] args) {
+    Contestant.run(Path.of(args[0]), JgroupsMember::start);
+  }
+
+  private static JgroupsMember start(MemberConfig config) throws Exception {
     String name = "member-" + config.id();
     TCP tcp = new TCP();
     tcp.setBindAddress(config.address().getAddress());
@@ -46,6 +56,7 @@ record JgroupsMember(RaftHandle handle, MapStateMachine machine) implements Libr
             .raftId(name)
             .logDir(Files.createDirectories(config.directory()).toString())
             .logClass(FileBasedLog.class.getName())
+            .maxLogSize(Contestant.SNAPSHOT_EVERY_BYTES)
             .logUseFsync(true); // Otherwise writes reach only the page cache.
     JChannel channel =
         new JChannel(
@@ -100,9 +111,18 @@ record JgroupsMember(RaftHandle handle, MapStateMachine machine) implements Libr
     }
 
     @Override
-    public void readContentFrom(DataInput in) {}
+    public void readContentFrom(DataInput in) throws IOException {
+      byte[] snapshot = new byte[in.readInt()];
+      in.readFully(snapshot);
+      machine.restore(new ByteArrayInputStream(snapshot));
+    }
 
     @Override
-    public void writeContentTo(DataOutput out) {}
+    public void writeContentTo(DataOutput out) throws IOException {
+      ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+      machine.snapshot().writeTo(snapshot);
+      out.writeInt(snapshot.size());
+      out.write(snapshot.toByteArray());
+    }
   }
 }
