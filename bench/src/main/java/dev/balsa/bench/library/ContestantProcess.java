@@ -33,7 +33,6 @@ final class ContestantProcess implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms2g",
                 "-Xmx2g",
-                "-XX:+AlwaysPreTouch",
                 "-XX:+UseParallelGC",
                 CompilerTime.JVM_OPTION,
                 "--enable-native-access=ALL-UNNAMED",

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
           + " take turns of one second, and are suspended in between. A turn does not count if the"
           + " JIT compilers use more than "
           + Turn.COMPILER_PERCENT_MAX
-          + "%% of its CPU time. Takes less than four minutes and 12 GB of memory. Use an otherwise"
-          + " idle machine."
+          + "%% of its CPU time. Each JVM has a heap of 2 GiB. Takes less than four minutes. Use an"
+          + " otherwise idle machine."
     })
 public final class PeersBench extends Benchmark {
   private static final Path OUTPUT = PeerLibrary.MODULES.resolve("target");

@@ -4,17 +4,19 @@ import dev.balsa.bench.framework.InProcessCluster;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.telemetry.RequestObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Runs slices of workloads on three members. Recipes block, so each client is a virtual thread. */
 final class RecipeRunner {
@@ -30,7 +32,14 @@ final class RecipeRunner {
    */
   record Rates(double operations, double puts) {}
 
+  private record Slice(double perSecond, Workload.Counts counts) {}
+
+  private record Totals(long entries, long reads, long nanos) {}
+
   private final List<EmbeddedMember> members;
+  private final LongAdder entries = new LongAdder();
+  private final LongAdder reads = new LongAdder();
+  private boolean observed;
   private double parallelPuts = 1000;
   private double serialPuts = 100;
 
@@ -77,31 +86,70 @@ final class RecipeRunner {
     };
   }
 
+  /**
+   * Counts the log entries and reads per operation. Call it after all measurements of rates,
+   * because the members stay observed.
+   */
+  Workload.Counts count(Workload workload, int operations) throws Exception {
+    if (!observed) {
+      observed = true;
+      members.forEach(member -> member.observe(this::countRequest));
+    }
+    int threads = workload.shape() == Workload.Shape.CONTENDED ? MEMBERS : 1;
+    return run(workload.setup(), threads, operations).counts();
+  }
+
+  /** Each write is one entry. The log itself also grows with time, by ticks and lease renewals. */
+  private RequestObserver.Observation countRequest(String operation) {
+    (operation.equals("Read") ? reads : entries).increment();
+    return failure -> {};
+  }
+
   private double slice(Workload.Setup setup, int threads, double operations) throws Exception {
-    int each = (int) Math.ceil(operations / threads);
+    return run(setup, threads, (int) Math.ceil(operations / threads)).perSecond();
+  }
+
+  private Slice run(Workload.Setup setup, int threads, int each) throws Exception {
     List<AutoCloseable> open = Collections.synchronizedList(new ArrayList<>());
-    CountDownLatch prepared = new CountDownLatch(threads);
-    AtomicLong beganNanos = new AtomicLong(Long.MAX_VALUE);
+    CompletableFuture<Totals> start = new CompletableFuture<>();
+    AtomicInteger preparing = new AtomicInteger(threads);
+    Runnable prepared =
+        () -> {
+          if (preparing.decrementAndGet() == 0) {
+            start.complete(totals());
+          }
+        };
     List<Future<Long>> ends = new ArrayList<>();
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int thread = 0; thread < threads; thread++) {
         var client = new Workload.Client(members.get(thread % MEMBERS), "" + thread, each, open);
-        ends.add(clients.submit(() -> run(setup, client, prepared, beganNanos)));
+        ends.add(clients.submit(() -> runClient(setup, client, prepared, start)));
       }
     }
+    Totals before = start.get();
+    Totals after = totals();
     long nanos = 0;
     for (Future<Long> end : ends) {
-      nanos = Math.max(nanos, end.get() - beganNanos.get());
+      nanos = Math.max(nanos, end.get() - before.nanos);
     }
     for (AutoCloseable thing : open) {
       thing.close();
     }
-    return 1e9 * each * threads / nanos;
+    double operations = (double) each * threads;
+    return new Slice(
+        1e9 * operations / nanos,
+        new Workload.Counts(
+            (after.entries - before.entries) / operations,
+            (after.reads - before.reads) / operations));
+  }
+
+  private Totals totals() {
+    return new Totals(entries.sum(), reads.sum(), System.nanoTime());
   }
 
   /** Returns the finish time. */
-  private static long run(
-      Workload.Setup setup, Workload.Client client, CountDownLatch prepared, AtomicLong beganNanos)
+  private static long runClient(
+      Workload.Setup setup, Workload.Client client, Runnable prepared, CompletableFuture<?> start)
       throws InterruptedException {
     Workload.Operation operation;
     try {
@@ -109,10 +157,9 @@ final class RecipeRunner {
       client.balsa().queue(client.name(), Integer.class).delete();
       operation = setup.of(client);
     } finally {
-      prepared.countDown();
+      prepared.run();
     }
-    prepared.await();
-    beganNanos.accumulateAndGet(System.nanoTime(), Math::min);
+    start.join();
     for (int i = 0; i < client.operations(); i++) {
       operation.run(i);
     }

@@ -17,11 +17,27 @@ import java.util.stream.IntStream;
 /**
  * One row of the benchmark.
  *
- * @param goal the minimum ratio to a put; for {@link Shape#LOCAL}, the minimum operations per
- *     second
+ * @param goal the most that an operation may cost
  * @param scale the number of operations in a slice, as a multiple of the number of puts in a slice
  */
-record Workload(String name, Shape shape, double goal, double scale, Setup setup) {
+record Workload(String name, Shape shape, Counts goal, double scale, Setup setup) {
+  /**
+   * The cost of one operation, which does not depend on the speed of the machine.
+   *
+   * @param entries the log entries that it proposes
+   * @param reads linearizable reads, each of which waits for a round of messages
+   */
+  record Counts(double entries, double reads) {
+    static final Counts NONE = new Counts(0, 0);
+
+    /** Allows for what operations share, such as a lease or a block of IDs. */
+    private static final double SHARED_MAX = 0.05;
+
+    boolean meets(Counts goal) {
+      return entries <= goal.entries + SHARED_MAX && reads <= goal.reads + SHARED_MAX;
+    }
+  }
+
   /** The threading of a workload and its baseline. */
   enum Shape {
     /** Many threads that use distinct names, compared with puts from the same number of threads. */
@@ -114,18 +130,18 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
   static final List<Workload> ALL =
       List.of(
           parallel(
-              "lock: acquire and close", 0.45, client -> locking(client.balsa.lock(client.name))),
+              "lock: acquire and close", new Counts(2, 0), client -> locking(client.balsa.lock(client.name))),
           new Workload(
               "lock: next owner",
               Shape.CONTENDED,
-              0.4,
+              new Counts(2, 0),
               0.3,
               client -> locking(client.balsa.lock("contended"))),
-          new Workload("lock: enter again", Shape.LOCAL, 1e6, 1, Workload::reentering),
+          new Workload("lock: enter again", Shape.LOCAL, Counts.NONE, 1, Workload::reentering),
           new Workload(
               "isHeld",
               Shape.LOCAL,
-              1e7,
+              Counts.NONE,
               1,
               client -> {
                 Hold hold = client.balsa.lock(client.name).acquire();
@@ -134,21 +150,21 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               }),
           parallel(
               "read-write lock",
-              0.45,
+              new Counts(2, 0),
               client -> {
                 var lock = client.balsa.readWriteLock(client.name);
                 return i -> (i % 2 == 0 ? lock.readLock() : lock.writeLock()).acquire().close();
               }),
           parallel(
               "semaphore",
-              0.45,
+              new Counts(2, 0),
               client -> {
                 var semaphore = client.balsa.semaphore(client.name, 3);
                 return i -> semaphore.acquire(1).close();
               }),
           parallel(
               "counter: add",
-              0.9,
+              new Counts(1, 0),
               client -> {
                 var counter = client.balsa.counter(client.name);
                 return i -> counter.add(1);
@@ -156,30 +172,30 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
           new Workload(
               "ids: next",
               Shape.PARALLEL,
-              100,
+              Counts.NONE,
               200,
               client -> {
                 var ids = client.balsa.ids(client.name);
                 return i -> ids.next();
               }),
-          parallel("queue: put", 0.9, client -> client.queue(0)::put),
+          parallel("queue: put", new Counts(1, 0), client -> client.queue(0)::put),
           parallel(
               "queue: take",
-              0.9,
+              new Counts(1, 0),
               client -> {
                 var queue = client.queue(client.operations);
                 return i -> queue.take();
               }),
           parallel(
               "queue: receive and done",
-              0.45,
+              new Counts(2, 0),
               client -> {
                 var queue = client.queue(client.operations);
                 return i -> Objects.requireNonNull(queue.receive(Duration.ZERO)).done();
               }),
           parallel(
               "set: add",
-              0.9,
+              new Counts(1, 0),
               client -> {
                 var set = client.balsa.set(client.name, Integer.class);
                 set.clear();
@@ -187,7 +203,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               }),
           parallel(
               "multimap: put",
-              0.9,
+              new Counts(1, 0),
               client -> {
                 var multimap = client.balsa.multimap(client.name, Integer.class);
                 multimap.clear();
@@ -195,7 +211,7 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               }),
           parallel(
               "transaction",
-              0.5,
+              new Counts(1, 1),
               client -> {
                 var map = client.map();
                 return i ->
@@ -206,17 +222,17 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
               }),
           parallel(
               "put with time to live",
-              0.7,
+              new Counts(1, 0),
               client -> {
                 var map = client.map();
                 return i -> map.put("key", i, Duration.ofSeconds(10));
               }),
-          parallel("put, 100 listeners elsewhere", 0.9, client -> listening(client, ".quiet")),
-          parallel("put, 100 listeners that hear", 0.9, client -> listening(client, "")),
+          parallel("put, 100 listeners elsewhere", new Counts(1, 0), client -> listening(client, ".quiet")),
+          parallel("put, 100 listeners that hear", new Counts(1, 0), client -> listening(client, "")),
           new Workload(
               "near cache: get",
               Shape.LOCAL,
-              1e6,
+              Counts.NONE,
               1,
               client -> {
                 var near = client.map().near(Duration.ofSeconds(1));
@@ -224,10 +240,10 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
                 return i -> expect(near.get("key") != null);
               }),
           parallel(
-              "state machine: JSON", 0.8, client -> adding(client.balsa.machine(JsonSum.class))),
+              "state machine: JSON", new Counts(1, 0), client -> adding(client.balsa.machine(JsonSum.class))),
           parallel(
               "state machine: raw bytes",
-              0.95,
+              new Counts(1, 0),
               client -> {
                 var sum = client.balsa.machine(TextSum.class);
                 return i -> sum.apply(Integer.toString(i).getBytes(StandardCharsets.UTF_8));
@@ -235,8 +251,8 @@ record Workload(String name, Shape shape, double goal, double scale, Setup setup
 
   private static final int LISTENERS = 100;
 
-  private static Workload parallel(String name, double goal, Setup setup) {
-    return new Workload(name, Shape.PARALLEL, goal, goal, setup);
+  private static Workload parallel(String name, Counts goal, Setup setup) {
+    return new Workload(name, Shape.PARALLEL, goal, 1 / (goal.entries + goal.reads), setup);
   }
 
   private static Operation locking(DistributedLock lock) {
