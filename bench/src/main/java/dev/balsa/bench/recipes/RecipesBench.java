@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the table of docs/library/recipes/tests.md. */
+/** Checks the table of docs/library/recipes/tests.md, and measures the rates of the recipes. */
 @Command(
     name = "recipes",
     description = {

@@ -24,13 +24,10 @@ class RecipeRunnerTest {
           assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
         }
       }
-      Workload transaction =
-          Workload.ALL.stream().filter(each -> each.name().equals("transaction")).toList().getFirst();
-      Workload.Counts counts = runner.count(transaction, 4);
-      assertThat(counts).isEqualTo(new Workload.Counts(1, 1));
-      assertThat(counts.meets(transaction.goal())).isTrue();
-      assertThat(counts.meets(new Workload.Counts(1, 0))).isFalse();
-      assertThat(counts.meets(new Workload.Counts(0, 1))).isFalse();
+      for (Workload workload : Workload.ALL) {
+        // Only lower bounds, because a leader change can cause retries.
+        assertThat(workload.goal().meets(runner.count(workload, 2))).as(workload.name()).isTrue();
+      }
       WaitersRunner waiters = new WaitersRunner(cluster.members());
       for (BlockingRecipe recipe : BlockingRecipe.values()) {
         assertThat(waiters.measure(recipe, 6, 1).requests()).as(recipe.label()).isGreaterThan(1);
