@@ -121,12 +121,13 @@ public final class PeersBench extends Benchmark {
   }
 
   /**
-   * Returns the outstanding writes for each second of the warm-up. Each of the ascending levels gets
-   * one early second, so that the recompilation that it causes ends before the measurement.
+   * Returns the outstanding writes for each second of the warm-up. The middle part runs the given
+   * levels, highest first, so that the recompilation that they cause ends before the measurement.
    */
   static List<Integer> warmUp(int seconds, List<Integer> levels) {
     List<Integer> turns = new ArrayList<>(Collections.nCopies(seconds, WARM_UP_OUTSTANDING));
-    turns.addAll(seconds / 5, levels.reversed());
+    int each = Math.max(1, seconds * 2 / 5 / levels.size());
+    levels.forEach(level -> turns.addAll(seconds / 3, Collections.nCopies(each, level)));
     return turns.subList(0, seconds);
   }
 
@@ -135,8 +136,8 @@ public final class PeersBench extends Benchmark {
         String.format(
             Locale.ROOT,
             "Warm JVMs on %d cores. Three members on loopback sync every write of %d bytes. Unless"
-                + " noted, each library takes a snapshot after every %d MiB of writes. Turns in which"
-                + " the JIT compilers used more than %d%% of the CPU time do not count.",
+                + " noted, each library takes a snapshot after every %d MiB of writes. Turns in"
+                + " which the JIT compilers used more than %d%% of the CPU time do not count.",
             Runtime.getRuntime().availableProcessors(),
             Contestant.BYTES,
             Contestant.SNAPSHOT_EVERY_BYTES >> 20,

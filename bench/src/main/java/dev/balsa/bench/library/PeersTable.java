@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 /** Computes the results of {@code bin/bench peers} from the turns that count. */
 final class PeersTable {
   /**
-   * Throughput and CPU time are totals, because a median would omit what happens in only some turns,
-   * such as snapshots. Latencies are the medians of the turns.
+   * Throughput and CPU time are totals, because a median would omit what happens in only some
+   * turns, such as snapshots. Latencies are the medians of the turns.
    */
   private enum Metric {
     THROUGHPUT("writesPerSecond", "writes/s", "", 0),

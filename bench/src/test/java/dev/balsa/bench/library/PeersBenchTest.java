@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 
 class PeersBenchTest {
   @Test
-  void warmUpVisitsEachLevelEarly() {
+  void warmUpRunsEachLevelInItsMiddle() {
     assertThat(PeersBench.warmUp(15, List.of(1, 64, 1024)))
-        .containsExactly(4, 4, 4, 1024, 64, 1, 4, 4, 4, 4, 4, 4, 4, 4, 4);
+        .containsExactly(4, 4, 4, 4, 4, 1024, 1024, 64, 64, 1, 1, 4, 4, 4, 4);
     assertThat(PeersBench.warmUp(0, List.of(1))).isEmpty();
   }
 
