@@ -1,6 +1,7 @@
 package dev.balsa.bench;
 
 import dev.balsa.bench.etcd.EtcdBench;
+import dev.balsa.bench.etcd.FirstMinuteBench;
 import dev.balsa.bench.far.FarBench;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.groups.GroupsBench;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
       StoreBench.class,
       GroupsBench.class,
       MemoryBench.class,
+      FirstMinuteBench.class,
       EtcdBench.class
     })
 public final class Main {

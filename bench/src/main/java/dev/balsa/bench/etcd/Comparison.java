@@ -1,5 +1,6 @@
 package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.BarChart;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
 import java.util.ArrayList;
@@ -21,6 +22,24 @@ final class Comparison {
   void add(Server server, int round, Metric metric, double value) {
     Results both = results.computeIfAbsent(metric, _ -> new Results(new Samples(), new Samples()));
     (server == Server.ETCD ? both.etcd : both.balsa).add(round, value);
+  }
+
+  /**
+   * Adds a panel with the medians of the given metrics, unless they were not measured.
+   *
+   * @param metrics that share a unit and a direction
+   */
+  void draw(BarChart chart, String heading, List<Metric> metrics) {
+    if (results.keySet().containsAll(metrics)) {
+      String direction = metrics.getFirst().higherIsBetter() ? "higher" : "lower";
+      BarChart.Panel panel = chart.panel(heading, direction + " is better");
+      results.forEach((metric, both) -> {
+        if (metrics.contains(metric)) {
+          panel.bar(metric.title(), "Balsa", both.balsa.median());
+          panel.bar(metric.title(), "etcd", both.etcd.median());
+        }
+      });
+    }
   }
 
   /** Returns the medians of each metric, and the spread of the ratios within a round. */

@@ -22,6 +22,14 @@ public final class Connections implements AutoCloseable {
     this.cluster = cluster;
   }
 
+  /**
+   * Makes all clients share one thread, on which they take the least CPU time from the servers.
+   * Must be called before the first client is created.
+   */
+  static void useOneThread() {
+    System.setProperty("io.netty.eventLoopThreads", "1");
+  }
+
   /** Returns a new client of one member. It never resends a request. */
   public EtcdClient open(long member) {
     clients.add(new EtcdClient(cluster.member(member).clientAddress(), SETTINGS));

@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs etcd and Balsa alternately under the same load. */
@@ -32,8 +32,6 @@ import picocli.CommandLine.Option;
 public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
   private static final int FAILOVERS = 3;
-  private static final List<String> FLAGS =
-      List.of("--quota-backend-bytes=-1", "--log-level=error");
 
   /** The quota depends on the heap size and must fit a million keys. */
   private static final String FULL_MEMBER_HEAP = "-Xmx2200m";
@@ -44,17 +42,7 @@ public final class EtcdBench extends Benchmark {
     RESTART
   }
 
-  @Option(
-      names = "--etcd",
-      paramLabel = "PROGRAM",
-      description = "Path to the etcd executable (default: ${DEFAULT-VALUE}).")
-  private String etcd = "etcd";
-
-  @Option(
-      names = "--balsa",
-      paramLabel = "PROGRAM",
-      description = "Path to the balsa executable (default: ${DEFAULT-VALUE}).")
-  private String balsa = CHECKOUT.resolve("balsa").toString();
+  @Mixin private final Programs programs = new Programs();
 
   @Option(
       names = "--parts",
@@ -110,8 +98,7 @@ public final class EtcdBench extends Benchmark {
     Check.range("--seconds", seconds, 1, 30);
     Check.range("--warm-up", warmUpSeconds, 1, 120);
     Check.range("--keys", keys, 1, 1_000_000);
-    // The clients share the CPUs with the servers, and use the least CPU time on a single thread.
-    System.setProperty("io.netty.eventLoopThreads", "1");
+    Connections.useOneThread();
     List<Fault> faults = Fault.parse(faultNames, MEMBERS);
     List<Server> servers = List.of(Server.values());
     Path data = directory.resolve("cluster");
@@ -119,10 +106,10 @@ public final class EtcdBench extends Benchmark {
       for (Part part : parts) {
         for (Server server : round % 2 == 1 ? servers : servers.reversed()) {
           progress("round %d of %d: %s of %s".formatted(round, rounds, part, server));
-          MemberCommand command = command(server, part);
+          MemberCommand command = programs.command(server);
           switch (part) {
             case CALLS -> addResults(server, round, calls(command, data));
-            case RESTART -> addResults(server, round, restart(command, data));
+            case RESTART -> addResults(server, round, restart(server, data));
             case FAILOVER -> {
               for (Fault fault : faults) {
                 if (server == Server.BALSA || Failover.SUPPORTED_BY_ETCD.contains(fault)) {
@@ -149,22 +136,8 @@ public final class EtcdBench extends Benchmark {
             "no result for '" + metric.title() + "'; increase --seconds, and run on Linux");
       }
       comparison.add(server, round, metric, value);
-      progress(
-          String.format(Locale.ROOT, "  %-4s %,10.0f  %s", metric.name(), value, metric.title()));
+      progress(metric.describe(value));
     }
-  }
-
-  private MemberCommand command(Server server, Part part) {
-    return MemberCommand.etcd(
-        server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd"),
-        FLAGS,
-        (process, _) -> {
-          if (part == Part.RESTART) {
-            process
-                .environment()
-                .merge("BALSA_JAVA_OPTS", FULL_MEMBER_HEAP, (given, heap) -> heap + " " + given);
-          }
-        });
   }
 
   private void warmUp(LocalCluster cluster) throws IOException, InterruptedException {
@@ -230,8 +203,9 @@ public final class EtcdBench extends Benchmark {
     }
   }
 
-  private Map<Metric, Double> restart(MemberCommand command, Path data)
+  private Map<Metric, Double> restart(Server server, Path data)
       throws IOException, InterruptedException {
+    MemberCommand command = programs.command(server, FULL_MEMBER_HEAP);
     try (LocalCluster cluster = LocalCluster.start(1, command, data);
         Connections connections = new Connections(cluster)) {
       KvLoad.fill(cluster, keys);

@@ -93,7 +93,7 @@ final class KvLoad {
         clients, client -> request.send(pool.get(client % pool.size())));
   }
 
-  private static List<ProcessHandle> processes(LocalCluster cluster) throws IOException {
+  static List<ProcessHandle> processes(LocalCluster cluster) throws IOException {
     List<ProcessHandle> processes = new ArrayList<>();
     for (long id : cluster.ids()) {
       processes.add(cluster.process(id).process().toHandle());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
@@ -39,6 +40,14 @@ public final class KvRequests {
   /** Counts the keys with a prefix. */
   public static long count(EtcdClient client, String prefix) {
     return client.call(Rpc.RANGE, prefix(prefix).setCountOnly(true).build()).getCount();
+  }
+
+  /** Discards all history, and waits until the member has done so. */
+  static void compact(EtcdClient client) {
+    // A new revision, since the latest one may have been compacted already.
+    long revision = client.call(Rpc.PUT, put("compact", value(1)).build()).getHeader().getRevision();
+    client.call(
+        Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
   /**

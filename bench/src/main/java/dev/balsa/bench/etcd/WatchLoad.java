@@ -33,8 +33,14 @@ final class WatchLoad {
 
   private WatchLoad() {}
 
-  /** Measures the events. Throws unless every watcher receives one for each put. */
+  /** Measures the events after a warm-up of half the duration. */
   static Measurement measure(LocalCluster cluster, int writers, Duration duration)
+      throws IOException, InterruptedException {
+    return measure(cluster, writers, duration.dividedBy(2), duration);
+  }
+
+  /** Measures the events. Throws unless every watcher receives one for each put. */
+  static Measurement measure(LocalCluster cluster, int writers, Duration warmUp, Duration duration)
       throws IOException, InterruptedException {
     WatchLoad watchers = new WatchLoad();
     // Waiting also keeps watchers on a lagging member from seeing the previous measurement's puts.
@@ -46,7 +52,7 @@ final class WatchLoad {
               .toList());
       cluster.await("all watchers are created", () -> watchers.created.sum() == WATCHERS);
       try (LoadGenerator puts = KvLoad.start(connections, leader, writers, WatchLoad::put)) {
-        Thread.sleep(duration.dividedBy(2));
+        Thread.sleep(warmUp);
         Measurement measured = Measurement.take(watchers.eventNanos, duration, List.of());
         puts.requireSuccess();
         cluster.await(

@@ -19,12 +19,29 @@ public final class ProcessUsage {
 
   /** Returns the peak resident memory in MiB, or NaN on systems other than Linux. */
   public static double peakMebibytes(ProcessHandle process) throws IOException {
-    Path status = Path.of("/proc/" + process.pid() + "/status");
-    if (!Files.exists(status)) {
+    return mebibytes(process, "status", "VmHWM:");
+  }
+
+  /**
+   * Returns the total proportional set size (PSS) in MiB, or NaN on systems other than Linux.
+   * Unlike resident memory, it counts a page that the processes share only once.
+   */
+  public static double proportionalMebibytes(List<ProcessHandle> processes) throws IOException {
+    double total = 0;
+    for (ProcessHandle process : processes) {
+      total += mebibytes(process, "smaps_rollup", "Pss:");
+    }
+    return total;
+  }
+
+  private static double mebibytes(ProcessHandle process, String file, String label)
+      throws IOException {
+    Path path = Path.of("/proc/" + process.pid() + "/" + file);
+    if (!Files.exists(path)) {
       return Double.NaN;
     }
-    return Files.readAllLines(status).stream()
-        .filter(line -> line.startsWith("VmHWM:"))
+    return Files.readAllLines(path).stream()
+        .filter(line -> line.startsWith(label))
         .mapToDouble(line -> Double.parseDouble(line.replaceAll("\\D", "")) / 1024)
         .findFirst()
         .orElse(Double.NaN);
