@@ -12,10 +12,11 @@ build_etcd_tests() {
 
 # Writes bin/etcd. The tests start hundreds of members, ask for the version before each, and often allow 10 seconds including
 # the start. The file therefore contains the output of --version and the command that the server's launcher ends in. The JVM
-# uses the serial collector, with that collector's AOT cache, and compiles less, which halves the cost of a start.
+# uses the serial collector, with that collector's AOT cache, and compiles less, which lowers the cost of a start.
 write_etcd_wrapper() {
   local marker=--name=probe argument command=()
-  local options='-XX:-UseZGC -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData'
+  local options='-XX:-UseG1GC -XX:+UseSerialGC -Xms384m -XX:MaxNewSize=128m'
+  options+=' -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:-UsePerfData'
   BALSA_JAVA_OPTS="$options ${BALSA_JAVA_OPTS:-}" "$server" $marker >probe.log 2>&1 &
   await_member 0 || return
   while IFS= read -rd '' argument && [ "$argument" != $marker ]; do

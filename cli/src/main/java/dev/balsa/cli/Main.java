@@ -4,10 +4,13 @@ import dev.balsa.cli.help.UsageError;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Faq;
 import dev.balsa.cli.server.AsyncOutputStream;
+import dev.balsa.cli.server.ServerCommand;
 import dev.balsa.server.process.ExitCode;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -87,12 +90,32 @@ public final class Main implements Callable<Integer> {
 
   /** Runs the command line and returns the exit code. */
   static int run(String[] args, PrintWriter out, PrintWriter err, Ansi ansi) {
-    CommandLine line = commandLine(args.length == 0 ? "" : args[0]);
-    line.setOut(out).setErr(err).setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
-    int code = line.execute(args);
-    out.flush();
-    err.flush();
-    return code;
+    List<String> words = List.of(args);
+    String name = words.isEmpty() ? "" : words.getFirst();
+    try {
+      if (!ServerCommand.hasOnlyServerFlags(words)
+          || DecodedText.rejection(words, System.getProperty("user.dir")) != null) {
+        return commandLine(name, out, err, ansi).execute(args);
+      }
+      // A member starts sooner without picocli, whose class files are too old for the AOT cache.
+      try {
+        return ServerCommand.run(name, words.subList(1, words.size()), out);
+      } catch (IOException | InterruptedException | RuntimeException thrown) {
+        CommandLine line = commandLine(name, out, err, ansi);
+        CommandLine command = Objects.requireNonNull(line.getSubcommands().get(name));
+        return line.<Main>getCommand().failed(thrown, command);
+      }
+    } finally {
+      out.flush();
+      err.flush();
+    }
+  }
+
+  private static CommandLine commandLine(String name, PrintWriter out, PrintWriter err, Ansi ansi) {
+    return commandLine(name)
+        .setOut(out)
+        .setErr(err)
+        .setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
   }
 
   /**
@@ -111,7 +134,7 @@ public final class Main implements Callable<Integer> {
       UsageError.print(error);
       return ExitCode.USAGE.number();
     });
-    line.setExecutionExceptionHandler(main::failed);
+    line.setExecutionExceptionHandler((thrown, failed, _) -> main.failed(thrown, failed));
     line.setExecutionStrategy(main::execute);
     return line;
   }
@@ -145,7 +168,7 @@ public final class Main implements Callable<Integer> {
     return code;
   }
 
-  private int failed(Exception thrown, CommandLine command, ParseResult parsed) {
+  private int failed(Exception thrown, CommandLine command) {
     Failure failure = Failure.of(thrown);
     PrintWriter err = command.getErr();
     if (thrown instanceof IllegalArgumentException && failure.faq() == Faq.USAGE) {

@@ -11,12 +11,15 @@ import dev.balsa.etcd.rpc.StatusRequest;
 import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.server.Server;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import picocli.CommandLine.Help.Ansi;
 
 /**
  * Starts a member in a temporary directory and sends it a few requests, so that the build can
@@ -31,6 +34,8 @@ public final class TrainingRun {
   public static void main(String[] args) throws IOException, InterruptedException {
     Main.commandLine("").execute("--help");
     Main.commandLine("etcd").execute("etcd", "--version");
+    PrintWriter discarded = new PrintWriter(Writer.nullWriter());
+    Main.run(new String[] {"etcd", "--version"}, discarded, discarded, Ansi.OFF);
     Path directory = Files.createTempDirectory("balsa-training");
     Flags flags =
         Flags.of(

@@ -15,6 +15,7 @@ import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.MemberCommand;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a member process with a small heap. */
 @SystemTest
 class SmallHeapTest {
-  /** Under ZGC with the smallest heap, an array of this length occupies 2 MiB. */
-  private static final int VALUE_BYTES = 530_000;
+  /** An array of this length occupies a whole region of 2 MiB. */
+  private static final int VALUE_BYTES = 1_060_000;
 
   @TempDir Path directory;
 
@@ -113,9 +114,8 @@ class SmallHeapTest {
   }
 
   private static MemberCommand command(int heapMib) {
-    Launch java =
-        Launch.java(
-            Main.class, "-Xmx" + heapMib + "m", "-XX:+UseZGC", "-XX:+ExitOnOutOfMemoryError");
+    String options = "@" + Sources.root().resolve("bin/server.options");
+    Launch java = Launch.java(Main.class, options, "-Xmx" + heapMib + "m");
     return MemberCommand.node(java.with("node"), "--snapshot-every=4MiB");
   }
 

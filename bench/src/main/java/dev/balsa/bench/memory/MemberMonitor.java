@@ -29,7 +29,7 @@ final class MemberMonitor implements AutoCloseable {
   /** The allowance for the heap outside the store: cached entries, streams, new garbage. */
   private static final long BASE_HEAP_MIB = 256;
 
-  private static final Pattern USED_HEAP = Pattern.compile("ZHeap +used (\\d+)M");
+  private static final Pattern USED_HEAP = Pattern.compile("garbage-first heap .* used (\\d+)K");
 
   private final LocalCluster cluster;
   private final ProcessHandle process;
@@ -71,7 +71,7 @@ final class MemberMonitor implements AutoCloseable {
     return ProcessUsage.cpuSeconds(List.of(process));
   }
 
-  /** ZGC leaves up to a quarter of a page as garbage, so the store may take a third more. */
+  /** A concurrent collection leaves garbage among live objects, so this allows a third more. */
   void reportHeap(CaseReport report) throws IOException {
     long storeMib = status().getDbSize() >> 20;
     report.note("store, MiB", storeMib);
@@ -97,7 +97,7 @@ final class MemberMonitor implements AutoCloseable {
     if (!used.find()) {
       throw new IOException("cannot read the member's heap usage from jcmd's output: " + heap);
     }
-    return Long.parseLong(used.group(1));
+    return Long.parseLong(used.group(1)) >> 10;
   }
 
   private String jcmd(String command) throws IOException {

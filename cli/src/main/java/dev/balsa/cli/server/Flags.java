@@ -106,7 +106,7 @@ public final class Flags {
   }
 
   /** Returns the syntax of the flag with this name, or null if there is no such flag. */
-  private static @Nullable Syntax syntax(String name) {
+  static @Nullable Syntax syntax(String name) {
     Flag flag = Flag.named(name);
     return flag != null ? flag.syntax() : UnusedFlags.syntax(name);
   }

@@ -8,12 +8,12 @@ import dev.balsa.server.config.Version;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -120,32 +120,54 @@ public final class ServerCommand implements Callable<Integer> {
     return false;
   }
 
+  /**
+   * Returns whether a command line is a server command that {@link #run} can execute, because it
+   * has no option of the lab and none that picocli handles.
+   */
+  public static boolean hasOnlyServerFlags(List<String> words) {
+    return !words.isEmpty()
+        && List.of("node", "etcd").contains(words.getFirst())
+        && !words.contains("--debug")
+        && words.stream()
+            .allMatch(word ->
+                word.startsWith("--")
+                    ? Flags.syntax(word.substring(2).split("=", 2)[0]) != null
+                    : !word.startsWith("-") && !word.startsWith("@"));
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (LabPreset.isSelected(arguments)) {
+      configureJdk();
+      return LabPreset.run(arguments, spec.commandLine());
+    }
+    return run(spec.name(), arguments, spec.commandLine().getOut());
+  }
+
+  private static void configureJdk() {
     // The JVM would remember a member's old address for 30 seconds, and a missing one for 10.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     // The JDK would reject a client that dials a name with an underscore. No port depends on SNI.
     System.setProperty("jdk.tls.server.disableExtensions", "server_name");
-    if (LabPreset.isSelected(arguments)) {
-      return LabPreset.run(arguments, spec.commandLine());
-    }
+  }
+
+  /** Runs the command with the given name until the member stops, and returns the exit code. */
+  public static int run(String name, List<String> arguments, PrintWriter out)
+      throws IOException, InterruptedException {
+    configureJdk();
     Flags flags = Flags.of(arguments, System.getenv());
     if (flags.isOn(Flag.VERSION)) {
-      spec.commandLine()
-          .getOut()
-          .printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Version.TEXT);
+      out.printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Version.TEXT);
       return ExitCode.DONE.number();
     }
     // Only 'balsa etcd' has a default identity. Here, a missing --node is probably a mistake.
-    if (spec.name().equals("node") && !flags.has(Flag.ID) && !flags.has(Flag.NAME)) {
-      throw new MissingParameterException(
-          spec.commandLine(), List.of(), "Identify the member with --node, --id or --name");
+    if (name.equals("node") && !flags.has(Flag.ID) && !flags.has(Flag.NAME)) {
+      throw new IllegalArgumentException("Identify the member with --node, --id or --name");
     }
     ServerLog log = ServerLog.install(flags);
-    try {
-      ServerProcess process = new ServerProcess(flags, log);
-      Server.run(ServerFlags.config(flags), process);
+    try (var _ = SoftHeapLimit.start()) {
+      Server.run(ServerFlags.config(flags), new ServerProcess(flags, log));
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {
       if (stopped.reason() instanceof RemovedException

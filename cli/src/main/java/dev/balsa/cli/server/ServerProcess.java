@@ -9,7 +9,7 @@ import dev.balsa.server.audit.AuditLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a server's lifecycle to the log and to systemd, and tunes the JVM for it. */
+/** Reports a server's lifecycle to the log and to systemd. */
 final class ServerProcess implements Server.Lifecycle {
   /** Test suites and scripts wait for this exact text. */
   private static final String READY = "ready to serve client requests";
@@ -19,20 +19,16 @@ final class ServerProcess implements Server.Lifecycle {
 
   private final Flags flags;
   private final ServerLog log;
-  private final SoftHeapLimit heap;
   private volatile @Nullable CommandObserver observer;
 
-  /** Must be called before the server starts, which restores a snapshot into the heap. */
   ServerProcess(Flags flags, ServerLog log) {
     this.flags = flags;
     this.log = log;
-    this.heap = new SoftHeapLimit(flags.dataDirectory());
   }
 
   @Override
   public void started(Server server) throws InterruptedException {
     observer = server.member().store().observer();
-    heap.follow(server.member().store());
     describe(server.member());
     EtcdDirectory.markAsUsed(flags);
     boolean isWitness = flags.isOn(Flag.WITNESS);

@@ -1,66 +1,49 @@
 package dev.balsa.cli.server;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.VMOption;
-import dev.balsa.kv.Store;
-import dev.balsa.log.snapshots.SnapshotHeader;
-import java.io.File;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.util.Set;
-import java.util.stream.Stream;
+import dev.balsa.server.memory.JvmMemory;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Adjusts the soft heap limit to the size of the store. ZGC collects only when the heap nears its
- * soft limit, which defaults to the maximum heap size, so a small store would accumulate gigabytes
- * of garbage. The heap can still grow beyond the soft limit when necessary.
+ * Starts a concurrent collection whenever the heap usage has grown by half, as Go's {@code GOGC=50}
+ * does. G1 counts uncollected garbage when it resizes the heap, so a small store could otherwise
+ * accumulate gigabytes of it. Not thread-safe.
  */
 final class SoftHeapLimit {
-  private static final String OPTION = "SoftMaxHeapSize";
-  private static final long STEP_BYTES = 16 << 20;
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+  private static final int PERIOD_MILLIS = 250;
 
-  /** Headroom for cached entries, connections and garbage. */
-  private static final long BASE_BYTES = 384 << 20;
-
-  private final HotSpotDiagnosticMXBean jvm =
-      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-  private final boolean setByOperator =
-      !Set.of(VMOption.Origin.DEFAULT, VMOption.Origin.ERGONOMIC)
-          .contains(jvm.getVMOption(OPTION).getOrigin());
-  private long limitBytes;
+  /** Exceeds the young generation, whose garbage does not need this collection. */
+  private static final long HEADROOM_BYTES = 64 << 20;
 
   /**
-   * Sets the initial limit from the snapshot that the member will restore. Otherwise, startup
-   * garbage would allocate new pages from the OS, which costs more than a collection.
+   * The lowest usage since the last collection. It estimates the live data, since G1 frees most
+   * garbage in the pauses that follow a collection.
    */
-  SoftHeapLimit(Path dataDirectory) {
-    adjust(snapshotBytes(dataDirectory));
+  private long lowestBytes;
+
+  /** Enforces the limit in the background, until the returned executor is closed. */
+  static ScheduledExecutorService start() {
+    SoftHeapLimit limit = new SoftHeapLimit();
+    Runtime runtime = Runtime.getRuntime();
+    Runnable check =
+        () -> {
+          if (limit.isCollectionDue(runtime.totalMemory() - runtime.freeMemory())) {
+            JvmMemory.collectConcurrently();
+          }
+        };
+    ScheduledExecutorService thread =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("balsa-heap").factory());
+    var _ =
+        thread.scheduleWithFixedDelay(check, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    return thread;
   }
 
-  /** Keeps the limit in step with the size of the given store. */
-  void follow(Store store) {
-    store.addListener(view -> adjust(view.sizeBytes()));
-  }
-
-  /**
-   * Returns the size of the largest snapshot. Returns 0 if there is none or the directory is
-   * unreadable, which startup reports later.
-   */
-  static long snapshotBytes(Path dataDirectory) {
-    File[] files = dataDirectory.toFile().listFiles((in, name) -> SnapshotHeader.isSnapshot(name));
-    return files == null ? 0 : Stream.of(files).mapToLong(File::length).max().orElse(0);
-  }
-
-  static long bytesFor(long storeBytes, long heapBytes) {
-    return Math.min(heapBytes, (BASE_BYTES + storeBytes * 3 / 2) / STEP_BYTES * STEP_BYTES);
-  }
-
-  private void adjust(long storeBytes) {
-    long bytes = bytesFor(storeBytes, HEAP_BYTES);
-    if (bytes != limitBytes && !setByOperator) {
-      limitBytes = bytes;
-      jvm.setVMOption(OPTION, Long.toString(bytes));
-    }
+  /** Records a sample of the heap usage, and returns whether the caller must collect now. */
+  boolean isCollectionDue(long usedBytes) {
+    boolean due = usedBytes > lowestBytes * 3 / 2 + HEADROOM_BYTES;
+    lowestBytes = due ? usedBytes : Math.min(lowestBytes, usedBytes);
+    return due;
   }
 }

@@ -2,26 +2,32 @@ package dev.balsa.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.log.snapshots.SnapshotHeader;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class SoftHeapLimitTest {
-  @Test
-  void growsWithStoreUpToHeapSize() {
-    assertThat(SoftHeapLimit.bytesFor(1000, 16L << 30)).isEqualTo(384L << 20);
-    assertThat(SoftHeapLimit.bytesFor(2L << 30, 16L << 30)).isEqualTo(3456L << 20);
-    assertThat(SoftHeapLimit.bytesFor(0, 64 << 20)).isEqualTo(64 << 20);
+  private final SoftHeapLimit limit = new SoftHeapLimit();
+
+  /** Returns the samples, in MiB, that start a collection. */
+  private List<Long> collections(LongStream mebibytes) {
+    return mebibytes.filter(used -> limit.isCollectionDue(used << 20)).boxed().toList();
   }
 
   @Test
-  void estimatesStoreFromSnapshotBeforeStart(@TempDir Path directory) throws IOException {
-    Files.write(directory.resolve("core"), new byte[90]);
-    Files.write(directory.resolve(SnapshotHeader.fileName(7, 1)), new byte[30]);
-    assertThat(SoftHeapLimit.snapshotBytes(directory)).isEqualTo(30);
-    assertThat(SoftHeapLimit.snapshotBytes(directory.resolve("absent"))).isZero();
+  void growingStoreIsCollectedAtGrowingIntervals() {
+    assertThat(collections(LongStream.rangeClosed(0, 1000)))
+        .containsExactly(65L, 162L, 308L, 527L, 855L);
+  }
+
+  @Test
+  void garbageDoesNotRaiseTheLimit() {
+    assertThat(collections(LongStream.of(1000, 1564, 1565, 1300, 1000, 1564, 1565)))
+        .containsExactly(1000L, 1565L, 1565L);
+  }
+
+  @Test
+  void limitFallsWhenTheStoreShrinks() {
+    assertThat(collections(LongStream.of(1000, 20, 94, 95))).containsExactly(1000L, 95L);
   }
 }

@@ -9,6 +9,7 @@ import dev.balsa.faults.hostile.Attack;
 import dev.balsa.faults.hostile.AttackResult;
 import dev.balsa.faults.hostile.HostileRun;
 import dev.balsa.testing.Prerequisites;
+import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class HostileRunTest {
   private final List<String> program =
-      Launch.java(Main.class, "-Xmx128m", "-XX:+UseZGC", "-XX:+ExitOnOutOfMemoryError")
+      Launch.java(Main.class, "@" + Sources.root().resolve("bin/server.options"), "-Xmx128m")
           .with("etcd");
 
   @TempDir Path directory;

@@ -66,12 +66,13 @@ public record Launch(List<String> prefix) {
   /**
    * Returns a launch of a class on the current class path, in a small JVM that starts quickly.
    *
-   * @param options additional JVM options; if they select a garbage collector, it replaces Serial
+   * @param options additional JVM options; Serial is the garbage collector unless they select one
+   *     or include an argument file
    */
   public static Launch java(Class<?> main, String... options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    if (Stream.of(options).noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
+    if (Stream.of(options).noneMatch(option -> option.matches("-XX:\\+Use\\w+GC|@.*"))) {
       command.add("-XX:+UseSerialGC");
     }
     command.addAll(List.of(HEAP, "-XX:TieredStopAtLevel=1", "-XX:ActiveProcessorCount=2"));

@@ -9,13 +9,18 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 
 /** Measures the memory of this JVM. */
-final class JvmMemory implements MemoryMonitor.Jvm {
+public final class JvmMemory implements MemoryMonitor.Jvm {
   private final Runtime runtime = Runtime.getRuntime();
 
   /** Loaded on first use, so that it does not delay startup. */
   private static final class Options {
-    static final boolean ZGC = Boolean.parseBoolean(value("UseZGC"));
+    static final boolean CONCURRENT =
+        isOn("UseZGC") || (isOn("UseG1GC") && isOn("ExplicitGCInvokesConcurrent"));
     static final long DIRECT_BYTES = Long.parseLong(value("MaxDirectMemorySize"));
+
+    private static boolean isOn(String option) {
+      return Boolean.parseBoolean(value(option));
+    }
 
     private static String value(String option) {
       try {
@@ -28,6 +33,21 @@ final class JvmMemory implements MemoryMonitor.Jvm {
     }
   }
 
+  JvmMemory() {}
+
+  /**
+   * Runs a collection and waits for it, but only if the collector performs it concurrently. Any
+   * other would pause the member, and the application that embeds it.
+   *
+   * @return whether a collection was requested
+   */
+  public static boolean collectConcurrently() {
+    if (Options.CONCURRENT) {
+      System.gc();
+    }
+    return Options.CONCURRENT;
+  }
+
   @Override
   public long heapMax() {
     return runtime.maxMemory();
@@ -38,14 +58,9 @@ final class JvmMemory implements MemoryMonitor.Jvm {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  /**
-   * Requests a collection only from ZGC, which performs it concurrently. Other collectors would
-   * pause the member, and the application that embeds it.
-   */
   @Override
   public long heapLive() {
-    if (Options.ZGC) {
-      System.gc();
+    if (collectConcurrently()) {
       return heapUsed();
     }
     long bytes = 0;
