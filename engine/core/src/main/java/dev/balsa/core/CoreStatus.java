@@ -9,8 +9,8 @@ import java.util.List;
  * @param leader the current leader, or {@link HardState#NONE} if unknown
  * @param lastIndex the index of the last log entry
  * @param durableIndex the index of the last durable log entry
- * @param commitIndex the index of the last entry that is known to be committed and is durable
- *     locally
+ * @param commitIndex the index of the last entry that is known to be committed and may be applied.
+ *     On a current or former leader, it may exceed {@code durableIndex}
  * @param snapshotIndex the last included index of the latest snapshot, or 0 if there is none
  * @param configuration the latest configuration; until it is committed, another leader may revert
  *     it (§6)

@@ -78,7 +78,9 @@ public sealed interface Effect {
   record RestoreSnapshot(SnapshotMeta meta) implements ToStateMachine {}
 
   /**
-   * Reports that all entries up to an index are committed and locally durable, and may be applied.
+   * Reports that all entries up to an index are committed and may be applied. They are locally
+   * durable, except on a leader, where up to {@link Settings#unsyncedBytesMax} of them may be in
+   * writes that have not completed. The driver then takes them from the {@link Persist}.
    *
    * @param index the commit index, which never decreases
    */

@@ -42,6 +42,7 @@ public enum Mark {
   LEADER_INHERITED_TAIL("leader took over entries not known to be committed"),
   LEADER_LATE("leader was held up, silence counts from now on"),
   LEADER_LEFT("leader stepped down, it has no vote any more"),
+  LEADER_WAITS_FOR_DISK("leader waits for its disk, too many entries are not synced"),
   LEADER_WITHOUT_MAJORITY("leader stepped down, no majority answers"),
   LEASE_MISSING("no lease, read waits for a round"),
   /** A read was served without contacting a majority. */

@@ -5,8 +5,7 @@ package dev.balsa.core;
  *
  * @param running whether its process is running
  * @param leader the current leader, or {@link HardState#NONE} if unknown
- * @param commitIndex the index of the last entry that is known to be committed and is durable
- *     locally
+ * @param commitIndex the index of the last entry that is known to be committed and may be applied
  * @param durableIndex the index of the last durable log entry
  * @param lastIndex the index of the last log entry
  * @param deadlineNanos the deadline for the next turn on the member's clock, such as a follower's

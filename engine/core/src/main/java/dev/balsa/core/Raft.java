@@ -225,7 +225,7 @@ public final class Raft implements ConsensusCore {
   }
 
   /**
-   * Returns the index of the last entry that is known to be committed and is durable locally, as
+   * Returns the index of the last entry that is known to be committed and may be applied, as
    * reported by the last {@link Effect.Commit}.
    */
   public long commitIndex() {

@@ -47,6 +47,8 @@ final class RaftLog {
   private long durableWrite;
   private final LongQueue endsInFlight = new LongQueue();
   private final LongQueue startsInFlightNanos = new LongQueue();
+  private final LongQueue sizesInFlight = new LongQueue();
+  private long unsyncedBytes;
   private long diskFreeNanos;
 
   /** The highest recent write latency, which decays by one eighth with each write. */
@@ -244,6 +246,9 @@ final class RaftLog {
     startChanged = false;
     endsInFlight.add(lastIndex);
     startsInFlightNanos.add(nowNanos);
+    long bytes = Entry.sizeBytes(entries);
+    sizesInFlight.add(bytes);
+    unsyncedBytes += bytes;
     return entries;
   }
 
@@ -267,12 +272,18 @@ final class RaftLog {
     while (durableWrite < write) {
       durableIndex = Math.max(durableIndex, endsInFlight.removeFirst());
       startsInFlightNanos.removeFirst();
+      unsyncedBytes -= sizesInFlight.removeFirst();
       durableWrite++;
     }
   }
 
   long durableIndex() {
     return durableIndex;
+  }
+
+  /** Returns the size of the entries of all in-flight writes. */
+  long unsyncedBytes() {
+    return unsyncedBytes;
   }
 
   /** Returns whether the current write has been in progress for at least the given duration. */

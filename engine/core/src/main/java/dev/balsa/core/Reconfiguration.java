@@ -79,7 +79,7 @@ final class Reconfiguration {
   }
 
   /**
-   * Returns whether the latest configuration is committed. A server reports a commit only when the
+   * Returns whether the latest configuration is committed. A server reports that only when the
    * entry is durable locally, so a leader that is no longer a voter also waits for its disk.
    * Otherwise, it would step down before responding to its client.
    */

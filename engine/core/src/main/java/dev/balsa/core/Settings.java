@@ -24,6 +24,9 @@ package dev.balsa.core;
  * @param leaseDriftPermille the maximum error of any member's clock rate, in thousandths. 1 to
  *     {@value #LEASE_DRIFT_PERMILLE_MAX} enables leases; the default, 0, disables them. If a clock
  *     drifts by more, lease reads may be stale
+ * @param unsyncedBytesMax the size of the entries that are not yet on a leader's own disk, above
+ *     which it waits for that disk before it applies committed entries (dissertation §10.2.1). 0 to
+ *     1 GiB; the default is 8 MiB. With 0, it always waits
  */
 public record Settings(
     int electionTimeoutMillis,
@@ -35,7 +38,8 @@ public record Settings(
     long recentBytesMax,
     int readsMax,
     int priority,
-    int leaseDriftPermille) {
+    int leaseDriftPermille,
+    long unsyncedBytesMax) {
   /** The highest priority, which is also the default. */
   public static final int PRIORITY_MAX = 10;
 
@@ -48,7 +52,8 @@ public record Settings(
 
   /** The default settings, which suit a single data center. */
   public static final Settings DEFAULT =
-      new Settings(400, 80, 1536 * KIB, MIB, 8 * MIB, 64 * MIB, 64 * MIB, 100_000);
+      new Settings(400, 80, 1536 * KIB, MIB, 8 * MIB, 64 * MIB, 64 * MIB, 100_000)
+          .withUnsyncedBytes(8 * MIB);
 
   /**
    * Validates the settings.
@@ -66,9 +71,13 @@ public record Settings(
     Check.range("readsMax", readsMax, 1, 1_000_000);
     Check.range("priority", priority, 0, PRIORITY_MAX);
     Check.range("leaseDriftPermille", leaseDriftPermille, 0, LEASE_DRIFT_PERMILLE_MAX);
+    Check.range("unsyncedBytesMax", unsyncedBytesMax, 0, GIB);
   }
 
-  /** Creates settings with the default priority and with leases disabled. */
+  /**
+   * Creates settings that follow Figure 2: the default priority, no leases, and a leader that
+   * applies only what is on its own disk.
+   */
   public Settings(
       int electionTimeoutMillis,
       int heartbeatMillis,
@@ -88,6 +97,7 @@ public record Settings(
         recentBytesMax,
         readsMax,
         PRIORITY_MAX,
+        0,
         0);
   }
 
@@ -108,7 +118,8 @@ public record Settings(
         recentBytesMax,
         readsMax,
         newPriority,
-        leaseDriftPermille);
+        leaseDriftPermille,
+        unsyncedBytesMax);
   }
 
   /** Returns a copy with the given maximum clock drift. A value of 0 disables leases. */
@@ -123,7 +134,24 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        driftPermille);
+        driftPermille,
+        unsyncedBytesMax);
+  }
+
+  /** Returns a copy with the given {@link #unsyncedBytesMax}. */
+  public Settings withUnsyncedBytes(long newUnsyncedBytesMax) {
+    return new Settings(
+        electionTimeoutMillis,
+        heartbeatMillis,
+        commandBytesMax,
+        appendBytesMax,
+        windowBytesMax,
+        uncommittedBytesMax,
+        recentBytesMax,
+        readsMax,
+        priority,
+        leaseDriftPermille,
+        newUnsyncedBytesMax);
   }
 
   /** Returns a copy with the given maximum sizes of a command and of the uncommitted entries. */
@@ -134,10 +162,11 @@ public record Settings(
   /** Returns a copy whose queues and whose cache of recent entries are at most the given sizes. */
   public Settings limitedTo(long queueBytes, long cacheBytes) {
     return withSizes(
-        commandBytesMax,
-        Math.min(windowBytesMax, queueBytes),
-        Math.min(uncommittedBytesMax, queueBytes),
-        Math.min(recentBytesMax, cacheBytes));
+            commandBytesMax,
+            Math.min(windowBytesMax, queueBytes),
+            Math.min(uncommittedBytesMax, queueBytes),
+            Math.min(recentBytesMax, cacheBytes))
+        .withUnsyncedBytes(Math.min(unsyncedBytesMax, cacheBytes));
   }
 
   /** Returns a copy with the given maximum size of the unacknowledged entries per follower. */
@@ -156,7 +185,8 @@ public record Settings(
         recent,
         readsMax,
         priority,
-        leaseDriftPermille);
+        leaseDriftPermille,
+        unsyncedBytesMax);
   }
 
   /** Returns a copy with the given election timeout and heartbeat interval. */
@@ -171,6 +201,7 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        leaseDriftPermille);
+        leaseDriftPermille,
+        unsyncedBytesMax);
   }
 }

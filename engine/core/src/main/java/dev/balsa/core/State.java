@@ -26,6 +26,7 @@ final class State {
   private @Nullable SnapshotMeta snapshot;
   private long commitIndex;
   private long committedHereIndex;
+  private boolean unsyncedLimitReached;
 
   private boolean diskFull;
   private long spareBytes;
@@ -183,7 +184,7 @@ final class State {
     return commitIndex;
   }
 
-  /** Returns the highest index that is known to be committed and is durable locally. */
+  /** Returns the highest index that has been reported by an {@link Effect.Commit}. */
   long committedHereIndex() {
     return committedHereIndex;
   }
@@ -244,8 +245,10 @@ final class State {
     if (snapshot == null || meta.index() > snapshot.index()) {
       snapshot = meta;
     }
-    if (discardIndex > log.start().index()) {
-      log.discard(discardIndex);
+    // A snapshot from another member may include entries that this one has applied but not synced.
+    long index = Math.min(discardIndex, log.durableIndex());
+    if (index > log.start().index()) {
+      log.discard(index);
       note(Mark.LOG_DISCARDED);
     }
   }
@@ -285,7 +288,7 @@ final class State {
    * @param firstMissingIndex the lowest index that some follower is missing
    */
   List<Effect> endTurn(long firstMissingIndex) {
-    long index = Math.min(commitIndex, log.durableIndex());
+    long index = mayApplyUnsynced() ? commitIndex : Math.min(commitIndex, log.durableIndex());
     // Wait until the term is durable, so that a snapshot cannot survive a crash that loses the term
     // in which its entries were committed.
     if (index > committedHereIndex && hardStateDurable()) {
@@ -301,5 +304,23 @@ final class State {
       hardStateChanged = false;
     }
     return decided;
+  }
+
+  /**
+   * Returns whether this server may apply committed entries that are not yet on its own disk
+   * (dissertation §10.2.1, decision 0089). A committed configuration must be durable here first,
+   * because the driver acts on it in ways that outlast a restart.
+   */
+  private boolean mayApplyUnsynced() {
+    if (leader != id || settings.unsyncedBytesMax() == 0) {
+      return false;
+    }
+    boolean reached =
+        commitIndex > log.durableIndex() && log.unsyncedBytes() > settings.unsyncedBytesMax();
+    if (reached && !unsyncedLimitReached) {
+      note(Mark.LEADER_WAITS_FOR_DISK);
+    }
+    unsyncedLimitReached = reached;
+    return !reached && !diskFull && log.configurations().latestIndex() <= log.durableIndex();
   }
 }

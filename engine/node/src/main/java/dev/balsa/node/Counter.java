@@ -20,6 +20,8 @@ public enum Counter {
   LOG_ENTRIES,
   /** Payload bytes of the entries that were synced to the log. */
   LOG_BYTES,
+  /** Times that this leader waited for its disk because of {@code unsyncedBytesMax}. */
+  LOG_WAITS,
   /** Entries that the state machine applied. */
   APPLIED,
   /** Snapshots that this member took of its own state. */
@@ -45,6 +47,7 @@ public enum Counter {
       case LOG_WRITES -> "Number of synced log writes.";
       case LOG_ENTRIES -> "Number of entries synced to the log.";
       case LOG_BYTES -> "Payload bytes synced to the log.";
+      case LOG_WAITS -> "Number of times the leader waited because too many bytes were unsynced.";
       case APPLIED -> "Number of entries applied to the state machine.";
       case SNAPSHOTS_TAKEN -> "Number of snapshots taken.";
       case SNAPSHOTS_RESTORED -> "Number of snapshots restored.";

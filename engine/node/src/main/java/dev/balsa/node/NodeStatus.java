@@ -81,8 +81,8 @@ public record NodeStatus(
   }
 
   /**
-   * Returns the index of the last entry that is known to be committed and is durable on this
-   * member.
+   * Returns the index of the last entry that is known to be committed and may be applied. On a
+   * current or former leader, it may exceed {@link #durableIndex}.
    */
   public long commitIndex() {
     return core.commitIndex();

@@ -127,8 +127,12 @@ public final class LabNode implements Server.Lifecycle {
     MemberConfig cluster =
         (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
             .directory(layout.store(node))
-            // Stopping a lab node simulates a crash, so disable leadership transfer.
-            .settings(member.with(member.node().withTransferTimeout(0)))
+            .settings(
+                member
+                    // Stopping a lab node simulates a crash, so disable leadership transfer.
+                    .with(member.node().withTransferTimeout(0))
+                    // As in Figure 2, a node applies only the entries in its own log on disk.
+                    .with(member.consensus().withUnsyncedBytes(0)))
             .observing(mirrors);
     return ServerConfig.of(
         cluster, node, layout.client(node), server.with(ServiceSettings.Events.UNGATED));

@@ -161,6 +161,11 @@ public final class Run {
     }
 
     @Override
+    public void committedUnsynced(Machine machine) {
+      nemesis.committedUnsynced(machine);
+    }
+
+    @Override
     public void diskFull(Machine machine) {
       nemesis.diskFull(machine);
     }

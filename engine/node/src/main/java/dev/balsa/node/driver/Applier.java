@@ -30,6 +30,7 @@ import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Request.Query;
 import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.turns.UnsyncedEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ final class Applier implements Agent {
   private final Mailbox<ApplierMessage> inbox;
   private final Mailbox<ConsensusMessage> consensus;
   private final Mailbox<SnapshotterMessage> snapshotter;
+  private final UnsyncedEntries unsynced;
   private final Observers observers;
   private final NanoClock clock;
   private final Lifecycle lifecycle;
@@ -90,6 +92,7 @@ final class Applier implements Agent {
     this.inbox = context.mailboxes().applier();
     this.consensus = context.mailboxes().consensus();
     this.snapshotter = context.mailboxes().snapshotter();
+    this.unsynced = context.unsynced();
     this.observers = context.observers();
     this.clock = context.clock();
     this.lifecycle = context.lifecycle();
@@ -235,7 +238,8 @@ final class Applier implements Agent {
     }
     SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
     long keptBytes = reclaiming.isEmpty() ? policy.keptBytes() : 0;
-    if (!snapshotter.add(new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming))) {
+    SnapshotterMessage.Take take = new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming);
+    if (!unsynced.snapshotWhenSynced(take)) {
       reclaiming.forEach(request -> request.drop(lifecycle.reason()));
     }
     return true;
@@ -254,14 +258,10 @@ final class Applier implements Agent {
   }
 
   private int apply() {
-    List<Entry> entries;
     long from = appliedIndex.get() + 1;
-    try {
-      entries = log.read(from, commitIndex, settings.limits().applyBytesMax());
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read entry " + from + ": " + e.getMessage(), e);
-    }
-    if (entries.isEmpty()) {
+    List<Entry> entries = read(from);
+    // A snapshot may just have replaced the log, in which case its Restore is in the mailbox.
+    if (entries.isEmpty() && !inbox.hasMessages()) {
       throw new IllegalStateException("entry " + from + " is committed but missing from the log");
     }
     int done = 0;
@@ -275,6 +275,16 @@ final class Applier implements Agent {
     log.applied(appliedIndex.get());
     snapshotIfDue();
     return done;
+  }
+
+  private List<Entry> read(long from) {
+    int bytesMax = settings.limits().applyBytesMax();
+    List<Entry> entries = unsynced.read(from, commitIndex, bytesMax);
+    try {
+      return entries.isEmpty() ? log.read(from, commitIndex, bytesMax) : entries;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read entry " + from + ": " + e.getMessage(), e);
+    }
   }
 
   private void apply(Entry entry) {
@@ -361,6 +371,7 @@ final class Applier implements Agent {
    */
   public void abandon() {
     inbox.close().forEach(message -> message.drop(lifecycle.reason()));
+    unsynced.close(lifecycle.reason());
     pending.failAll(RequestErrors.stoppedAfterAppend(lifecycle.reason()));
     reads.failAll(RequestErrors.stopped(lifecycle.reason()));
   }

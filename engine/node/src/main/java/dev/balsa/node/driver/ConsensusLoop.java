@@ -26,6 +26,7 @@ import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.SnapshotterMessage;
+import dev.balsa.node.turns.UnsyncedEntries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +46,7 @@ final class ConsensusLoop implements Agent {
    * 2. The writes, so that the disk works while messages are being sent.
    * 3. The peer messages.
    * 4. The applier's messages, with a proposal's index (Filed) before any commit that covers it.
+   * 5. The removal of synced entries, after any Restore that explains why the log lacks them.
    */
   private static final Predicate<ConsensusMessage> WAITS_FOR_WRITE = ConsensusMessage::isProposal;
 
@@ -53,6 +55,7 @@ final class ConsensusLoop implements Agent {
   private final Mailbox<Effect.ToLog> logWriter;
   private final Mailbox<ApplierMessage> applier;
   private final Mailbox<SnapshotterMessage> snapshotter;
+  private final UnsyncedEntries unsynced;
   private final Transport transport;
   private final Observers observers;
   private final NanoClock clock;
@@ -68,7 +71,7 @@ final class ConsensusLoop implements Agent {
   private final List<ApplierMessage> toApplier = new ArrayList<>();
   private List<Event> events = new ArrayList<>();
 
-  /** True if this member is the leader and has a write in flight. */
+  /** True if this member is the leader and its last write is neither durable nor committed. */
   private boolean writeInFlight;
 
   private boolean wasLeader;
@@ -89,6 +92,7 @@ final class ConsensusLoop implements Agent {
     this.logWriter = context.mailboxes().logWriter();
     this.applier = context.mailboxes().applier();
     this.snapshotter = context.mailboxes().snapshotter();
+    this.unsynced = context.unsynced();
     this.transport = context.transport();
     this.observers = context.observers();
     this.clock = context.clock();
@@ -188,7 +192,7 @@ final class ConsensusLoop implements Agent {
     status = turned;
     writeInFlight =
         turned.role() == RoleName.LEADER
-            && turned.durableIndex() < turned.lastIndex()
+            && Math.max(turned.durableIndex(), turned.commitIndex()) < turned.lastIndex()
             && !turned.diskFull();
     requests.writeInFlight(writeInFlight);
     inbox.hold(writeInFlight ? WAITS_FOR_WRITE : null);
@@ -206,6 +210,7 @@ final class ConsensusLoop implements Agent {
     }
     requests.turned();
     flushToApplier();
+    unsynced.synced(turned.durableIndex());
     idlePolicy.turned(transport);
     observers.turnEnded(nowNanos, state, taken, effects);
   }
@@ -227,7 +232,8 @@ final class ConsensusLoop implements Agent {
 
   private void route(long nowNanos, Effect effect) {
     switch (effect) {
-      case Effect.ToLog handedOn -> {}
+      case Effect.Persist write -> unsynced.add(write.entries());
+      case Effect.ReadLog handedOn -> {}
       case Effect.Send send ->
           transport.send(send.message().to(), new PeerMessage.Consensus(send.message()));
       case Effect.SendSnapshot send -> snapshotter.add(new SnapshotterMessage.Send(send.to()));
@@ -307,5 +313,14 @@ final class ConsensusLoop implements Agent {
     }
     requests.close(lifecycle.reason());
     flushToApplier();
+  }
+
+  /** Fails the queued requests, for use when a thread is stuck. May be called from any thread. */
+  void abandon() {
+    for (ConsensusMessage message : inbox.close()) {
+      if (message instanceof Request<?> request) {
+        request.drop(lifecycle.reason());
+      }
+    }
   }
 }

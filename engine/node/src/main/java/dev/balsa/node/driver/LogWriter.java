@@ -4,16 +4,20 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 import dev.balsa.core.Settings;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
+import dev.balsa.node.turns.UnsyncedEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -46,12 +50,16 @@ final class LogWriter implements Agent {
    */
   private static final int SPARE_PART = 4;
 
+  private static final System.Logger LOGGER = AsyncLogger.of(LogWriter.class);
+
   private final SegmentedLog log;
   private final Mailbox<Effect.ToLog> inbox;
   private final Mailbox<ConsensusMessage> consensus;
   private final Transport transport;
   private final Observers observers;
   private final NanoClock clock;
+  private final Lifecycle lifecycle;
+  private final UnsyncedEntries unsyncedEntries;
   private final long pauseNanos;
   private final List<Effect.ToLog> batch = new ArrayList<>();
   private final List<Effect.Persist> unsynced = new ArrayList<>();
@@ -72,6 +80,8 @@ final class LogWriter implements Agent {
     this.transport = context.transport();
     this.observers = context.observers();
     this.clock = context.clock();
+    this.lifecycle = context.lifecycle();
+    this.unsyncedEntries = context.unsynced();
     this.pauseNanos = pauseNanos;
     reportDiskSpace(log.isFull());
   }
@@ -190,9 +200,24 @@ final class LogWriter implements Agent {
     return full ? retryAtNanos : Long.MAX_VALUE;
   }
 
-  /** Discards the queued writes, none of which has been acknowledged. */
+  /**
+   * Discards the queued writes, none of which this member has acknowledged. A leader that has
+   * applied some of them and stops normally writes them first, so that a backup of its directory
+   * has all that it applied.
+   */
   @Override
   public void close() {
-    inbox.close();
+    batch.clear();
+    batch.addAll(inbox.close());
+    if (lifecycle.phase() == NodeStatus.Phase.STOPPED && unsyncedEntries.anyApplied()) {
+      try {
+        append();
+        log.sync();
+      } catch (IOException e) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            "cannot write the last applied entries, which a majority has: " + e.getMessage());
+      }
+    }
   }
 }

@@ -38,7 +38,6 @@ import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
 import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
-import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.node.turns.SnapshotterMessage;
 import java.util.ArrayList;
@@ -419,6 +418,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness);
   }
 
+  /** Returns a future that the consensus thread completes when all applied entries are durable. */
+  public CompletableFuture<?> synced() {
+    return context.unsynced().whenSynced(applier.appliedIndex());
+  }
+
   /** Returns the core's status after its last turn. Unlike {@link #status}, does not allocate. */
   public CoreStatus coreStatus() {
     return consensus.status();
@@ -562,11 +566,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     LOGGER.log(System.Logger.Level.ERROR, cause.getMessage());
     // The applier's thread may be the stuck one, so fail its requests from this thread.
     applier.abandon();
-    for (ConsensusMessage message : context.mailboxes().consensus().close()) {
-      if (message instanceof Request<?> request) {
-        request.drop(context.lifecycle().reason());
-      }
-    }
+    consensus.abandon();
     context.transport().close();
     terminated.completeExceptionally(cause);
   }

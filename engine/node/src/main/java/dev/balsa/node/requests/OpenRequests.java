@@ -55,10 +55,10 @@ public final class OpenRequests {
    * responds, but its successor's first message may arrive earlier. Reads have no side effects and
    * are always retried.
    *
-   * A leader keeps one write in flight. Commands that arrive in the meantime, local or forwarded,
-   * wait here and form the next write; concurrent writes used more CPU and were no faster. They also
-   * wait while the log has too many uncommitted bytes. The number of bytes waiting here is limited,
-   * and the core rejects the rest.
+   * A leader keeps one write in flight, until it is durable or committed. Commands that arrive in
+   * the meantime, local or forwarded, wait here and form the next write; concurrent writes used
+   * more CPU and were no faster. They also wait while the log has too many uncommitted bytes. The
+   * number of bytes waiting here is limited, and the core rejects the rest.
    */
 
   /** The minimum interval between scans for expired requests. */

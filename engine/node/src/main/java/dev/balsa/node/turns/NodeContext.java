@@ -11,10 +11,28 @@ import dev.balsa.node.Transport;
  * @param observers the node's counters and observers
  * @param clock the node's clock
  * @param lifecycle the node's running state
+ * @param unsynced the entries that are on their way to the disk
  */
 public record NodeContext(
     Mailboxes mailboxes,
     Transport transport,
     Observers observers,
     NanoClock clock,
-    Lifecycle lifecycle) {}
+    Lifecycle lifecycle,
+    UnsyncedEntries unsynced) {
+  /** Creates the context of a starting node, which has no unsynced entries. */
+  public NodeContext(
+      Mailboxes mailboxes,
+      Transport transport,
+      Observers observers,
+      NanoClock clock,
+      Lifecycle lifecycle) {
+    this(
+        mailboxes,
+        transport,
+        observers,
+        clock,
+        lifecycle,
+        new UnsyncedEntries(mailboxes.snapshotter()));
+  }
+}

@@ -5,6 +5,7 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
+import dev.balsa.core.Mark;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
@@ -99,6 +100,8 @@ public final class Observers {
         case Effect.Proposed proposed -> add(Counter.PROPOSALS, proposed.count());
         case Effect.Refused rejected -> add(Counter.REFUSALS, 1);
         case Effect.ReadReady ready -> add(Counter.READS, 1);
+        case Effect.Noted noted ->
+            add(Counter.LOG_WAITS, noted.mark() == Mark.LEADER_WAITS_FOR_DISK ? 1 : 0);
         default -> {}
       }
     }

@@ -164,11 +164,12 @@ public final class HealthService {
     return CompletableFuture.completedFuture(fails ? reason : "");
   }
 
+  /** Also waits for the disk, so that a backup after this check has all acknowledged writes. */
   private CompletableFuture<String> linearizableRead(String prefix) {
     return member
         .node()
         .read(() -> "")
-        .copy()
+        .thenCompose(healthy -> member.node().synced().thenApply(synced -> healthy))
         .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
         .exceptionally(failure -> prefix + ApiError.of(failure).message());
   }

@@ -21,7 +21,8 @@ final class EarlierLeases {
 
   /**
    * Revokes the leases in the background. Sends no request if there are none: a process uses a
-   * lease only after applying its key, so the key is in the local log.
+   * lease only after applying its key, so the key is in the local log. Only a leader that crashed
+   * just after that may lack it, and its lease is left to expire.
    *
    * @param prefix the prefix of the keys that record the member's leases
    */

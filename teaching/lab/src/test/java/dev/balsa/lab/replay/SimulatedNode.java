@@ -68,7 +68,7 @@ final class SimulatedNode {
             run.assignment,
             id,
             new Configuration(List.of(1L, 2L, 3L)),
-            Settings.DEFAULT,
+            Settings.DEFAULT.withUnsyncedBytes(0),
             seed + id * 1_000 + incarnation,
             new Recovered(hardState, terms, log.size(), List.copyOf(log)),
             5_000,

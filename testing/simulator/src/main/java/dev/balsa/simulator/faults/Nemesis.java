@@ -32,6 +32,7 @@ public final class Nemesis {
   private static final int HAND_OVER_PAUSE_ONE_IN = 4;
   private static final int TAIL_CRASH_ONE_IN = 3;
   private static final int SNAPSHOT_CRASH_ONE_IN = 15;
+  private static final int UNSYNCED_CRASH_ONE_IN = 30;
   private static final int SUCCESSION_ONE_IN = 2;
   private static final int SUCCESSION_LOOKS = 100;
   private static final Bytes ALONE = Bytes.utf8("alone");
@@ -42,6 +43,7 @@ public final class Nemesis {
   private final long electionNanos;
   private final SeededRandom cuts;
   private final SeededRandom snapshotCuts;
+  private final SeededRandom unsyncedCuts;
   private final SeededRandom memberCuts;
   private final SeededRandom fullDisks;
   private final SeededRandom handOvers;
@@ -54,6 +56,7 @@ public final class Nemesis {
     this.random = random;
     this.cuts = random.fork("cuts");
     this.snapshotCuts = random.fork("snapshot cuts");
+    this.unsyncedCuts = random.fork("unsynced cuts");
     this.memberCuts = random.fork("member cuts");
     this.fullDisks = random.fork("full disks");
     this.handOvers = random.fork("hand-overs");
@@ -193,6 +196,11 @@ public final class Nemesis {
   /** Like {@link #logTruncated}, but for the more frequent case of writing a snapshot. */
   public void snapshotWritten(Machine machine) {
     crashSometimes(machine, snapshotCuts, SNAPSHOT_CRASH_ONE_IN);
+  }
+
+  /** Like {@link #logTruncated}, but for a leader that applies entries before its sync ends. */
+  public void committedUnsynced(Machine machine) {
+    crashSometimes(machine, unsyncedCuts, UNSYNCED_CRASH_ONE_IN);
   }
 
   /** Crashes a machine that is about to become one of very few voters, if the plan has crashes. */

@@ -18,8 +18,8 @@
  * storage before responding"</td><td>AcknowledgedIsDurable</td></tr>
  * <tr><td>committed entries are durable on a majority, and stay there</td><td>§5.3,
  * §5.4</td><td>CommittedOnMajority</td></tr>
- * <tr><td>the commit index does not exceed the local durable log</td><td>rule 4 of
- * docs/internals/design.md</td><td>CommitIsDurable</td></tr>
+ * <tr><td>only a leader applies beyond its durable log, and no configuration or snapshot is
+ * there</td><td>rule 4 of docs/internals/design.md</td><td>CommitIsDurable</td></tr>
  * <tr><td>entries are applied once, in order</td><td>§5.3</td><td>AppliedOnce</td></tr>
  * <tr><td>each term begins with an election</td><td>§5.1</td><td>TermsBeginWithElections</td></tr>
  * <tr><td>a higher term is adopted</td><td>§5.1</td><td>EntersHigherTerms</td></tr>

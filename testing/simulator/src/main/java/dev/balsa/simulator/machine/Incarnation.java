@@ -376,6 +376,9 @@ public final class Incarnation implements NodeObserver {
         world.mark(noted.mark().text());
       } else if (effect instanceof Effect.Commit commit) {
         world.observer().committed(commit.index());
+        if (commit.index() > raft().durableIndex()) {
+          world.observer().committedUnsynced(machine);
+        }
       }
     }
     world.trace(machine.member(), events, effects);

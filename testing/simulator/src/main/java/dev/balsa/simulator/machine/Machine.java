@@ -192,6 +192,10 @@ public final class Machine {
     if (world.checker().cluster().member(member()).durable().lastIndex() < recovered.lastIndex()) {
       world.mark(SimMarks.RECOVERED_MORE);
     }
+    if (!loss.isLost()
+        && world.checker().cluster().member(member()).appliedIndex() > recovered.lastIndex()) {
+      world.mark(SimMarks.RECOVERED_LESS);
+    }
     if (disk().files().size() > 1) {
       world.mark(SimMarks.RECOVERED_LONG);
     }

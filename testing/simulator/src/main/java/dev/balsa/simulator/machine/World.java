@@ -81,6 +81,9 @@ public final class World {
     /** Called when a machine starts to sync a snapshot. */
     void syncingSnapshot(Machine machine);
 
+    /** Called when a leader reports a commit of entries that it has not synced. */
+    default void committedUnsynced(Machine machine) {}
+
     /** Called when a machine's disk is full. */
     void diskFull(Machine machine);
 

@@ -13,6 +13,7 @@ public final class SimMarks {
   public static final String POWER_CUT_TORE = "power failure tore a write";
   public static final String POWER_CUT_OF_ALL = "power failure on all machines";
   public static final String RECOVERED_MORE = "recovered unsynced entries";
+  public static final String RECOVERED_LESS = "recovered fewer entries than it had applied";
   public static final String RECOVERED_LONG = "recovered a log of more than one segment";
   public static final String JOURNAL_REDONE = "journal replayed writes";
   public static final String JOURNAL_SHORTENED = "journal truncated at a checkpoint";
@@ -119,6 +120,7 @@ public final class SimMarks {
           POWER_CUT_TORE,
           POWER_CUT_OF_ALL,
           RECOVERED_MORE,
+          RECOVERED_LESS,
           RECOVERED_LONG,
           JOURNAL_REDONE,
           JOURNAL_SHORTENED,

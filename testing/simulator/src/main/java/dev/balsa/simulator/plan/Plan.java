@@ -165,7 +165,8 @@ public record Plan(
    * @param nodeSeed the seed of the node's random generator
    */
   public NodeSettings settings(long machine, long member, Configuration initial, long nodeSeed) {
-    Settings core = leadership.settings(consensus, machine);
+    Settings core =
+        leadership.settings(consensus, machine).withUnsyncedBytes(consensus.windowBytesMax());
     return new NodeSettings(
         member,
         initial,

@@ -36,8 +36,9 @@ final class Model {
 
   private static final int DRIFT_PERMILLE = 200;
 
-  /** Two commands fit in the window and may be uncommitted; one fits in the cache. */
-  private static final Settings SETTINGS = new Settings(30, 10, 1024, 1024, 2000, 2100, 1024, 4);
+  /** Two commands fit in the window and may be uncommitted or unsynced; one fits in the cache. */
+  private static final Settings SETTINGS =
+      new Settings(30, 10, 1024, 1024, 2000, 2100, 1024, 4).withUnsyncedBytes(2100);
 
   private final String name;
   private final Set<Disturbance.Kind> kinds = EnumSet.noneOf(Disturbance.Kind.class);

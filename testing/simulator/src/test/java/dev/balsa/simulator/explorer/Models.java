@@ -110,6 +110,12 @@ final class Models {
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, STALL)
               .reaching(Mark.TAIL_CUT_IN_FLIGHT, Mark.CAMPAIGN_PUT_OFF, Mark.ANSWERED_BEFORE_DISK)
               .upTo(3),
+          new Model("leader-disk", 3)
+              .withTarget(2, 3)
+              .startingWith(ONE_LEADER + "propose 1\nstall disk 1\npropose 1")
+              .allowing(PROPOSE, READ, CHANGE, SNAPSHOT, TIMEOUT, RESTART)
+              .reaching(Mark.LEADER_WAITS_FOR_DISK, Mark.SNAPSHOT_INSTALLED, Mark.LEADER_DEPOSED)
+              .upTo(3),
           new Model("old-term", 3)
               .withLearner()
               .startingWith(LEARNER_IN_OLD_TERM)

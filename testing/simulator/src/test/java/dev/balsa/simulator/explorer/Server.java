@@ -167,6 +167,7 @@ final class Server {
     }
   }
 
+  /** The snapshot may include unsynced entries, as one that a witness has fetched does. */
   private void takeSnapshot() {
     Configuration members = log.configuration(appliedIndex, model.configuration());
     SnapshotMeta meta = new SnapshotMeta(appliedIndex, log.term(appliedIndex), members);
@@ -216,7 +217,12 @@ final class Server {
         outputs.add(new Output(id, send.to(), install));
       }
       case Effect.RestoreSnapshot restore -> apply(restore.meta().index());
-      case Effect.Commit commit -> apply(commit.index());
+      case Effect.Commit commit -> {
+        check(
+            core.role() == RoleName.LEADER || commit.index() <= core.durableIndex(),
+            "a follower applies an entry before it is durable");
+        apply(commit.index());
+      }
       case Effect.ReadReady read -> {
         // The ID of a read is the number of entries that were committed when it began.
         check(read.readIndex() >= read.id(), "a read misses a committed entry");
@@ -262,7 +268,11 @@ final class Server {
         durable <= log.lastIndex()
             && (isDurable(disk, durable) || isDurable(durableLog(), durable)),
         "an entry counts as durable but is not on the disk");
-    check(appliedIndex <= durable, "an entry is applied before it is durable");
+    check(
+        appliedIndex <= durable
+            || log.configuration(appliedIndex, model.configuration())
+                .equals(log.configuration(durable, model.configuration())),
+        "a configuration is applied before it is durable");
     // A new server has no configuration until it receives one in an entry or a snapshot.
     Configuration initial =
         core.configuration().isNone() ? model.configuration(id) : model.configuration();

@@ -12,6 +12,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.SnapshotMeta;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -242,6 +243,29 @@ class InvariantCheckerTest {
     stores(2, write(1, null, entry(1, 1)));
     hands(3, write(1, null, entry(1, 1)));
     breaks("applied entries are locally durable", () -> commits(3, 1));
+  }
+
+  @Test
+  void leaderMayApplyButNotSnapshotWhatOnlyOthersHaveSynced() {
+    leads(3, 1);
+    hands(3, write(1, null, entry(1, 1)));
+    stores(1, write(1, null, entry(1, 1)));
+    breaks("committed entries are durable on a majority", () -> commits(3, 1));
+    stores(2, write(1, null, entry(1, 1)));
+    commits(3, 1);
+    checker.applied(3, entry(1, 1), 1);
+    SnapshotMeta meta = new SnapshotMeta(1, 1, new Configuration(List.of(1L, 2L, 3L)));
+    breaks("a member snapshots only locally durable entries", () -> checker.snapshot(3, meta));
+  }
+
+  @Test
+  void detectsConfigurationCommittedBeyondDurableIndex() {
+    Effect.Persist change = write(1, null, Entry.of(1, 1, new Configuration(List.of(1L, 2L, 3L))));
+    leads(3, 1);
+    hands(3, change);
+    stores(1, change);
+    stores(2, change);
+    breaks("a committed configuration is locally durable", () -> commits(3, 1));
   }
 
   @Test

@@ -39,7 +39,7 @@ class ExplorerMutantsTest {
   private static final Map<String, List<String>> DEEPER =
       Map.of(
           "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
-          "Replication", List.of("replication", "figure-8", "slow-disks"),
+          "Replication", List.of("replication", "figure-8", "slow-disks", "leader-disk"),
           "Snapshots", List.of("snapshots"),
           "Reads", 
               List.of(

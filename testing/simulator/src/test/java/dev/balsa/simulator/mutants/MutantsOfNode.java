@@ -16,8 +16,8 @@ final class MutantsOfNode {
               "M26",
               "entries applied beyond the commit index",
               NODE + "driver/Applier.java",
-              "log.read(from, commitIndex, settings.limits().applyBytesMax());",
-              "log.read(from, Long.MAX_VALUE, settings.limits().applyBytesMax());"),
+              "log.read(from, commitIndex, bytesMax)",
+              "log.read(from, Long.MAX_VALUE, bytesMax)"),
           usual(
               "M27",
               "recovered entries applied twice",

@@ -186,6 +186,24 @@ final class MutantsOfReplication {
               CORE + "RaftLog.java",
               "long last = Math.min(upToIndex, durableIndex);",
               "long last = upToIndex;"),
+          usual(
+              "LD1",
+              "follower applies entries before they are on its disk",
+              CORE + "State.java",
+              "if (leader != id || settings.unsyncedBytesMax() == 0) {",
+              "if (settings.unsyncedBytesMax() == 0) {"),
+          usual(
+              "LD2",
+              "leader applies a configuration before it is on its disk",
+              CORE + "State.java",
+              " && log.configurations().latestIndex() <= log.durableIndex();",
+              ";"),
+          hard(
+              "LD3",
+              "leader takes a snapshot of entries that are not on its disk",
+              "engine/node/src/main/java/dev/balsa/node/turns/UnsyncedEntries.java",
+              "if (!isUnsynced(take.meta().index())) {",
+              "if (take.meta().index() > 0) {"),
           hard(
               "ABA",
               "truncated tail counted as durable when its write completes",
