@@ -7,7 +7,7 @@ import dev.balsa.core.Check;
  * {@code owner} and {@code group} may change between restarts.
  *
  * @param segmentBytes the preallocated size of a segment file; a multiple of 512 from 4 KiB to 1
- *     GiB; the default is 16 MiB
+ *     GiB; the default is 16 MiB. Also limits the write buffers that are kept for reuse
  * @param recordBytesMax the maximum payload size of an entry; 1 byte to {@link #recordBytesLimit};
  *     the default is 8 MiB
  * @param batchBytesMax the maximum size of a disk write, which a single record may exceed; 512

@@ -16,12 +16,10 @@ import org.jspecify.annotations.Nullable;
  * and offsets. Performs no I/O. Not thread-safe.
  */
 final class AppendBuffer {
-  private static final int BUFFERS_KEPT = 4;
-
   private final LogSettings settings;
   private final Terms terms;
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
-  private final ArrayDeque<ByteBuffer> buffers = new ArrayDeque<>();
+  private final BatchBuffers buffers;
   private Checksum checksum;
   private HardState hardState;
   private long segmentId;
@@ -50,6 +48,7 @@ final class AppendBuffer {
       int chain) {
     this.settings = settings;
     this.terms = terms;
+    this.buffers = new BatchBuffers(Math.max(settings.segmentBytes(), bufferBytes(0)));
     this.hardState = hardState;
     this.segmentId = segmentId;
     this.segmentBytes = segmentBytes;
@@ -98,9 +97,7 @@ final class AppendBuffer {
 
   /** Recycles the buffer of a written batch. */
   public void recycle(ByteBuffer buffer) {
-    if (buffer.capacity() == bufferBytes(0) && buffers.size() < BUFFERS_KEPT) {
-      buffers.addLast(buffer);
-    }
+    buffers.recycle(buffer);
   }
 
   /**
@@ -214,7 +211,8 @@ final class AppendBuffer {
     if (offset + BatchFrame.spaceBytes(recordBytes) > usable()) {
       opens = nextSegment();
     }
-    Batch batch = new Batch(opens, segmentId, offset, sequence, chain, buffer(payloadBytes));
+    ByteBuffer buffer = buffers.take(bufferBytes(payloadBytes));
+    Batch batch = new Batch(opens, segmentId, offset, sequence, chain, buffer);
     sequence++;
     batches.addLast(batch);
     return batch;
@@ -241,12 +239,6 @@ final class AppendBuffer {
   /** The last sector is reserved for the end mark. */
   private int usable() {
     return Sectors.contentBytes(segmentBytes) - Sectors.CONTENT_BYTES;
-  }
-
-  private ByteBuffer buffer(int payloadBytes) {
-    int wanted = bufferBytes(payloadBytes);
-    ByteBuffer kept = wanted == bufferBytes(0) ? buffers.pollLast() : null;
-    return kept != null ? kept : ByteBuffer.allocateDirect(wanted);
   }
 
   private int bufferBytes(int payloadBytes) {

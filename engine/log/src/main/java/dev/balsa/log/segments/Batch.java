@@ -27,6 +27,7 @@ public final class Batch {
   private final long sequence;
   private final int previous;
   private final ByteBuffer buffer;
+  private final int capacityBytes;
   private final List<Entry> entries = new ArrayList<>();
   private final List<Start> starts = new ArrayList<>(0);
   private int[] offsets = new int[16];
@@ -38,8 +39,8 @@ public final class Batch {
    *
    * @param opens the header of the segment that this batch starts, or null to continue the open
    *     segment
-   * @param buffer the encoding buffer; a whole number of sectors, large enough for the frame and
-   *     all records
+   * @param buffer the encoding buffer; its limit is a whole number of sectors, large enough for the
+   *     frame and all records
    */
   Batch(
       @Nullable SegmentHeader opens,
@@ -53,7 +54,8 @@ public final class Batch {
     this.offset = offset;
     this.sequence = sequence;
     this.previous = previous;
-    this.buffer = buffer.clear().position(BatchFrame.HEAD_BYTES);
+    this.capacityBytes = Sectors.contentBytes(buffer.limit());
+    this.buffer = buffer.position(BatchFrame.HEAD_BYTES);
   }
 
   /** Returns the header of the segment that this batch starts, or null. */
@@ -91,7 +93,7 @@ public final class Batch {
   /** Returns whether a record with the given payload size fits. */
   boolean hasCapacity(int payloadBytes) {
     int end = buffer.position() + LogRecord.HEAD_BYTES + payloadBytes;
-    return finishedBytes == 0 && end <= Sectors.contentBytes(buffer.capacity());
+    return finishedBytes == 0 && end <= capacityBytes;
   }
 
   /** Encodes a record without a payload and returns its checksum. */
