@@ -26,12 +26,16 @@ final class DiskSpace implements Snapshots.SpareSpace {
   /** The next query is due when this part of the surplus has been written. */
   private static final int SURPLUS_PART = 4;
 
+  /** Space counts as scarce if the surplus is less than this number of segments. */
+  private static final int SCARCE_SEGMENTS = 8;
+
   private final int segmentBytes;
   private final SegmentWriter writer;
   private final ReserveSegment reserve;
   private final SpareSegments spares;
   private final DurableEntries durable;
   private long bytesUntilCheck;
+  private boolean isScarce;
   private volatile boolean lacksSnapshotSpace;
 
   DiskSpace(int segmentBytes, Recovery.Outcome outcome, DurableEntries durable) {
@@ -45,6 +49,11 @@ final class DiskSpace implements Snapshots.SpareSpace {
   /** See {@link SegmentedLog#isFull}. */
   boolean isFull() {
     return writer.lacksNext() || !reserve.exists() || lacksSnapshotSpace;
+  }
+
+  /** Returns whether the disk is far enough from full to leave the end of a segment unused. */
+  boolean hasAmpleSpace() {
+    return !isScarce && !isFull();
   }
 
   /** Called when the log has grown. */
@@ -82,6 +91,7 @@ final class DiskSpace implements Snapshots.SpareSpace {
     try {
       long surplusBytes = snapshots.freeBytes() - Math.max(0, neededBytes - heldBytes);
       lacksSnapshotSpace = surplusBytes < 0;
+      isScarce = surplusBytes < (long) SCARCE_SEGMENTS * segmentBytes;
       bytesUntilCheck =
           Math.clamp(
               surplusBytes / SURPLUS_PART, segmentBytes / CHECKS_PER_SEGMENT_MAX, segmentBytes);

@@ -203,7 +203,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
     syncWritten();
     durableTerm = appendedTerm;
-    if (writer.shouldRollEarly(remainingBytes()) && !isFull()) {
+    if (writer.shouldRollEarly(remainingBytes()) && space.hasAmpleSpace()) {
       appendBuffer.endSegment();
     }
     try {
