@@ -48,5 +48,11 @@ final class MutantsOfJournal {
               "checkpoint discards writes that arrived during the sync",
               GROUPS + "journal/Checkpoint.java",
               "LogId start = target;",
-              "LogId start = new LogId(log.lastIndex(), Journal.TERM);"));
+              "LogId start = new LogId(log.lastIndex(), Journal.TERM);"),
+          usual(
+              "J6",
+              "header of a new segment is durable only in the journal",
+              GROUPS + "journal/JournaledFile.java",
+              "hasUnsyncedHeader |= position == 0;",
+              ""));
 }
