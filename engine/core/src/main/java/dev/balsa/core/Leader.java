@@ -1,5 +1,6 @@
 package dev.balsa.core;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,10 @@ final class Leader implements Role {
   private final Reconfiguration change;
   private final ReadQueue reads = new ReadQueue();
   private final Lease lease;
+
+  /** The reads of this turn that show that their forwarders were in this term after they began. */
+  private final List<Event.Read> forwardedReads = new ArrayList<>();
+
   private final PriorityTransfer priorityTransfer;
 
   /** The index of the no-op entry that starts this leader's term (§8). */
@@ -132,9 +137,16 @@ final class Leader implements Role {
   private void read(Event.Read read) {
     if (read.byLease() && !state.settings().leases()) {
       state.reject(read.id(), Rejection.LEASES_OFF);
-    } else if (hasCommittedInTerm() && isConfirmedByForwarder(read)) {
-      serveForwarded(read);
-    } else if (reads.size() + lease.size() >= state.settings().readsMax()) {
+    } else if (read.forwarderTerm() == state.term()) {
+      forwardedReads.add(read);
+    } else {
+      confirm(read);
+    }
+  }
+
+  /** Queues a read until a round or the lease confirms it. */
+  private void confirm(Event.Read read) {
+    if (reads.size() + lease.size() >= state.settings().readsMax()) {
       state.reject(read.id(), Rejection.OVERLOADED);
     } else if (read.byLease() && hasCommittedInTerm()) {
       lease.add(read.id());
@@ -146,15 +158,19 @@ final class Leader implements Role {
     }
   }
 
-  /** The request itself shows that its sender was in this term after the read began. */
-  private boolean isConfirmedByForwarder(Event.Read read) {
-    return read.forwarderTerm() == state.term() && state.isQuorumWith(read.forwarder());
-  }
-
-  private void serveForwarded(Event.Read read) {
-    state.note(Mark.READ_CONFIRMED_BY_FORWARDER);
-    state.effects().readReady(read.id(), readIndex());
-    followers.awaits(read.forwarder(), readIndex());
+  /** Serves the reads whose forwarders form a quorum with this leader (decision 0088). */
+  private void serveForwardedReads() {
+    for (int i = 0; i < forwardedReads.size(); i++) {
+      Event.Read read = forwardedReads.get(i);
+      if (hasCommittedInTerm() && state.isQuorumWith(read.forwarder())) {
+        state.note(Mark.READ_CONFIRMED_BY_FORWARDER);
+        state.effects().readReady(read.id(), readIndex());
+        followers.awaits(read.forwarder(), readIndex());
+      } else {
+        confirm(read);
+      }
+    }
+    forwardedReads.clear();
   }
 
   /** Returns the highest index that any server may have committed in this term (decision 0090). */
@@ -275,6 +291,7 @@ final class Leader implements Role {
     }
     advanceCommitIndex();
     change.rules();
+    serveForwardedReads();
     lease.serve(followers, reads, readIndex());
     boolean readsWait = hasCommittedInTerm() && reads.needsRound();
     if (readsWait || state.nowNanos() - heartbeatDeadlineNanos >= 0) {
@@ -381,6 +398,7 @@ final class Leader implements Role {
 
   @Override
   public void leave() {
+    forwardedReads.forEach(read -> reads.add(read.id()));
     lease.moveTo(reads);
     reads.rejectAll(state);
   }

@@ -94,19 +94,26 @@ final class Replication {
     long commitIndex = state.commitIndex();
     boolean sendCommit =
         follower.lacksCommit(commitIndex) && (commitDue || follower.needs(commitIndex));
-    boolean sendDurable = follower.isStreaming() && follower.needs(durableIndexFor(follower));
+    boolean sendDurable = follower.needs(durableIndexFor(follower, 0));
     if (follower.isDue(round) || sendCommit || sendDurable) {
       state.effects().send(appendEntries(follower, List.of(), round));
       follower.sentEmpty(round, state.commitIndex());
     }
   }
 
-  /** Returns the durable index to send, or 0 if the follower must wait for the commit index. */
-  private long durableIndexFor(Progress follower) {
-    // Announce no more than is needed, because later reads wait for everything that was announced.
+  /**
+   * Returns the durable index to send with a number of entries, or 0 if the follower must wait for
+   * the commit index. All later reads wait until the announced entries commit, so the leader
+   * announces only what the follower needs and can be expected to store soon.
+   */
+  private long durableIndexFor(Progress follower, int entries) {
     long index = Math.min(log.durableIndex(), follower.awaitedIndex());
+    index = Math.min(index, follower.nextIndex() - 1 + entries);
     boolean commitsThere =
         index > state.commitIndex()
+            && follower.isStreaming()
+            && !follower.diskFull()
+            && follower.diskNanos() < state.timeouts().electionNanos()
             && log.configurations().latestIndex() <= state.commitIndex()
             && state.isQuorumWith(follower.member());
     return commitsThere ? index : 0;
@@ -165,7 +172,7 @@ final class Replication {
     // Probe a follower that needs a snapshot at index 0, where all logs match.
     long prevLogIndex = before < log.start().index() ? 0 : before;
     long prevLogTerm = prevLogIndex == 0 ? 0 : log.termOf(prevLogIndex);
-    long durableIndex = durableIndexFor(follower);
+    long durableIndex = durableIndexFor(follower, entries.size());
     follower.sentDurable(durableIndex);
     announcedDurableIndex = Math.max(announcedDurableIndex, durableIndex);
     return new Message.AppendEntries(

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when followers learn of commits (decision 0090). */
 class CommitPropagationTest {
@@ -62,6 +64,21 @@ class CommitPropagationTest {
     server.on(new Event.Propose(2, List.of(Bytes.utf8("x")), 3));
     assertThat(server.persisted()).isEmpty();
     assertThat(server.receive(ok(2, 1, 1, 1, 2))).anyMatch(line -> line.endsWith("durable=3"));
+  }
+
+  /** If the third member is down, such an entry cannot commit, and reads would wait for it. */
+  @ParameterizedTest
+  @CsvSource({"false, false, 0", "true, true, 0", "true, false, 100"})
+  void sendsNoDurableIndexToAFollowerThatCannotStoreTheEntry(
+      boolean matches, boolean diskFull, int diskMillis) {
+    OneServer server = OneServer.of(3).settled();
+    server.elapse(1);
+    server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
+    server.receive(
+        new Message.AppendEntriesResponse(
+            3, 1, 1, 1, matches, 2, matches ? 1 : 0, 1, 1, diskFull, 0, 0, diskMillis));
+    assertThat(server.persisted()).isEmpty();
+    assertThat(server.on(new Event.Read(2, false, 3, 1))).contains("read-ready #2 at=1");
   }
 
   @Test

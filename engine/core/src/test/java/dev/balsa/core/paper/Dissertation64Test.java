@@ -48,6 +48,15 @@ class Dissertation64Test {
         .hasSize(2);
   }
 
+  /** The driver labels a read index with the term that the core has after the turn. */
+  @Test
+  void dissertation64_forwardedReadIsNotServedInTheTurnThatEndsTheTerm() {
+    OneServer server = OneServer.of(3).settled();
+    assertThat(server.on(new Event.Read(1, false, 2, 1), new Event.Received(ok(3, 2, 0, 0, 0))))
+        .anyMatch(line -> line.startsWith("refused #1"))
+        .noneMatch(line -> line.startsWith("read-ready"));
+  }
+
   @Test
   void dissertation64_allReadsOfATurnShareARound() {
     OneServer server = OneServer.of(3).settled();

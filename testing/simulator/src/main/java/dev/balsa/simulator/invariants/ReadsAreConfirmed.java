@@ -3,6 +3,7 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
 import java.util.HashMap;
@@ -22,9 +23,11 @@ final class ReadsAreConfirmed implements Property {
    */
   private static final class Leadership {
     long sentRound;
-    final Map<Long, Long> sentRoundWhenAsked = new HashMap<>();
+    final Map<Long, Asked> asked = new HashMap<>();
     final PerMember<Long> echoedRounds = new PerMember<>(() -> 0L);
   }
+
+  private record Asked(Event.Read read, long sentRound) {}
 
   private final ObservedCluster cluster;
   private final PerMember<Leadership> leaders = new PerMember<>(Leadership::new);
@@ -45,16 +48,10 @@ final class ReadsAreConfirmed implements Property {
 
   @Override
   public void asking(Member member, Event request) {
-    if (request instanceof Event.Read read && !read.byLease() && !isConfirmed(member, read)) {
+    if (request instanceof Event.Read read && !read.byLease()) {
       Leadership leader = leaders.of(member);
-      leader.sentRoundWhenAsked.put(read.id(), leader.sentRound);
+      leader.asked.put(read.id(), new Asked(read, leader.sentRound));
     }
-  }
-
-  private boolean isConfirmed(Member member, Event.Read read) {
-    return read.forwarderTerm() == member.term
-        && Quorum.agrees(
-            cluster.activeConfiguration(member), id -> id == member.id || id == read.forwarder());
   }
 
   @Override
@@ -72,7 +69,7 @@ final class ReadsAreConfirmed implements Property {
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
         case Effect.ReadReady ready -> check(member, leader, ready.id());
-        case Effect.Refused rejected -> leader.sentRoundWhenAsked.remove(rejected.id());
+        case Effect.Refused rejected -> leader.asked.remove(rejected.id());
         case Effect.Send send -> sent(leader, send.message());
         case Effect.Persist write -> write.thenSend().forEach(message -> sent(leader, message));
         default -> {}
@@ -87,13 +84,17 @@ final class ReadsAreConfirmed implements Property {
   }
 
   private void check(Member member, Leadership leader, long id) {
-    Long before = leader.sentRoundWhenAsked.remove(id);
-    if (before == null) {
+    Asked asked = leader.asked.remove(id);
+    if (asked == null) {
       return;
     }
+    long before = asked.sentRound();
+    long forwarder =
+        asked.read().forwarderTerm() == member.term ? asked.read().forwarder() : HardState.NONE;
     Configuration configuration = cluster.activeConfiguration(member);
     if (!Quorum.agrees(
-        configuration, voter -> voter == member.id || leader.echoedRounds.of(voter) > before)) {
+        configuration,
+        voter -> voter == member.id || voter == forwarder || leader.echoedRounds.of(voter) > before)) {
       throw new InvariantViolation(
           "a read is confirmed by a majority",
           member

@@ -34,8 +34,8 @@ final class MutantsOfReads {
               "FR1",
               "a forwarder confirms a read in any term",
               CORE + "Leader.java",
-              "read.forwarderTerm() == state.term() && ",
-              "read.forwarder() != HardState.NONE && "),
+              "read.forwarderTerm() == state.term()",
+              "read.forwarder() != HardState.NONE"),
           usual(
               "FR2",
               "a forwarder confirms a read without being a quorum",
@@ -46,8 +46,8 @@ final class MutantsOfReads {
               "FR3",
               "a forwarded read is served before the first commit of the term",
               CORE + "Leader.java",
-              "hasCommittedInTerm() && isConfirmedByForwarder(read)",
-              "isConfirmedByForwarder(read)"),
+              "hasCommittedInTerm() && state.isQuorumWith",
+              "state.isQuorumWith"),
           usual(
               "FC1",
               "a round's read index omits what a follower has committed",
