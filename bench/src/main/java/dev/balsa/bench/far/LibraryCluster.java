@@ -1,12 +1,10 @@
 package dev.balsa.bench.far;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.balsa.bench.framework.InProcessCluster;
+import dev.balsa.bench.framework.MapStateMachine;
 import dev.balsa.bench.framework.MemberConfig;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.Entry;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
@@ -15,22 +13,15 @@ import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.tcp.TcpTransport;
 import dev.balsa.node.Counter;
-import dev.balsa.node.FrozenState;
 import dev.balsa.node.NodeSettings;
-import dev.balsa.node.StateMachine;
 import dev.balsa.node.driver.RaftNode;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -42,46 +33,12 @@ final class LibraryCluster implements Cluster {
   private final Map<Long, InetSocketAddress> proxies = new HashMap<>();
   private final InProcessCluster<Member> cluster;
 
-  private record Member(DataDirectory directory, RaftNode node, Machine machine)
+  private record Member(DataDirectory directory, RaftNode node, MapStateMachine machine)
       implements Closeable {
     @Override
     public void close() throws IOException {
       node.close();
       directory.close();
-    }
-  }
-
-  private static final class Machine implements StateMachine {
-    private final Map<Bytes, Bytes> values = new TreeMap<>();
-
-    @Override
-    public Bytes apply(Entry entry) {
-      values.put(entry.payload().slice(0, Long.BYTES), entry.payload());
-      return Bytes.EMPTY;
-    }
-
-    @Override
-    public FrozenState freeze() {
-      List<Bytes> frozen = List.copyOf(values.values());
-      return out -> {
-        DataOutputStream data = new DataOutputStream(out);
-        data.writeInt(frozen.size());
-        for (Bytes value : frozen) {
-          data.writeInt(value.length());
-          data.write(value.sharedArray(), value.sharedOffset(), value.length());
-        }
-      };
-    }
-
-    @Override
-    public void restore(InputStream snapshot) throws IOException {
-      DataInputStream data = new DataInputStream(snapshot);
-      values.clear();
-      for (int left = data.readInt(); left > 0; left--) {
-        byte[] value = new byte[data.readInt()];
-        data.readFully(value);
-        values.put(Bytes.wrap(value, 0, Long.BYTES), Bytes.wrap(value));
-      }
     }
   }
 
@@ -101,7 +58,7 @@ final class LibraryCluster implements Cluster {
         DataDirectory.open(
             config.directory(), CLUSTER_ID, config.id(), Bootstrap.of(CLUSTER_ID, config.ids()));
     long owner = directory.identity().directoryId();
-    Machine machine = new Machine();
+    MapStateMachine machine = new MapStateMachine(true);
     RaftNode node =
         RaftNode.start(
             NodeSettings.of(config.id(), new Configuration(config.ids()), System.nanoTime()),
@@ -133,8 +90,7 @@ final class LibraryCluster implements Cluster {
   @Override
   public CompletableFuture<?> read(int member, int key) {
     Member reader = member(member);
-    Bytes bytes = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(key).array());
-    return reader.node().read(() -> requireNonNull(reader.machine().values.get(bytes)));
+    return reader.node().read(() -> reader.machine().get(key).orElseThrow());
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,12 @@ public final class MapStateMachine implements StateMachine {
   /** Returns the number of snapshots that have been started. */
   public long snapshots() {
     return snapshots.get();
+  }
+
+  /** Returns the last command that set a key. */
+  public Optional<Bytes> get(long key) {
+    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(key).array();
+    return Optional.ofNullable(values.get(Bytes.wrap(bytes)));
   }
 
   /** Returns whether both maps have the same contents. */
