@@ -1,5 +1,8 @@
 package dev.balsa.core;
 
+import static dev.balsa.core.Timeouts.earlier;
+import static dev.balsa.core.Timeouts.later;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -381,14 +384,6 @@ final class Leader implements Role {
       }
     }
     return deadline;
-  }
-
-  private static long later(long one, long other) {
-    return one - other < 0 ? other : one;
-  }
-
-  private static long earlier(long one, long other) {
-    return one - other < 0 ? one : other;
   }
 
   @Override

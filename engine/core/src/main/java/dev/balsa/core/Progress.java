@@ -224,6 +224,7 @@ final class Progress {
   boolean accepted(long prevLogIndex, long match, long startIndex) {
     if (match > matchIndex) {
       advancedNanos = contactNanos;
+      installRound = -1;
     }
     matchIndex = Math.max(matchIndex, match);
     while (!inFlightEnds.isEmpty() && inFlightEnds.first() <= matchIndex) {
@@ -286,7 +287,7 @@ final class Progress {
     return Math.max(matchIndex, installIndex) + 1;
   }
 
-  /** Returns whether a snapshot may be sent: only one at a time, and at most one per round. */
+  /** Returns whether a snapshot may be sent: one at a time, and one per round without progress. */
   boolean mayInstall(long round) {
     return !isInstalling() && installRound < round;
   }

@@ -34,6 +34,15 @@ final class Timeouts {
     this.seed = seed;
   }
 
+  /** Compares two times by their difference, because a clock may overflow. */
+  static long later(long one, long other) {
+    return one - other < 0 ? other : one;
+  }
+
+  static long earlier(long one, long other) {
+    return one - other < 0 ? one : other;
+  }
+
   /** Returns the minimum election timeout. */
   long electionNanos() {
     return electionNanos;

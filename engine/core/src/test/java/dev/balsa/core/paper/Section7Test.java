@@ -114,6 +114,19 @@ class Section7Test {
   }
 
   @Test
+  void section7_followerThatIsOvertakenAgainNeedNotWaitForARound() {
+    OneServer server = compacted();
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
+    server.on(new Event.SnapshotSent(3, 5, true));
+    server.propose(1, "x");
+    server.persisted();
+    server.receive(ok(2, 2, 1, 5, 6));
+    server.on(new Event.SnapshotTaken(meta(6, 2), 6));
+    assertThat(server.receive(ok(3, 2, 1, 5, 5)))
+        .contains("send-snapshot to=3 6/2 voters=[1, 2, 3]");
+  }
+
+  @Test
   void section7_retainsEntriesAfterInFlightSnapshot() {
     OneServer server = compacted();
     server.receive(rejected(3, 2, 1, 4, 2, 1));

@@ -146,8 +146,16 @@ public final class OldSegments {
     }
   }
 
-  /** Abandons the remaining work, which the next start completes. */
+  /**
+   * Seals the previous segment, so that the next start would notice the loss of the open one, and
+   * leaves the remaining work to that start.
+   */
   synchronized void close() throws IOException {
+    try {
+      finishSealing();
+    } catch (IOException e) {
+      failure = e; // The next start writes the end mark.
+    }
     if (failure == null) {
       failure = new IOException("the log was closed");
     }

@@ -142,6 +142,16 @@ class SegmentRollTest {
   }
 
   @Test
+  void lossOfNewSegmentAfterNormalCloseIsDetected() throws IOException {
+    String newest = fill();
+    write(1);
+    log.close();
+    disk.delete(newest);
+    assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
+        .isInstanceOf(DamagedLogException.class);
+  }
+
+  @Test
   void writerDoesNotWaitWhileSegmentIsRecycled() throws Exception {
     fill();
     write(1);

@@ -89,8 +89,8 @@ public final class MessageCodec {
         yield sum;
       }
       case ForwardedProposalResponse response -> 1 + 8 + 1 + 3 * 8;
-      case ForwardedRead read -> 1 + 2 * 8 + 1;
-      case ForwardedReadResponse response -> 1 + 8 + 1 + 3 * 8;
+      case ForwardedRead read -> 1 + ReadCodec.REQUEST_BYTES;
+      case ForwardedReadResponse response -> 1 + ReadCodec.RESPONSE_BYTES;
       case SnapshotChunk m -> 1 + SnapshotCodec.measure(m);
       case SnapshotChunkResponse m -> 1 + SnapshotCodec.measure(m);
       case StateHashes m -> 1 + StateHashCodec.measure(m);
@@ -140,20 +140,8 @@ public final class MessageCodec {
         out.writeLong(m.term());
         out.writeLong(m.leader());
       }
-      case ForwardedRead m -> {
-        out.writeByte(FORWARDED_READ);
-        out.writeLong(m.id());
-        out.writeLong(m.term());
-        out.writeBoolean(m.byLease());
-      }
-      case ForwardedReadResponse m -> {
-        out.writeByte(FORWARDED_READ_RESPONSE);
-        out.writeLong(m.id());
-        out.writeByte(RejectionCodec.number(m.rejection()));
-        out.writeLong(m.readIndex());
-        out.writeLong(m.term());
-        out.writeLong(m.leader());
-      }
+      case ForwardedRead m -> ReadCodec.encode(m, out.writeByte(FORWARDED_READ));
+      case ForwardedReadResponse m -> ReadCodec.encode(m, out.writeByte(FORWARDED_READ_RESPONSE));
       case SnapshotChunk m -> {
         out.writeByte(SNAPSHOT_CHUNK);
         SnapshotCodec.encode(m, out);
@@ -286,15 +274,8 @@ public final class MessageCodec {
               in.count("firstIndex"),
               in.count("term"),
               in.count("leader"));
-      case FORWARDED_READ ->
-          new ForwardedRead(in.anyLong("id"), in.count("term"), in.bool("byLease"));
-      case FORWARDED_READ_RESPONSE ->
-          new ForwardedReadResponse(
-              in.anyLong("id"),
-              RejectionCodec.read(in),
-              in.count("readIndex"),
-              in.count("term"),
-              in.count("leader"));
+      case FORWARDED_READ -> ReadCodec.request(in);
+      case FORWARDED_READ_RESPONSE -> ReadCodec.response(in);
       case SNAPSHOT_CHUNK -> SnapshotCodec.chunk(in);
       case SNAPSHOT_CHUNK_RESPONSE -> SnapshotCodec.response(in);
       case STATE_HASHES -> StateHashCodec.hashes(in);

@@ -27,7 +27,6 @@ import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +43,6 @@ public final class Clients {
       @Nullable CommandOutcome fate,
       long invoked) {}
 
-  private static final String KEY_PREFIX = "key";
-
   /** The share of acknowledged writes whose client immediately reads the key at another member. */
   private static final double READS_ELSEWHERE = 0.25;
 
@@ -59,7 +56,7 @@ public final class Clients {
   private final Map<Bytes, CommandOutcome> outcomes = new HashMap<>();
   private final Map<Incarnation, ClientPort> ports = new HashMap<>();
   private long portsOpened;
-  private final String[] lastSeen;
+  private final Map<String, String> lastSeen = new HashMap<>();
   private long moment;
   private long appliedIndex;
   private int values;
@@ -71,8 +68,6 @@ public final class Clients {
     this.random = random;
     this.sessions = new SessionClients(world, random.fork("sessions"));
     this.workload = world.plan().workload();
-    this.lastSeen = new String[workload.keys()];
-    Arrays.fill(lastSeen, Register.ABSENT);
     this.limits =
         StoreLimits.DEFAULT
             .withCommandBytes(world.plan().consensus().commandBytesMax())
@@ -122,12 +117,11 @@ public final class Clients {
       pause(client);
       return;
     }
-    int place = random.below(workload.keys());
-    String key = KEY_PREFIX + place;
+    String key = "key" + random.below(workload.keys());
     Bytes keyBytes = Bytes.utf8(key);
     double kind = random.nextDouble();
     if (kind < workload.reads()) {
-      read(client, place, process);
+      read(client, key, process);
       return;
     }
     kind = random.nextDouble();
@@ -149,7 +143,7 @@ public final class Clients {
       put = put.withPrevKv();
     }
     if (kind < workload.deletes() + workload.sets()) {
-      String expected = lastSeen[place];
+      String expected = lastSeen.getOrDefault(key, Register.ABSENT);
       Compare compare =
           expected.equals(Register.ABSENT)
               ? Compare.absent(keyBytes)
@@ -172,22 +166,18 @@ public final class Clients {
     return name + "x".repeat(Math.max(0, length - name.length()));
   }
 
-  private void read(int client, int place, Incarnation process) {
-    String key = KEY_PREFIX + place;
-    Bytes keyBytes = Bytes.utf8(key);
+  private void read(int client, String key, Incarnation process) {
+    RangeRequest range = RangeRequest.of(Bytes.utf8(key));
     PendingRequest pending = register(client, key, new Action.Read(""), process, null);
     boolean byLease = random.happens(world.plan().leadership().leaseReads());
+    Consistency consistency = byLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
     port(process)
         .read(
             () ->
-                process
-                    .node()
-                    .read(
-                        byLease ? Consistency.LEASE : Consistency.LINEARIZABLE,
-                        () -> seen(process.store().range(RangeRequest.of(keyBytes)))),
+                process.node().read(consistency, () -> seen(process.store().range(range))),
             response -> response.value().length(),
             response -> {
-              lastSeen[place] = response.value();
+              lastSeen.put(key, response.value());
               answered(pending, new Action.Read(response.value()));
             },
             (outcome, failure) -> ended(pending, outcome, failure));
@@ -232,8 +222,7 @@ public final class Clients {
   }
 
   private long moment() {
-    moment++;
-    return moment;
+    return ++moment;
   }
 
   private void answered(PendingRequest pending, Action action) {
@@ -258,7 +247,7 @@ public final class Clients {
     if (quiet || process == null || process == write.process || world.isLull()) {
       pause(write.client);
     } else {
-      read(write.client, Integer.parseInt(write.key.substring(KEY_PREFIX.length())), process);
+      read(write.client, write.key, process);
     }
   }
 
