@@ -58,10 +58,12 @@ public final class FirstMinuteBench extends Benchmark {
   private static final Metric PUTS = Metric.rate("F11", "warm: puts/s, 64 clients", 3);
   private static final Metric READS =
       Metric.rate("F12", "warm: linearizable reads/s, 64 clients", 3);
-  private static final Metric MIXED = Metric.rate("F13", "warm: 95 % reads, calls/s, 64 clients", 3);
+  private static final Metric MIXED =
+      Metric.rate("F13", "warm: 95 % reads, calls/s, 64 clients", 3);
   private static final Metric MEMORY = Metric.cost("F14", "warm: MiB of three members (PSS)", 3.5);
   private static final Metric RESTART = Metric.cost("F15", "cold: ms from restart to a read", 5);
-  private static final Metric CHECKS = Metric.rate("F16", "cold: check perf, checks passed of 4", 1);
+  private static final Metric CHECKS =
+      Metric.rate("F16", "cold: check perf, checks passed of 4", 1);
   private static final Metric DEVIATION =
       Metric.cost("F17", "cold: check perf, standard deviation, µs", NO_TARGET);
   private static final Metric SLOWEST =
@@ -126,7 +128,9 @@ public final class FirstMinuteBench extends Benchmark {
     return true;
   }
 
-  /** Sends every kind of request, since the generator would otherwise compile it while measuring. */
+  /**
+   * Sends every kind of request, since the generator would otherwise compile it while measuring.
+   */
   private static void warmUpGenerator(LocalCluster cluster)
       throws IOException, InterruptedException {
     Duration duration = Duration.ofSeconds(1);

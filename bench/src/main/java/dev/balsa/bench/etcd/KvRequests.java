@@ -45,9 +45,11 @@ public final class KvRequests {
   /** Discards all history, and waits until the member has done so. */
   static void compact(EtcdClient client) {
     // A new revision, since the latest one may have been compacted already.
-    long revision = client.call(Rpc.PUT, put("compact", value(1)).build()).getHeader().getRevision();
+    long revision =
+        client.call(Rpc.PUT, put("compact", value(1)).build()).getHeader().getRevision();
     client.call(
-        Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+        Rpc.COMPACT,
+        CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
   /**

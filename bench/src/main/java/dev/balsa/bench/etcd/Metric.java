@@ -47,9 +47,7 @@ record Metric(String name, String title, double target, boolean higherIsBetter) 
   }
 
   static Metric clusterStall(Fault fault) {
-    return fault == Fault.KILL_LEADER
-        ? S11
-        : cost("", fault + ": ms without any put", NO_TARGET);
+    return fault == Fault.KILL_LEADER ? S11 : cost("", fault + ": ms without any put", NO_TARGET);
   }
 
   static Metric clientStall(Fault fault) {

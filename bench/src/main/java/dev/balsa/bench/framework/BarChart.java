@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grouped horizontal bars as SVG. Each panel has its own scale, which starts at zero. Panels, groups
- * and series appear in the order in which they were added. Not thread-safe.
+ * Grouped horizontal bars as SVG. Each panel has its own scale, which starts at zero. Panels,
+ * groups and series appear in the order in which they were added. Not thread-safe.
  */
 public final class BarChart {
   private static final int WIDTH = 720;
@@ -224,7 +224,8 @@ public final class BarChart {
     }
 
     private void text(String style, int x, int baseline, String text) {
-      elements.append(element("<text class='%s' x='%s' y='%s'>%s</text>", style, x, baseline, text));
+      elements.append(
+          element("<text class='%s' x='%s' y='%s'>%s</text>", style, x, baseline, text));
     }
 
     private void rectangle(String seriesName, int x, int top, int width) {

@@ -1,6 +1,6 @@
 /**
- * Shared benchmark infrastructure: options, an in-process cluster, load generation, result
- * tables and charts.
+ * Shared benchmark infrastructure: options, an in-process cluster, load generation, result tables
+ * and charts.
  */
 @NullMarked
 package dev.balsa.bench.framework;

@@ -43,7 +43,9 @@ record BalsaMember(
         config ->
             start(
                 config,
-                certificates == null ? new Security.LoopbackOnly() : certificates.issue(config.id()),
+                certificates == null
+                    ? new Security.LoopbackOnly()
+                    : certificates.issue(config.id()),
                 new MapStateMachine(snapshots),
                 Contestant.TIMEOUT_MILLIS));
   }

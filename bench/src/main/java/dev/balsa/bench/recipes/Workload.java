@@ -130,7 +130,9 @@ record Workload(String name, Shape shape, Counts goal, double scale, Setup setup
   static final List<Workload> ALL =
       List.of(
           parallel(
-              "lock: acquire and close", new Counts(2, 0), client -> locking(client.balsa.lock(client.name))),
+              "lock: acquire and close",
+              new Counts(2, 0),
+              client -> locking(client.balsa.lock(client.name))),
           new Workload(
               "lock: next owner",
               Shape.CONTENDED,
@@ -227,8 +229,12 @@ record Workload(String name, Shape shape, Counts goal, double scale, Setup setup
                 var map = client.map();
                 return i -> map.put("key", i, Duration.ofSeconds(10));
               }),
-          parallel("put, 100 listeners elsewhere", new Counts(1, 0), client -> listening(client, ".quiet")),
-          parallel("put, 100 listeners that hear", new Counts(1, 0), client -> listening(client, "")),
+          parallel(
+              "put, 100 listeners elsewhere",
+              new Counts(1, 0),
+              client -> listening(client, ".quiet")),
+          parallel(
+              "put, 100 listeners that hear", new Counts(1, 0), client -> listening(client, "")),
           new Workload(
               "near cache: get",
               Shape.LOCAL,
@@ -240,7 +246,9 @@ record Workload(String name, Shape shape, Counts goal, double scale, Setup setup
                 return i -> expect(near.get("key") != null);
               }),
           parallel(
-              "state machine: JSON", new Counts(1, 0), client -> adding(client.balsa.machine(JsonSum.class))),
+              "state machine: JSON",
+              new Counts(1, 0),
+              client -> adding(client.balsa.machine(JsonSum.class))),
           parallel(
               "state machine: raw bytes",
               new Counts(1, 0),

@@ -87,9 +87,9 @@ public sealed interface Effect {
   record Commit(long index) implements ToStateMachine {}
 
   /**
-   * Reports that a read may be served once the state machine has applied the read index, or
-   * any entry of a later term than this leader's. The read index may exceed the commit index, and
-   * its entry may never commit (decision 0090).
+   * Reports that a read may be served once the state machine has applied the read index, or any
+   * entry of a later term than this leader's. The read index may exceed the commit index, and its
+   * entry may never commit (decision 0090).
    *
    * @param id the ID from {@link Event.Read}
    */

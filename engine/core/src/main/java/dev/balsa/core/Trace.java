@@ -36,7 +36,7 @@ public final class Trace {
               + commands(propose.commands());
       case Event.ChangeMembership change ->
           "change #" + change.id() + " " + TraceMembers.line(change.change());
-      case Event.Read read -> 
+      case Event.Read read ->
           "read #"
               + read.id()
               + (read.byLease() ? " by-lease" : "")

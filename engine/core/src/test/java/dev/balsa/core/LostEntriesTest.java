@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class LostEntriesTest {
   private static Message append(
       long term, long prev, long prevTerm, long round, long match, Entry... entries) {
-    return new Message.AppendEntries(2, 1, term, prev, prevTerm, List.of(entries), 0, round, match, 0);
+    return new Message.AppendEntries(
+        2, 1, term, prev, prevTerm, List.of(entries), 0, round, match, 0);
   }
 
   @Test

@@ -56,7 +56,8 @@ public final class RandomMessages {
               random.nextLong(), rejection(), count(), count(), count());
       case 8 -> new PeerMessage.ForwardedRead(random.nextLong(), count(), bool());
       case 9 ->
-          new PeerMessage.ForwardedReadResponse(random.nextLong(), rejection(), count(), count(), count());
+          new PeerMessage.ForwardedReadResponse(
+              random.nextLong(), rejection(), count(), count(), count());
       case 10 -> snapshotChunk();
       case 11 -> new PeerMessage.SnapshotChunkResponse(count(), count(), count(), ranges(), bool());
       case 12 -> consensus(new TimeoutNow(member(), member(), count()));
@@ -156,7 +157,16 @@ public final class RandomMessages {
               : new Entry(prevLogIndex + i, entryTerm, kind, bytes()));
     }
     return new AppendEntries(
-        member(), member(), term, prevLogIndex, prevLogTerm, entries, count(), count(), count(), count());
+        member(),
+        member(),
+        term,
+        prevLogIndex,
+        prevLogTerm,
+        entries,
+        count(),
+        count(),
+        count(),
+        count());
   }
 
   private List<Bytes> commands() {

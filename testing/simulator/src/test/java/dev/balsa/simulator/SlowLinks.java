@@ -11,8 +11,7 @@ public final class SlowLinks {
   private static final long BYTES_PER_SECOND = 64 << 10;
 
   /** A chunk takes longer than the resend interval, and a window longer than the stall timeout. */
-  private static final SnapshotLimits SNAPSHOTS =
-      new SnapshotLimits(20_000, 0, 8192, 12, 100, 900);
+  private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(20_000, 0, 8192, 12, 100, 900);
 
   private static final long SEEDS = 5;
 

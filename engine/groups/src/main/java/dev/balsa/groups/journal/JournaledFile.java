@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A segment file whose writes become durable through the {@link Journal} once it has its final
- * name and a durable header, by which replay identifies it. Until then, the file is synced
- * directly. Supports one writer thread at a time.
+ * A segment file whose writes become durable through the {@link Journal} once it has its final name
+ * and a durable header, by which replay identifies it. Until then, the file is synced directly.
+ * Supports one writer thread at a time.
  */
 final class JournaledFile implements Disk.File {
   private final Disk.File file;

@@ -122,7 +122,8 @@ public class MessageCodecTest {
                 + "41");
     assertThat(encode(new PeerMessage.ForwardedReadResponse(-1, Rejection.OVERLOADED, 0, 0, 2)))
         .asHexString()
-        .isEqualTo("23" + "FFFFFFFFFFFFFFFF" + "04" + "0000000000000000".repeat(2) + "0000000000000002");
+        .isEqualTo(
+            "23" + "FFFFFFFFFFFFFFFF" + "04" + "0000000000000000".repeat(2) + "0000000000000002");
   }
 
   @Test

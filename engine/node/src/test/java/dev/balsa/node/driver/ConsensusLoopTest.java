@@ -266,7 +266,8 @@ class ConsensusLoopTest {
     clock.advanceMillis(50);
     turn(new Effect.ReadReady(1, 12));
     assertThat(transport.taken())
-        .containsExactly(new Sent(3, new ForwardedReadResponse(78, null, 12, core.status().term(), 0)));
+        .containsExactly(
+            new Sent(3, new ForwardedReadResponse(78, null, 12, core.status().term(), 0)));
   }
 
   @Test

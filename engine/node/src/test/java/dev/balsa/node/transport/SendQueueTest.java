@@ -25,7 +25,8 @@ class SendQueueTest {
     int round = Integer.parseInt(name.substring(1));
     List<Entry> entries =
         name.charAt(0) == 'h' ? List.of() : List.of(new Entry(8, 1, EntryKind.NO_OP, Bytes.EMPTY));
-    var message = new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, entries, 5, round, 3, 6));
+    var message =
+        new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, entries, 5, round, 3, 6));
     var queued = new QueuedMessage(group, message, (int) message.memoryBytes());
     sendQueue.add(queued, nowNanos);
     return queued;

@@ -173,8 +173,7 @@ public final class Clients {
     Consistency consistency = byLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
     port(process)
         .read(
-            () ->
-                process.node().read(consistency, () -> seen(process.store().range(range))),
+            () -> process.node().read(consistency, () -> seen(process.store().range(range))),
             response -> response.value().length(),
             response -> {
               lastSeen.put(key, response.value());

@@ -94,7 +94,8 @@ final class ReadsAreConfirmed implements Property {
     Configuration configuration = cluster.activeConfiguration(member);
     if (!Quorum.agrees(
         configuration,
-        voter -> voter == member.id || voter == forwarder || leader.echoedRounds.of(voter) > before)) {
+        voter ->
+            voter == member.id || voter == forwarder || leader.echoedRounds.of(voter) > before)) {
       throw new InvariantViolation(
           "a read is confirmed by a majority",
           member

@@ -41,7 +41,7 @@ class ExplorerMutantsTest {
           "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
           "Replication", List.of("replication", "figure-8", "slow-disks", "leader-disk"),
           "Snapshots", List.of("snapshots"),
-          "Reads", 
+          "Reads",
               List.of(
                   "reads",
                   "first-read",

@@ -52,7 +52,14 @@ final class MutantsPage {
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\| (\\w+)\\*? \\| \\[.*\\|)([^|\\n]*)\\|$");
 
-  record Row(String id, boolean hard, String where, String what, int seeds, String property, double cpuSeconds) {
+  record Row(
+      String id,
+      boolean hard,
+      String where,
+      String what,
+      int seeds,
+      String property,
+      double cpuSeconds) {
     MutantSearch.Caught resultOf(Mutant mutant) {
       return new MutantSearch.Caught(mutant, seeds, property, cpuSeconds);
     }
@@ -229,7 +236,8 @@ final class MutantsPage {
         boolean hard = cells[1].endsWith("*");
         String id = hard ? cells[1].substring(0, cells[1].length() - 1) : cells[1];
         int seeds = Integer.parseInt(cells[4].replace(",", ""));
-        rows.add(new Row(id, hard, cells[2], cells[3], seeds, cells[5], Double.parseDouble(cells[6])));
+        rows.add(
+            new Row(id, hard, cells[2], cells[3], seeds, cells[5], Double.parseDouble(cells[6])));
       }
     }
     return rows;
