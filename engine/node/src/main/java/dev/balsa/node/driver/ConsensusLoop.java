@@ -43,7 +43,8 @@ final class ConsensusLoop implements Agent {
   /*
    * The effects of a turn are dispatched in this order:
    * 1. The status, so that readers never see an applied index above the commit index.
-   * 2. The writes, so that the disk works while messages are being sent.
+   * 2. The writes, so that the disk works while messages are being sent. If a snapshot replaces the
+   *    log, they come last, so that the applier knows why the entries that it needs are gone.
    * 3. The peer messages.
    * 4. The applier's messages, with a proposal's index (Filed) before any commit that covers it.
    * 5. The removal of synced entries, after any Restore that explains why the log lacks them.
@@ -196,20 +197,22 @@ final class ConsensusLoop implements Agent {
             && !turned.diskFull();
     requests.writeInFlight(writeInFlight);
     inbox.hold(writeInFlight ? WAITS_FOR_WRITE : null);
+    boolean replacesLog = false;
     for (int i = 0; i < effects.size(); i++) {
       if (effects.get(i) instanceof Effect.ToLog write) {
         toLog.add(write);
       }
+      replacesLog |= effects.get(i) instanceof Effect.RestoreSnapshot;
     }
-    if (!toLog.isEmpty()) {
-      logWriter.addAll(toLog, true);
-      toLog.clear();
+    if (!replacesLog) {
+      flushToLogWriter();
     }
     for (int i = 0; i < effects.size(); i++) {
       route(nowNanos, effects.get(i));
     }
     requests.turned();
     flushToApplier();
+    flushToLogWriter();
     unsynced.synced(turned.durableIndex());
     idlePolicy.turned(transport);
     observers.turnEnded(nowNanos, state, taken, effects);
@@ -269,6 +272,13 @@ final class ConsensusLoop implements Agent {
       case Effect.Removed removed -> lifecycle.removed(removed.index());
       case Effect.EntriesLost lost -> lifecycle.entriesLost(lost);
       case Effect.Noted noted -> {}
+    }
+  }
+
+  private void flushToLogWriter() {
+    if (!toLog.isEmpty()) {
+      logWriter.addAll(toLog, true);
+      toLog.clear();
     }
   }
 

@@ -14,6 +14,7 @@ import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeSettings;
@@ -152,6 +153,19 @@ class ConsensusLoopTest {
     assertThat(core.turns).hasSize(2);
     assertThat(core.lastTurn()).containsExactly(new Event.Received(grant), new Event.Persisted(3));
     assertThat(watched).containsExactly("2 events, 0 effects");
+  }
+
+  /** An applier that is behind would otherwise find its next entry missing, and stop the node. */
+  @Test
+  void applierLearnsOfASnapshotBeforeTheLogIsReplaced() {
+    List<ApplierMessage> known = new ArrayList<>();
+    mailboxes.logWriter().setRunner(new RecordingRunner(() -> mailboxes.applier().drain(known)));
+    SnapshotMeta meta = new SnapshotMeta(9, 5, new Configuration(List.of(1L, 2L, 3L)));
+    clock.advanceMillis(50);
+    turn(
+        new Effect.Persist(1, null, meta.logStart(), List.of(), List.of()),
+        new Effect.RestoreSnapshot(meta));
+    assertThat(known).containsExactly(new ApplierMessage.Restore(meta));
   }
 
   @Test
