@@ -75,8 +75,11 @@ class ClientTest {
     return await(client, client.backend().write(request));
   }
 
+  /** Reads first, because a follower may acknowledge a write before the leader has applied it. */
   private StoreView store() {
-    return ((EmbeddedMember) cluster.member(cluster.leader())).store().view();
+    var leader = (EmbeddedMember) cluster.member(cluster.leader());
+    assertThat(leader.value("absent", String.class).get()).isNull();
+    return leader.store().view();
   }
 
   @Test
