@@ -25,7 +25,7 @@ final class QuietWorld {
     return new Plan(
         seed,
         3,
-        Settings.DEFAULT,
+        Settings.DEFAULT.withUnsyncedBytes(0),
         new Plan.Links(100, 5_000, 0, 0),
         new Plan.Disks(100, 5_000),
         new Plan.Load(0, 1, 24),

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 /** Provides fairness among processes that contend for a key with read-modify-write operations. */
 public final class ContentionBackoff {
   /*
-   * The leader has the lowest latency to the log. If its threads retried immediately after each
+   * Members have the lowest latency to the log. If their threads retried immediately after each
    * success, all other processes would lose every round and time out. So the winner backs off, not
    * the loser. A call that loses touches the key: it rewrites the same value. The last writer then
    * finds another version than it expects, and after its next success it pauses for a random time:
    * up to four times the duration of its attempt, and less if it has lost rounds itself. Each time
    * it finds only touches, no other process has won during its pause, so it doubles the pause. The threads of
    * a process take turns, so that they pause together.
+   *
+   * Losers learn of their loss together, and the one nearest to the leader would win each retry. So
+   * a call yields briefly after its first losses, and one that has lost more often goes first.
    *
    * Only fairness depends on this. A call that waits too long proceeds without its turn, so
    * functions that modify other keys cannot deadlock.
@@ -34,6 +37,11 @@ public final class ContentionBackoff {
 
   private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+
+  /** The number of losses after which a call stops yielding, and the part of an attempt it waits. */
+  private static final int YIELDING_LOSSES = 8;
+
+  private static final int YIELD_DIVISOR = 3;
 
   /** A larger value is compared by revision, so that the request does not carry two values. */
   private static final int COMPARED_BYTES_MAX = 16 << 10;
@@ -168,9 +176,12 @@ public final class ContentionBackoff {
       return List.of(new TxnRequest(List.of(exists), List.of(touch), List.of()));
     }
 
-    /** Records that an attempt has failed. */
+    /** Records that an attempt has failed, and may wait before the next one. */
     void lost() {
-      losses++;
+      if (++losses <= YIELDING_LOSSES) {
+        long yieldNanos = (threads.nanos() - attemptNanos) / YIELD_DIVISOR;
+        await(new CompletableFuture<>(), Math.min(yieldNanos, PAUSE_NANOS_MAX));
+      }
       attemptNanos = threads.nanos();
     }
 
