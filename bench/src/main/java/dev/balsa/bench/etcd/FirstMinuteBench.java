@@ -146,7 +146,7 @@ public final class FirstMinuteBench extends Benchmark {
     BarChart bars =
         new BarChart(
             "The first minute of a new cluster",
-            "Three members on one machine with %d processors, syncing every write. Cold figures include JIT compilation."
+            "Three members on one machine with %d processors, syncing every write. Cold figures include compilation."
                 .formatted(Runtime.getRuntime().availableProcessors()));
     comparison.draw(bars, "One client", INTERVALS.stream().map(Interval::metric).toList());
     comparison.draw(bars, "100 watchers", List.of(EVENTS_OF_ONE, EVENTS_OF_MANY));

@@ -38,6 +38,7 @@ final class LivenessPhase {
 
   private final World world;
   private final Clients clients;
+  private final StaleReads staleReads;
   private final StoreClients storeClients;
   private final MemberChanges changes;
   private final SeededRandom random;
@@ -47,9 +48,15 @@ final class LivenessPhase {
   private int writtenIn;
   private int attempts;
 
-  LivenessPhase(World world, Clients clients, StoreClients storeClients, MemberChanges changes) {
+  LivenessPhase(
+      World world,
+      Clients clients,
+      StaleReads staleReads,
+      StoreClients storeClients,
+      MemberChanges changes) {
     this.world = world;
     this.clients = clients;
+    this.staleReads = staleReads;
     this.storeClients = storeClients;
     this.changes = changes;
     this.random = new SeededRandom(world.plan().seed()).fork("recovery");
@@ -389,7 +396,7 @@ final class LivenessPhase {
   }
 
   private int pendingRequests() {
-    return clients.openAt(healed);
+    return clients.openAt(healed) + staleReads.openAt(healed);
   }
 
   private String state() {

@@ -7,10 +7,13 @@ import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.marks.SimMarks;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 
@@ -32,6 +35,9 @@ public final class StaleReads {
   private final long meanNanos;
   private final Deque<Commit> commits = new ArrayDeque<>();
   private final Map<Incarnation, Long> lastSeen = new WeakHashMap<>();
+
+  /** The process of each pending read. */
+  private final List<Incarnation> open = new ArrayList<>();
 
   StaleReads(World world, SeededRandom random) {
     this.world = world;
@@ -56,6 +62,12 @@ public final class StaleReads {
             later();
           }
         });
+  }
+
+  /** Returns the number of pending reads, each of which counts toward its member's limit. */
+  int openAt(List<Machine> machines) {
+    open.removeIf(process -> process.machine().process() != process);
+    return (int) open.stream().filter(process -> machines.contains(process.machine())).count();
   }
 
   /** Records that some member has committed the log up to the given index. */
@@ -88,11 +100,15 @@ public final class StaleReads {
     long askedNanos = world.nowNanos();
     Consistency consistency = local ? Consistency.LOCAL : Consistency.bounded(boundMillis);
     long least = local ? 0 : committedAt(askedNanos - longestNanos(boundMillis));
+    var result = process.node().read(consistency, () -> process.node().status().appliedIndex());
+    open.add(process);
     var unused =
-        process
-            .node()
-            .read(consistency, () -> process.node().status().appliedIndex())
-            .thenAccept(response -> world.guard(() -> check(process, response, least)));
+        result.whenComplete((response, failure) -> {
+          open.remove(process);
+          if (failure == null) {
+            world.guard(() -> check(process, response, least));
+          }
+        });
     process.requestSubmitted();
   }
 

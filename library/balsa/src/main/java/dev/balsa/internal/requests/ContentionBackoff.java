@@ -38,7 +38,9 @@ public final class ContentionBackoff {
   private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
-  /** The number of losses after which a call stops yielding, and the part of an attempt it waits. */
+  /**
+   * The number of losses after which a call stops yielding, and the part of an attempt it waits.
+   */
   private static final int YIELDING_LOSSES = 8;
 
   private static final int YIELD_DIVISOR = 3;
