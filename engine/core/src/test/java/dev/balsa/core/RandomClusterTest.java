@@ -24,8 +24,12 @@ class RandomClusterTest {
 
   private static final long ONE = Long.getLong("balsa.seed", 0);
 
-  /** Paths that are unreachable if all peers follow the protocol. Other tests cover them. */
-  private static final Set<Mark> UNREACHABLE = Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY);
+  /**
+   * Paths that are unreachable if all peers follow the protocol and apply only what is on their
+   * disks. Other tests cover them.
+   */
+  private static final Set<Mark> UNREACHABLE =
+      Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY, Mark.LEADER_WAITS_FOR_DISK);
 
   /** Paths so rare that a run may miss them. Other tests cover them. */
   private static final Set<Mark> RARELY_REACHED = Set.of(Mark.CHANGE_WAITS);

@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
+import dev.balsa.core.HardState;
 import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
@@ -162,7 +163,7 @@ public final class World {
       random.nextBytes(command);
       commands.add(Bytes.wrap(command));
     }
-    deliver(server.id(), new Event.Propose(++requestNumber, commands));
+    deliver(server.id(), new Event.Propose(++requestNumber, commands, forwarderTo(server)));
   }
 
   private void read() {
@@ -171,8 +172,16 @@ public final class World {
       long id = ++requestNumber;
       invariants.readIssued(id);
       boolean byLease = chaos.leaseDriftPermille() > 0 && random.nextBoolean();
-      deliver(server.id(), new Event.Read(id, byLease));
+      long forwarder = forwarderTo(server);
+      long term = forwarder == HardState.NONE ? 0 : servers.get(forwarder).raft().term();
+      deliver(server.id(), new Event.Read(id, byLease, forwarder, term));
     }
+  }
+
+  /** Returns another running server, or {@link HardState#NONE} for a local client. */
+  private long forwarderTo(SimServer server) {
+    SimServer other = pick();
+    return other.isUp() && other.id() != server.id() ? other.id() : HardState.NONE;
   }
 
   private void transfer() {
