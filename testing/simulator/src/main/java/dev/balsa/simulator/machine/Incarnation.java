@@ -374,6 +374,8 @@ public final class Incarnation implements NodeObserver {
       digest.mix(effect);
       if (effect instanceof Effect.Noted noted) {
         world.mark(noted.mark().text());
+      } else if (effect instanceof Effect.SendSnapshot send) {
+        world.network().transferStarts(machine.member(), send.to());
       } else if (effect instanceof Effect.Commit commit) {
         world.observer().committed(commit.index());
         if (commit.index() > raft().durableIndex()) {

@@ -87,6 +87,11 @@ public final class SimNetwork {
     return links[(int) MemberId.number(from)][(int) MemberId.number(to)];
   }
 
+  /** Called when a leader starts to send a snapshot. */
+  void transferStarts(long from, long to) {
+    link(from, to).chunks.transferStarts();
+  }
+
   /** Returns whether one member is connected to another. */
   boolean isConnected(long from, long to) {
     Link link = link(from, to);

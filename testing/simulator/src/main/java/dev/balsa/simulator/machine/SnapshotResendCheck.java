@@ -14,6 +14,11 @@ final class SnapshotResendCheck {
   private long sentEnd;
   private boolean fault;
 
+  /** A new transfer may start anywhere, because it can receive a late response to the last one. */
+  void transferStarts() {
+    sentEnd = 0;
+  }
+
   /** Checks a chunk that a member passes to its transport. */
   void sent(long from, long to, SnapshotChunk chunk) {
     inFlight.add(chunk);
@@ -22,7 +27,7 @@ final class SnapshotResendCheck {
       sentEnd = 0;
       fault = false;
     }
-    // Each transfer starts at position 0, and a probe repeats the last byte.
+    // A probe repeats the first chunk or the last byte.
     boolean repeats =
         chunk.position() > 0 && chunk.position() < sentEnd && chunk.bytes().length() > 1;
     if (repeats && !fault) {
