@@ -251,6 +251,11 @@ public final class Scenario {
     }
   }
 
+  /** Returns the names of a member's files, whether or not they are durable. */
+  public List<String> files(long member) {
+    return world.machine(member).disk().list();
+  }
+
   /** Simulates a power failure on all machines and restarts them. */
   public void cutPowerOfAll() {
     world.machines().forEach(Machine::cutPower);

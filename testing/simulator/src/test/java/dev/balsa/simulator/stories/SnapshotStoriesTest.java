@@ -2,6 +2,7 @@ package dev.balsa.simulator.stories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.simulator.Scenario;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,8 @@ class SnapshotStoriesTest {
           s.settle(s.others());
           long behind = s.others(s.leader()).getFirst();
           s.isolate(behind);
-          s.propose(s.leader(), "y", 3);
+          var _ = s.put(s.leader(), "y", "v".repeat(1800));
+            var _ = s.put(s.leader(), "z", "v".repeat(1800));
           s.run(1);
           s.cutPowerOfAll();
           s.join();
@@ -133,16 +135,21 @@ class SnapshotStoriesTest {
         s -> {
           writeMuch(s, 20);
           for (int i = 0; i < 40; i++) {
-            CompletableFuture<String> response = s.put(s.leader(), "x" + i % 5, "v".repeat(1800));
-            while (!response.isDone()) {
-              // Use small steps, or the snapshot triggered by the write completes before the crash.
-              s.run(0.0002);
-            }
-            s.run(0.00025 * i);
+            s.write(s.leader(), "x" + i % 5, "v".repeat(1800));
+            s.run(1);
+            List<String> before = snapshotFiles(s);
+            var _ = s.put(s.leader(), "y", "v".repeat(1800));
+            var _ = s.put(s.leader(), "z", "v".repeat(1800));
+            // The new name is visible before the steps that create it have reached the disk.
+            s.awaitExactly("the next snapshot", () -> !snapshotFiles(s).equals(before));
             s.cutPowerOfAll();
             assertThat(s.read(s.leader(), "x" + i % 5)).hasSize(1800);
           }
         });
+  }
+
+  private static List<String> snapshotFiles(Scenario s) {
+    return s.files(1).stream().filter(SnapshotHeader::isSnapshot).toList();
   }
 
   /** Known bug: the receiver reported a wrong index or term, so the snapshot was resent forever. */
