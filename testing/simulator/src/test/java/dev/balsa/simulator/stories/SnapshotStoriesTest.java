@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.simulator.Scenario;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios for snapshots and compacted logs. */
@@ -61,7 +60,7 @@ class SnapshotStoriesTest {
           long behind = s.others(s.leader()).getFirst();
           s.isolate(behind);
           var _ = s.put(s.leader(), "y", "v".repeat(1800));
-            var _ = s.put(s.leader(), "z", "v".repeat(1800));
+          var _ = s.put(s.leader(), "z", "v".repeat(1800));
           s.run(1);
           s.cutPowerOfAll();
           s.join();
