@@ -1,6 +1,8 @@
 package dev.balsa.bench;
 
 import dev.balsa.bench.etcd.EtcdBench;
+import dev.balsa.bench.etcd.FirstMinuteBench;
+import dev.balsa.bench.far.FarBench;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.groups.GroupsBench;
 import dev.balsa.bench.library.LibraryBench;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       LibraryBench.class,
       PeersBench.class,
+      FarBench.class,
       PathBench.class,
       RecipesBench.class,
       WaitersBench.class,
@@ -37,6 +40,7 @@ import picocli.CommandLine.Option;
       StoreBench.class,
       GroupsBench.class,
       MemoryBench.class,
+      FirstMinuteBench.class,
       EtcdBench.class
     })
 public final class Main {

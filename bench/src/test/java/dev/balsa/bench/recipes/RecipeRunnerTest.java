@@ -24,6 +24,10 @@ class RecipeRunnerTest {
           assertThat(runner.measure(workload, 0.001).operations()).as(workload.name()).isPositive();
         }
       }
+      for (Workload workload : Workload.ALL) {
+        // Only lower bounds, because a leader change can cause retries.
+        assertThat(workload.goal().meets(runner.count(workload, 2))).as(workload.name()).isTrue();
+      }
       WaitersRunner waiters = new WaitersRunner(cluster.members());
       for (BlockingRecipe recipe : BlockingRecipe.values()) {
         assertThat(waiters.measure(recipe, 6, 1).requests()).as(recipe.label()).isGreaterThan(1);

@@ -78,14 +78,18 @@ public sealed interface Effect {
   record RestoreSnapshot(SnapshotMeta meta) implements ToStateMachine {}
 
   /**
-   * Reports that all entries up to an index are committed and locally durable, and may be applied.
+   * Reports that all entries up to an index are committed and may be applied. They are locally
+   * durable, except on a leader, where up to {@link Settings#unsyncedBytesMax} of them may be in
+   * writes that have not completed. The driver then takes them from the {@link Persist}.
    *
    * @param index the commit index, which never decreases
    */
   record Commit(long index) implements ToStateMachine {}
 
   /**
-   * Reports that a read may be served once the state machine has applied the read index.
+   * Reports that a read may be served once the state machine has applied the read index, or any
+   * entry of a later term than this leader's. The read index may exceed the commit index, and its
+   * entry may never commit (decision 0090).
    *
    * @param id the ID from {@link Event.Read}
    */

@@ -1,5 +1,9 @@
 package dev.balsa.core;
 
+import static dev.balsa.core.Timeouts.earlier;
+import static dev.balsa.core.Timeouts.later;
+
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +19,10 @@ final class Leader implements Role {
   private final Reconfiguration change;
   private final ReadQueue reads = new ReadQueue();
   private final Lease lease;
+
+  /** The reads of this turn that show that their forwarders were in this term after they began. */
+  private final List<Event.Read> forwardedReads = new ArrayList<>();
+
   private final PriorityTransfer priorityTransfer;
 
   /** The index of the no-op entry that starts this leader's term (§8). */
@@ -103,10 +111,7 @@ final class Leader implements Role {
       log.append(new Entry(log.lastIndex() + 1, state.term(), EntryKind.COMMAND, command));
     }
     space.appended(proposal);
-    Progress forwarder = followers.find(proposal.forwarder());
-    if (forwarder != null) {
-      forwarder.awaits(log.lastIndex());
-    }
+    followers.awaits(proposal.forwarder(), log.lastIndex());
     int count = proposal.commands().size();
     state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
   }
@@ -135,7 +140,16 @@ final class Leader implements Role {
   private void read(Event.Read read) {
     if (read.byLease() && !state.settings().leases()) {
       state.reject(read.id(), Rejection.LEASES_OFF);
-    } else if (reads.size() + lease.size() >= state.settings().readsMax()) {
+    } else if (read.forwarderTerm() == state.term()) {
+      forwardedReads.add(read);
+    } else {
+      confirm(read);
+    }
+  }
+
+  /** Queues a read until a round or the lease confirms it. */
+  private void confirm(Event.Read read) {
+    if (reads.size() + lease.size() >= state.settings().readsMax()) {
       state.reject(read.id(), Rejection.OVERLOADED);
     } else if (read.byLease() && hasCommittedInTerm()) {
       lease.add(read.id());
@@ -145,6 +159,26 @@ final class Leader implements Role {
         state.note(Mark.READS_HELD);
       }
     }
+  }
+
+  /** Serves the reads whose forwarders form a quorum with this leader (decision 0088). */
+  private void serveForwardedReads() {
+    for (int i = 0; i < forwardedReads.size(); i++) {
+      Event.Read read = forwardedReads.get(i);
+      if (hasCommittedInTerm() && state.isQuorumWith(read.forwarder())) {
+        state.note(Mark.READ_CONFIRMED_BY_FORWARDER);
+        state.effects().readReady(read.id(), readIndex());
+        followers.awaits(read.forwarder(), readIndex());
+      } else {
+        confirm(read);
+      }
+    }
+    forwardedReads.clear();
+  }
+
+  /** Returns the highest index that any server may have committed in this term (decision 0090). */
+  private long readIndex() {
+    return Math.max(state.commitIndex(), replication.announcedDurableIndex());
   }
 
   /**
@@ -260,7 +294,8 @@ final class Leader implements Role {
     }
     advanceCommitIndex();
     change.rules();
-    lease.serve(followers, reads);
+    serveForwardedReads();
+    lease.serve(followers, reads, readIndex());
     boolean readsWait = hasCommittedInTerm() && reads.needsRound();
     if (readsWait || state.nowNanos() - heartbeatDeadlineNanos >= 0) {
       beginRound();
@@ -330,7 +365,7 @@ final class Leader implements Role {
     heartbeatDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
     lease.roundBegins(round);
     if (hasCommittedInTerm()) {
-      reads.roundBegins(round, state.commitIndex());
+      reads.roundBegins(round, readIndex());
       priorityTransfer.evaluate(followers);
     }
   }
@@ -351,14 +386,6 @@ final class Leader implements Role {
     return deadline;
   }
 
-  private static long later(long one, long other) {
-    return one - other < 0 ? other : one;
-  }
-
-  private static long earlier(long one, long other) {
-    return one - other < 0 ? one : other;
-  }
-
   @Override
   public long electionDeadlineNanos() {
     return state.nowNanos() + state.timeouts().randomElectionNanos();
@@ -366,6 +393,7 @@ final class Leader implements Role {
 
   @Override
   public void leave() {
+    forwardedReads.forEach(read -> reads.add(read.id()));
     lease.moveTo(reads);
     reads.rejectAll(state);
   }

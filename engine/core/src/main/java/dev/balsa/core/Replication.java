@@ -12,7 +12,8 @@ final class Replication {
    * Implementation note: commits. The commit index is piggybacked on the next entries or heartbeat,
    * so a stream of writes needs no extra messages. If nothing is sent within a short delay, an
    * empty AppendEntries carries it, for the benefit of follower reads. A follower whose clients are
-   * waiting for a commit receives it immediately.
+   * waiting for a commit receives it immediately. If that follower and the leader are a quorum, it
+   * receives the leader's durable index, which is known a round trip earlier (decision 0090).
    */
 
   /** The maximum time that a commit index waits to be piggybacked. */
@@ -23,6 +24,7 @@ final class Replication {
   private final DiskSpaceRules space;
   private boolean commitWaits;
   private long commitDeadlineNanos;
+  private long announcedDurableIndex;
 
   Replication(State state, DiskSpaceRules space) {
     this.state = state;
@@ -59,6 +61,11 @@ final class Replication {
     return commitDeadlineNanos;
   }
 
+  /** Returns the highest durable index that was sent. A follower may have committed up to it. */
+  long announcedDurableIndex() {
+    return announcedDurableIndex;
+  }
+
   private void replicate(Progress follower, long round, boolean commitDue) {
     if (follower.isStreaming()
         && !follower.nothingInFlight()
@@ -84,12 +91,32 @@ final class Replication {
       }
       sendEntries(follower, log.slice(follower.nextIndex(), batchBytesMax), round);
     }
+    long commitIndex = state.commitIndex();
     boolean sendCommit =
-        follower.lacksCommit(state.commitIndex()) && (commitDue || follower.awaitsCommit());
-    if (follower.isDue(round) || sendCommit) {
+        follower.lacksCommit(commitIndex) && (commitDue || follower.needs(commitIndex));
+    boolean sendDurable = follower.needs(durableIndexFor(follower, 0));
+    if (follower.isDue(round) || sendCommit || sendDurable) {
       state.effects().send(appendEntries(follower, List.of(), round));
       follower.sentEmpty(round, state.commitIndex());
     }
+  }
+
+  /**
+   * Returns the durable index to send with a number of entries, or 0 if the follower must wait for
+   * the commit index. All later reads wait until the announced entries commit, so the leader
+   * announces only what the follower needs and can be expected to store soon.
+   */
+  private long durableIndexFor(Progress follower, int entries) {
+    long index = Math.min(log.durableIndex(), follower.awaitedIndex());
+    index = Math.min(index, follower.nextIndex() - 1 + entries);
+    boolean commitsThere =
+        index > state.commitIndex()
+            && follower.isStreaming()
+            && !follower.diskFull()
+            && follower.diskNanos() < state.timeouts().electionNanos()
+            && log.configurations().latestIndex() <= state.commitIndex()
+            && state.isQuorumWith(follower.member());
+    return commitsThere ? index : 0;
   }
 
   private void readCold(Progress follower, int bytesMax, long round) {
@@ -145,6 +172,9 @@ final class Replication {
     // Probe a follower that needs a snapshot at index 0, where all logs match.
     long prevLogIndex = before < log.start().index() ? 0 : before;
     long prevLogTerm = prevLogIndex == 0 ? 0 : log.termOf(prevLogIndex);
+    long durableIndex = durableIndexFor(follower, entries.size());
+    follower.sentDurable(durableIndex);
+    announcedDurableIndex = Math.max(announcedDurableIndex, durableIndex);
     return new Message.AppendEntries(
         state.id(),
         follower.member(),
@@ -154,6 +184,7 @@ final class Replication {
         entries,
         state.commitIndex(),
         round,
-        follower.matchIndex());
+        follower.matchIndex(),
+        durableIndex);
   }
 }

@@ -21,6 +21,7 @@ public final class SimNetwork {
   private static final class Link {
     final long from;
     final long to;
+    final SnapshotResendCheck chunks = new SnapshotResendCheck();
 
     /** The member that sent the last message. */
     long fromMember;
@@ -86,6 +87,11 @@ public final class SimNetwork {
     return links[(int) MemberId.number(from)][(int) MemberId.number(to)];
   }
 
+  /** Called when a leader starts to send a snapshot. */
+  void transferStarts(long from, long to) {
+    link(from, to).chunks.transferStarts();
+  }
+
   /** Returns whether one member is connected to another. */
   boolean isConnected(long from, long to) {
     Link link = link(from, to);
@@ -103,6 +109,9 @@ public final class SimNetwork {
 
   void send(long from, long to, PeerMessage message) {
     Link link = link(from, to);
+    if (message instanceof PeerMessage.SnapshotChunk chunk) {
+      world.guard(() -> link.chunks.sent(from, to, chunk));
+    }
     if (!link.connected || link.toMember != to) {
       return;
     }
@@ -182,7 +191,16 @@ public final class SimNetwork {
       }
       fault(link, SimMarks.OLD_CONNECTION);
     }
-    receiver.receive(from, message);
+    Incarnation process = receiver.process();
+    if (process != null && message instanceof PeerMessage.SnapshotChunk chunk) {
+      long dropped = process.node().status().messagesDropped();
+      receiver.receive(from, chunk);
+      if (process.node().status().messagesDropped() == dropped) {
+        link.chunks.arrived(chunk);
+      }
+    } else {
+      receiver.receive(from, message);
+    }
   }
 
   /** Blocks or unblocks one direction. */

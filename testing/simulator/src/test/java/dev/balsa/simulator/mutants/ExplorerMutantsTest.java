@@ -39,9 +39,16 @@ class ExplorerMutantsTest {
   private static final Map<String, List<String>> DEEPER =
       Map.of(
           "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
-          "Replication", List.of("replication", "figure-8", "slow-disks"),
+          "Replication", List.of("replication", "figure-8", "slow-disks", "leader-disk"),
           "Snapshots", List.of("snapshots"),
-          "Reads", List.of("reads", "first-read"),
+          "Reads",
+              List.of(
+                  "reads",
+                  "first-read",
+                  "forwarded-reads",
+                  "forwarded-writes",
+                  "forwarded-figure-8",
+                  "forwarded-changes"),
           "Leadership", List.of("leases", "transfer", "promises"),
           "Membership", List.of("membership", "joint"),
           "Full disks", List.of("full-disks"),

@@ -16,8 +16,8 @@ final class MutantsOfNode {
               "M26",
               "entries applied beyond the commit index",
               NODE + "driver/Applier.java",
-              "log.read(from, commitIndex, settings.limits().applyBytesMax());",
-              "log.read(from, Long.MAX_VALUE, settings.limits().applyBytesMax());"),
+              "log.read(from, commitIndex, bytesMax)",
+              "log.read(from, Long.MAX_VALUE, bytesMax)"),
           usual(
               "M27",
               "recovered entries applied twice",
@@ -33,8 +33,8 @@ final class MutantsOfNode {
               "M28",
               "read waits for the commit index instead of the applied index",
               NODE + "driver/Applier.java",
-              "if (ready.readIndex() <= appliedIndex.get()) {",
-              "if (ready.readIndex() <= commitIndex) {"),
+              "if (ready.readIndex() <= appliedIndex.get()",
+              "if (ready.readIndex() <= commitIndex"),
           usual(
               "R12",
               "first applied write of a batch completes all of them",
@@ -72,8 +72,8 @@ final class MutantsOfNode {
               "R20",
               "reads served without waiting for the read index",
               NODE + "driver/Applier.java",
-              "if (ready.readIndex() <= appliedIndex.get()) {",
-              "if (ready.readIndex() >= 0) {"),
+              "ready.readIndex() <= appliedIndex.get()",
+              "true"),
           usual(
               "N1",
               "commands keep waiting for a write of a deposed leader",

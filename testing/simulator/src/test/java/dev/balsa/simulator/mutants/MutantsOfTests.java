@@ -56,11 +56,29 @@ final class MutantsOfTests {
               usual(
                   "U2",
                   "torn write directly after the synced bytes treated as corruption",
-                  LOG + "segments/SegmentScan.java",
+                  LOG + "segments/SegmentImage.java",
                   "later.syncedBytes() > offset",
                   "later.syncedBytes() >= offset"),
               "engine/log/src/test/java/dev/balsa/log/segments/DurabilityRulesTest.java",
               "d2PowerFailureWithinOneSyncLeavesTornTail"),
+          new Tested(
+              usual(
+                  "U2b",
+                  "segment with a lost header is deleted as a ready file",
+                  LOG + "segments/LogWalk.java",
+                  "&& !file.isRecordedAsSynced(new Checksum(previous.owner(), id), 0)",
+                  ""),
+              "engine/log/src/test/java/dev/balsa/log/segments/SegmentRollTest.java",
+              "lostHeaderIsCorruptionIfEndMarkOrLaterBatchRecordsIt"),
+          new Tested(
+              usual(
+                  "U2c",
+                  "segment starts while two earlier segments lack their end marks",
+                  LOG + "segments/SegmentedLog.java",
+                  "old.finishSealing();",
+                  "old.rejectIfFailed();"),
+              "engine/log/src/test/java/dev/balsa/log/segments/SegmentRollTest.java",
+              "writerSealsBeforeNextRollIfBackgroundIsBehind"),
           new Tested(
               usual(
                   "U3",
