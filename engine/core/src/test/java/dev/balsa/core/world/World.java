@@ -4,7 +4,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Event;
-import dev.balsa.core.HardState;
 import dev.balsa.core.Mark;
 import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
@@ -163,7 +162,7 @@ public final class World {
       random.nextBytes(command);
       commands.add(Bytes.wrap(command));
     }
-    deliver(server.id(), new Event.Propose(++requestNumber, commands, forwarderTo(server)));
+    deliver(server.id(), new Event.Propose(++requestNumber, commands, pick().id()));
   }
 
   private void read() {
@@ -172,16 +171,10 @@ public final class World {
       long id = ++requestNumber;
       invariants.readIssued(id);
       boolean byLease = chaos.leaseDriftPermille() > 0 && random.nextBoolean();
-      long forwarder = forwarderTo(server);
-      long term = forwarder == HardState.NONE ? 0 : servers.get(forwarder).raft().term();
-      deliver(server.id(), new Event.Read(id, byLease, forwarder, term));
+      SimServer from = pick();
+      long term = from.isUp() && from.id() != server.id() ? from.raft().term() : 0;
+      deliver(server.id(), new Event.Read(id, byLease, from.id(), term));
     }
-  }
-
-  /** Returns another running server, or {@link HardState#NONE} for a local client. */
-  private long forwarderTo(SimServer server) {
-    SimServer other = pick();
-    return other.isUp() && other.id() != server.id() ? other.id() : HardState.NONE;
   }
 
   private void transfer() {
