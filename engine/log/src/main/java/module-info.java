@@ -27,6 +27,13 @@ module dev.balsa.log {
       dev.balsa.groups,
       dev.balsa.net,
       dev.balsa.node;
+  exports dev.balsa.log.files to
+      dev.balsa,
+      dev.balsa.groups,
+      dev.balsa.kv,
+      dev.balsa.node,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
   exports dev.balsa.log.listing to
       dev.balsa;
   exports dev.balsa.log.segments to

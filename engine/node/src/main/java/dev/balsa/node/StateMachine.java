@@ -78,4 +78,19 @@ public interface StateMachine {
    * nothing.
    */
   default void termStarted(Entry entry) {}
+
+  /**
+   * Returns the part of the state that is stored in files, or null if a snapshot's stream always
+   * contains the entire state. Must return the same object every time. Thread-safe.
+   */
+  default @Nullable FileState fileState() {
+    return null;
+  }
+
+  /**
+   * Loads into caches what {@link #apply} will read for a committed command. Called on other
+   * threads while the applier waits for the disk, so it must be thread-safe and must not change the
+   * state. The default implementation does nothing.
+   */
+  default void prefetch(Bytes command) {}
 }

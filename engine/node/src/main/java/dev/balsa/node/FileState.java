@@ -1,0 +1,70 @@
+package dev.balsa.node;
+
+import dev.balsa.log.files.StateFiles;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link StateMachine}'s state that is stored in immutable files. A snapshot consists
+ * of the stream that {@link FrozenState#writeTo} writes and a list of such files. Members with
+ * equal states may have different files.
+ *
+ * <p>Unless stated otherwise, all methods are called on the applier's thread.
+ */
+public interface FileState {
+  /** What the state needs from the member. */
+  enum Need {
+    NOTHING,
+    /** A snapshot, which moves recent changes from memory to files. */
+    SNAPSHOT,
+    /** A snapshot, and no further commands until jobs have caught up. */
+    PAUSE
+  }
+
+  /**
+   * Provides the files of the snapshot that the next call of {@link StateMachine#restore} reads.
+   * The list is empty if the snapshot has none. All jobs have been abandoned.
+   */
+  void open(StateFiles files);
+
+  /**
+   * Provides the files after a job has ended and the new list is durable. The logical state does
+   * not change.
+   *
+   * @param job the job, as returned by {@link #spill} or {@link #maintenance}
+   */
+  void use(StateFiles files, FileJob job);
+
+  /** Returns the current need. Called after every command, so it must be fast. */
+  Need need();
+
+  /**
+   * Returns the job that writes what the stream of the state just frozen omits. Called immediately
+   * after {@link StateMachine#freeze}. The snapshot's files are the job's output and all files in
+   * use that it does not replace. If the snapshot is abandoned, {@link #use} is not called for the
+   * job, and the next spill must include its data.
+   *
+   * @return null if the stream contains the entire state, in which case the snapshot has no files
+   */
+  @Nullable FileJob spill();
+
+  /**
+   * Returns a job that reorganizes the files in use, or null if none is due. The job may depend
+   * only on the state of the newest durable snapshot, because recovery replays the log from there.
+   * Called after {@link #use} and after a restore until it returns null, and periodically.
+   *
+   * @param running the maintenance jobs in progress; a new job must not replace their input
+   */
+  @Nullable FileJob maintenance(List<FileJob> running);
+
+  /**
+   * Selects the files with which this member restores another member's newer snapshot. Thread-safe.
+   *
+   * @param own the intact files of this member's newest snapshot
+   * @param offered the files of the other member's snapshot
+   * @return names from both lists; the member fetches those that it does not have
+   */
+  default List<String> choose(List<String> own, List<String> offered) {
+    return offered;
+  }
+}
