@@ -19,6 +19,11 @@ module dev.balsa.kv {
   exports dev.balsa.kv.duties to
       dev.balsa,
       dev.balsa.simulator;
+  exports dev.balsa.kv.history to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
   exports dev.balsa.kv.requests to
       dev.balsa,
       dev.balsa.client,

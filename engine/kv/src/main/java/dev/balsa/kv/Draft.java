@@ -1,6 +1,8 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.tree.Tree;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,14 @@
 package dev.balsa.kv;
 
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.tree.Tree;
-import java.util.List;
 
 /** Reconstructs a past revision by undoing the changes made since. */
 final class OldRevisions {
@@ -38,13 +40,12 @@ final class OldRevisions {
    * state of other keys is unspecified.
    */
   static Tree treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
-    List<Change> later = view.history().from(request.revision() + 1);
     if (!request.rangeEnd().isEmpty()) {
-      return undo(view.tree(), later, request.revision(), request.keys(), budget);
+      return undo(view.tree(), view.history(), request.revision(), request.keys(), budget);
     }
     KeyValue pair = view.tree().find(request.key());
     if (pair == null || pair.modRevision() > request.revision()) {
-      budget.visit(later.size() / INDEXED_PER_VISIT);
+      budget.visit(view.history().countFrom(request.revision() + 1) / INDEXED_PER_VISIT);
       Change next = view.history().firstAfter(request.revision(), request.key());
       pair = next == null ? null : next.before();
     }
@@ -52,11 +53,11 @@ final class OldRevisions {
   }
 
   /** Undoes the changes made to a key range after the revision. */
-  static Tree undo(
-      Tree tree, List<Change> changes, long revision, KeyRange keys, RequestBudget budget) {
-    budget.visit(changes.size() / SCANNED_PER_VISIT);
+  static Tree undo(Tree tree, History history, long revision, KeyRange keys, RequestBudget budget) {
+    budget.visit(history.countFrom(revision + 1) / SCANNED_PER_VISIT);
     Tree undone = tree;
-    for (Change change : changes.reversed()) {
+    ChangeCursor changes = history.backwardTo(revision + 1);
+    for (Change change = changes.next(); change != null; change = changes.next()) {
       KeyValue before = change.before();
       // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {

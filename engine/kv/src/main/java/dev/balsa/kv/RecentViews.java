@@ -100,7 +100,7 @@ public final class RecentViews {
         each -> each.revision < view.compactRevision() || nowNanos - each.usedNanos >= KEPT_NANOS);
     long behind = 0;
     for (int i = 1; i < kept.size(); i++) {
-      behind += view.history().from(kept.get(i).revision + 1).size();
+      behind += view.history().countFrom(kept.get(i).revision + 1);
       if (i == VIEWS_MAX || behind > Math.max(LAG_LIMIT_MIN, view.keyCount())) {
         kept.subList(i, kept.size()).clear();
       }

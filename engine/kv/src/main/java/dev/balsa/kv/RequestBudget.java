@@ -69,7 +69,7 @@ public final class RequestBudget {
     visit(1 + pair.valueLength() / COMPARED_BYTES_PER_KEY);
   }
 
-  void visit(int keys) {
+  void visit(long keys) {
     visitedKeys += keys;
     if (visitedKeys > visitedKeysMax) {
       throw new KvException(KvError.TOO_MANY_KEYS);

@@ -2,10 +2,11 @@ package dev.balsa.kv;
 
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Check;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.kv.codec.PairCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.history.HistorySnapshot;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.tree.TreeBuilder;
@@ -57,37 +58,12 @@ public final class Snapshot {
     try {
       HistorySnapshot.write(view.history(), out);
       out.buffer().varint(view.keyCount());
-      view.tree().scan(KeyRange.ALL, pair -> write(pair, out));
+      view.tree().scan(KeyRange.ALL, pair -> PairCodec.write(pair, out));
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }
     out.buffer().varint(view.stateHash());
     out.end();
-  }
-
-  /** Always returns true, so that the scan continues. */
-  static boolean write(KeyValue pair, SnapshotOutput out) {
-    Check.that(
-        pair.key().length() <= SnapshotInput.BYTES_MAX
-            && pair.valueLength() <= SnapshotInput.BYTES_MAX,
-        "key or value is too large for a snapshot");
-    ByteWriter buffer = out.buffer();
-    buffer.bytes(pair.key());
-    buffer.varint(pair.valueLength());
-    for (int i = 0; i < pair.valueChunkCount(); i++) {
-      buffer.raw(pair.valueChunk(i));
-    }
-    buffer.varint(pair.createRevision());
-    buffer.varint(pair.modRevision());
-    buffer.varint(pair.version());
-    buffer.varint(pair.lease());
-    buffer.varint(pair.sub());
-    try {
-      out.flushIfFull();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return true;
   }
 
   /**
@@ -111,7 +87,7 @@ public final class Snapshot {
     long hash = 0;
     Bytes before = Bytes.EMPTY;
     for (int i = 0; i < count; i++) {
-      KeyValue pair = readPair(in, revision, before);
+      KeyValue pair = PairCodec.read(in, revision, before);
       tree.add(pair);
       history.link(pair);
       if (pair.lease() != 0) {
@@ -162,24 +138,5 @@ public final class Snapshot {
     if (format != FORMAT) {
       throw new UnsupportedFormatException("the snapshot of the key-value store", format, FORMAT);
     }
-  }
-
-  static KeyValue readPair(SnapshotInput in, long revision, Bytes before) throws IOException {
-    Bytes key = in.key();
-    if (key.compareTo(before) <= 0) {
-      throw in.malformed("has the key " + key + " after the key " + before);
-    }
-    Bytes value = in.value();
-    long createRevision = in.varint("a create revision", 2, revision);
-    long modRevision = in.varint("a mod revision", createRevision, revision);
-    long version = in.varint("a version", 1, Long.MAX_VALUE);
-    return new KeyValue(
-        key,
-        value,
-        createRevision,
-        modRevision,
-        version,
-        in.varint(),
-        (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE));
   }
 }

@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.SnapshotInput;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;

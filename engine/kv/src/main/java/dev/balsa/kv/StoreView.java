@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -136,7 +137,7 @@ public final class StoreView implements FrozenState {
    * this view, in bytes.
    */
   public long nodeBytesSince(long oldRevision) {
-    long changes = history.from(oldRevision + 1).size();
+    long changes = history.countFrom(oldRevision + 1);
     return Math.min(changes * NODE_BYTES_PER_CHANGE, (keyCount() + changes) * NODE_BYTES_PER_KEY);
   }
 
@@ -269,8 +270,7 @@ public final class StoreView implements FrozenState {
   public RevisionView at(long oldRevision, KeyRange keys, RequestBudget budget) {
     long wanted = oldRevision > 0 ? oldRevision : revision;
     OldRevisions.check(this, wanted);
-    return new RevisionView(
-        OldRevisions.undo(tree, history.from(wanted + 1), wanted, keys, budget), wanted);
+    return new RevisionView(OldRevisions.undo(tree, history, wanted, keys, budget), wanted);
   }
 
   /** Returns the number of keys. */
@@ -283,7 +283,8 @@ public final class StoreView implements FrozenState {
    * every member and in every release that uses this format.
    */
   public long stateHash() {
-    return ContentHash.mixed(hash + revision + history.hash() + control.hash());
+    long ofHistory = ContentHash.add(ContentHash.add(0, compactRevision()), history.sizeBytes());
+    return ContentHash.mixed(hash + revision + ContentHash.mixed(ofHistory) + control.hash());
   }
 
   /**

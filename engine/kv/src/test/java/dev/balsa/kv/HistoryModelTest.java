@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
@@ -37,7 +38,7 @@ class HistoryModelTest {
   void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
     Fixtures.Requests requests = new Fixtures.Requests(seed);
-    int longest = 0;
+    long longest = 0;
     for (int step = 1; step <= 12_000; step++) {
       // A dry run claims the chunk slot that the next real write needs.
       log.store.view().attempt(requests.any());
@@ -62,7 +63,7 @@ class HistoryModelTest {
         longest = Math.max(longest, view.history().size());
       }
     }
-    assertThat(longest).isGreaterThan(2 * HistoryChunk.CHANGES_MAX);
+    assertThat(longest).isGreaterThan(2048);
   }
 
   private long keptRevision(Random random) {
@@ -75,8 +76,8 @@ class HistoryModelTest {
             .filter(change -> change.revision() >= model.compactRevision)
             .map(change -> change.revision() == model.compactRevision ? change.compacted() : change)
             .toList();
-    assertThat(view.history().from(0)).isEqualTo(kept);
-    assertThat(view.history().from(revision))
+    assertThat(view.history().stream(0).toList()).isEqualTo(kept);
+    assertThat(view.history().stream(revision).toList())
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
     assertThat(
             view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())
@@ -96,7 +97,7 @@ class HistoryModelTest {
     log.apply(Fixtures.delete("k", "l"));
     log.apply(new CompactionRequest(log.store.revision()));
     StoreView restored = SnapshotTest.restored(SnapshotTest.written(log.store.view())).view();
-    assertThat(restored.history().from(0))
+    assertThat(restored.history().stream(0).toList())
         .hasSize(3000)
         .allMatch(change -> change.before() == null && change.key().length() == 5);
     assertThat(log.store.sizeBytes())

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.CompactionRequest;

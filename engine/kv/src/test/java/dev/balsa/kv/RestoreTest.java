@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.KeyValue;
@@ -75,7 +76,7 @@ class RestoreTest {
     assertThat(view.alarms()).isEmpty();
     assertThat(view.members().keys()).isEmpty();
     apply(PutRequest.of(key, key));
-    assertThat(store.view().history().from(0))
+    assertThat(store.view().history().stream(0).toList())
         .extracting(Change::revision)
         .containsExactly(1_000_000_001L);
   }

@@ -153,7 +153,7 @@ class StoreQuotaTest {
       apply(Fixtures.put("k" + i, ""));
     }
     apply(Fixtures.delete("k", "l"));
-    assertThat(log.store.view().history().from(102))
+    assertThat(log.store.view().history().stream(102).toList())
         .hasSize(100)
         .allMatch(change -> change.before() != null);
     apply(Fixtures.put("a", ""));

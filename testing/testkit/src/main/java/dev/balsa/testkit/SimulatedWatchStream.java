@@ -3,7 +3,7 @@ package dev.balsa.testkit;
 import dev.balsa.internal.remote.Transport;
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchStream;

@@ -1,7 +1,7 @@
 package dev.balsa.kv.watch;
 
-import dev.balsa.kv.History;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.History;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

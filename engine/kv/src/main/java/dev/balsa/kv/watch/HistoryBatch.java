@@ -1,7 +1,8 @@
 package dev.balsa.kv.watch;
 
-import dev.balsa.kv.Change;
-import dev.balsa.kv.History;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param changes the matching changes, in order
  * @param lastRevision the last revision that was read
- * @param offset the position of the first unread change in that revision, or 0 if none is left
+ * @param offset the sub-revision of the first unread change in that revision, or 0 if none is left
  */
 record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /** The minimum size of a change, so that a size limit also limits their number. */
@@ -35,7 +36,7 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     }
   }
 
-  /** The changes from position {@code offset} of revision {@code first} through {@code last}. */
+  /** The changes from sub-revision {@code offset} of {@code first} through {@code last}. */
   record Query(History history, Filter filter, long first, int offset, long last) {}
 
   HistoryBatch {
@@ -48,17 +49,15 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
 
   /** Reads until the end of the query, or until a limit is reached. */
   static HistoryBatch read(Query query, WatchLimits limits) {
-    History.Suffix all = query.history.from(query.first);
+    ChangeCursor all = query.history.from(query.first, query.offset);
     Filter filter = query.filter;
     List<Change> changes = new ArrayList<>();
     long revision = query.first;
     int ofEarlierRevisions = 0;
     long bytes = 0;
     int work = 0;
-    int index = query.offset;
-    int nextSkip = index;
-    while (index < all.size()) {
-      Change change = all.get(index);
+    int nextSkip = 0;
+    for (Change change = all.next(); change != null; change = all.next()) {
       if (change.revision() != revision) {
         revision = change.revision();
         ofEarlierRevisions = changes.size();
@@ -76,19 +75,17 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
       if (work >= 2 * limits.batchChangesMax()
           || (wanted && bytes > 0 && bytes + size > 2 * limits.batchBytesMax())) {
         return revision == query.first
-            ? new HistoryBatch(changes, revision, index)
+            ? new HistoryBatch(changes, revision, change.sub())
             : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);
       }
-      index++;
       work++;
       if (wanted) {
         changes.add(change);
         bytes += size;
-      } else if (index > nextSkip) {
-        int skipped = all.skip(index, filter.keys) - index;
-        index += skipped;
-        work += skipped > 0 ? SKIP_WORK : 0;
-        nextSkip = skipped > 0 ? index : index + SKIP_INTERVAL;
+      } else if (work > nextSkip) {
+        boolean skipped = all.skip(filter.keys);
+        work += skipped ? SKIP_WORK : 0;
+        nextSkip = skipped ? work : work + SKIP_INTERVAL;
       }
     }
     return new HistoryBatch(changes, query.offset > 0 ? query.first : query.last, 0);

@@ -2,8 +2,9 @@ package dev.balsa.kv.watch;
 
 import static java.util.Comparator.comparingLong;
 
-import dev.balsa.kv.Change;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
 import dev.balsa.kv.watch.CompactedHistories.Retained;
 import dev.balsa.kv.watch.HistoryBatch.Filter;
 import dev.balsa.kv.watch.HistoryBatch.Query;
@@ -54,7 +55,7 @@ public final class WatchHub {
    * @param changes null if the changes were lost to a compaction, which affects every watcher
    * @param first the first of their revisions
    */
-  private record Marking(@Nullable List<Change> changes, long first) {}
+  private record Marking(@Nullable ChangeCursor changes, long first) {}
 
   private record Read(Query query, HistoryBatch batch) {}
 
@@ -83,7 +84,7 @@ public final class WatchHub {
   private long dispatched;
 
   private @Nullable Marking marking;
-  private int markedChanges;
+  private @Nullable Change marked;
 
   /** The last read, which the next watcher of the same range usually repeats. */
   private @Nullable Read lastRead;
@@ -234,10 +235,9 @@ public final class WatchHub {
     dispatched = batch.lastRevision();
     if (batch.isPartial()
         || !synced.match(batch.changes(), BATCHES_PER_TURN * limits.batchBytesMax(), this::offer)) {
-      List<Change> all = query.history().from(first);
-      int count = all.size() - query.history().from(dispatched + 1).size();
-      marking = new Marking(all.subList(0, count), first);
-      markedChanges = 0;
+      ChangeCursor changes = query.history().from(first);
+      marking = new Marking(changes, first);
+      marked = changes.next();
     }
   }
 
@@ -272,16 +272,18 @@ public final class WatchHub {
    * total work is the sum and not the product of the changes and the watchers.
    */
   private void mark(Marking batch) {
-    List<Change> changes = batch.changes;
+    ChangeCursor changes = batch.changes;
     for (int work = 0; work < BATCHES_PER_TURN * limits.batchChangesMax(); work++) {
-      if (synced.size() == 0 || (changes != null && markedChanges == changes.size())) {
+      Change change = marked;
+      if (synced.size() == 0
+          || (changes != null && (change == null || change.revision() > dispatched))) {
         marking = null;
+        marked = null;
         return;
       }
-      Change change = changes == null ? null : changes.get(markedChanges);
       Watcher watcher = change == null ? synced.any() : synced.anyOf(change.key());
       if (watcher == null) {
-        markedChanges++;
+        marked = changes == null ? null : changes.next();
       } else {
         move(watcher, change == null ? batch.first : change.revision());
         work += MARK_WORK;

@@ -1,7 +1,7 @@
 package dev.balsa.kv.watch;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.balsa.kv.watch;
 
 import static dev.balsa.kv.watch.WatchResponse.NO_WATCH_ID;
 
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.watch.WatchResponse.Events;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.balsa.kv.watch;
 
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

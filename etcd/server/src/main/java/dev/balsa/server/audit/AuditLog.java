@@ -5,12 +5,13 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.json.JsonWriter;
-import dev.balsa.kv.Change;
 import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.auth.Token;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.codec.Origin;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
 import dev.balsa.kv.requests.AlarmRequest;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
@@ -142,7 +143,8 @@ public final class AuditLog implements NodeObserver, CommandObserver {
         };
     Lines lines = new Lines(head);
     if (changesKeys) {
-      for (Change change : after.history().from(after.revision())) {
+      ChangeCursor cursor = after.history().from(after.revision());
+      for (Change change = cursor.next(); change != null; change = cursor.next()) {
         lines.add(change.key(), change.after() == null);
       }
     }

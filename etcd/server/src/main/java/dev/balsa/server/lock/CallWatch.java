@@ -1,6 +1,6 @@
 package dev.balsa.server.lock;
 
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.watch.WatchRequest;

@@ -1,7 +1,7 @@
 package dev.balsa.server.lock;
 
 import dev.balsa.etcd.election.LeaderResponse;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Protos;

@@ -1,8 +1,8 @@
 package dev.balsa.server.migration;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.Change;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.migration.bbolt.Bucket;
@@ -47,7 +47,7 @@ final class KeyBucket implements Bucket {
   KeyBucket(StoreView view, BooleanSupplier isWanted) {
     this.view = view;
     this.isWanted = isWanted;
-    List<Change> history = view.history().from(0);
+    List<Change> history = view.history().stream(0).toList();
     // etcdutl takes the revision from the last version, and a restore raises it without a write.
     this.changes =
         history.isEmpty() && view.revision() > 1

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.balsa.etcd.kv.Event;
 import dev.balsa.etcd.rpc.ResponseHeader;
 import dev.balsa.etcd.rpc.WatchResponse;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse.Events;

@@ -110,7 +110,7 @@ public final class ApplyCost {
     long values = range.limit() > 0 && !byValue ? range.limit() : Long.MAX_VALUE;
     long visits = scan(range.key(), range.rangeEnd(), 2, range.countOnly() ? 0 : values);
     if (range.revision() > 0) {
-      long undone = ADDED_KEYS + view.history().from(range.revision()).size();
+      long undone = ADDED_KEYS + view.history().countFrom(range.revision());
       visits += undone * CHANGE_VISITS;
     }
     return visits;

@@ -74,7 +74,8 @@ class EtcdMirrorTest {
     compact(revision);
 
     StoreView view = EtcdMirror.follow(source, copy, IDLE).view();
-    assertThat(view.history().from(0)).isEqualTo(running.member.store().view().history().from(0));
+    assertThat(view.history().stream(0).toList())
+        .isEqualTo(running.member.store().view().history().stream(0).toList());
     assertThat(view.leases().all()).extracting(Lease::ttlSeconds).containsExactly(700L);
     assertThatThrownBy(() -> hash(revision - 1)).hasMessageContaining("has been compacted");
     assertThatThrownBy(() -> hash(view.revision() + 1)).hasMessageContaining("future revision");

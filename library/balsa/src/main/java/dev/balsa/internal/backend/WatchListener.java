@@ -1,6 +1,6 @@
 package dev.balsa.internal.backend;
 
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import java.util.List;
 
 /**

@@ -9,7 +9,7 @@ import dev.balsa.internal.requests.KeyLayout;
 import dev.balsa.internal.requests.PendingResult;
 import dev.balsa.internal.requests.Requests;
 import dev.balsa.internal.requests.StoreRequests;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;

@@ -8,7 +8,7 @@ import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.log.AsyncLogger;

@@ -6,7 +6,7 @@ import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import java.util.LinkedHashSet;

@@ -7,7 +7,7 @@ import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.internal.threads.Signal;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;

@@ -4,7 +4,7 @@ import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;

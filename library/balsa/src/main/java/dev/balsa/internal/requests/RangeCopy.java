@@ -4,7 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.backend.Watch;
 import dev.balsa.internal.backend.WatchListener;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;

@@ -15,7 +15,7 @@ import dev.balsa.internal.remote.ScriptedTransport.Call;
 import dev.balsa.internal.remote.ScriptedTransport.Create;
 import dev.balsa.internal.remote.TransportException.Kind;
 import dev.balsa.internal.threads.RealThreads;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;

@@ -12,10 +12,10 @@ import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.data.MapRecipe;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.RealThreads;
-import dev.balsa.kv.Change;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.Request;
@@ -60,7 +60,7 @@ class RangeCopyTest {
     near.put("a", "2");
     assertThat(near.entries()).containsEntry("a", "2").containsEntry("b", "other");
     assertThat(backend.reads).isEqualTo(2);
-    backend.watches.getFirst().onChanges(backend.view.history().from(2).subList(0, 2));
+    backend.watches.getFirst().onChanges(backend.view.history().stream(2).toList().subList(0, 2));
     assertThat(near.get("a")).isEqualTo("2");
     assertThat(backend.reads).isEqualTo(2);
   }
@@ -98,7 +98,7 @@ class RangeCopyTest {
     for (int i = 0; i < RangeCopies.COPY_BYTES_MAX >> 20; i++) {
       backend.write(PutRequest.of(Bytes.utf8("m/" + i), mebibyte)).join();
     }
-    List<Change> changes = backend.view.history().from(2);
+    List<Change> changes = backend.view.history().stream(2).toList();
     backend.watches.getFirst().onChanges(changes);
     assertThat(backend.watches).isEmpty();
     other.put("a", "1");

@@ -3,7 +3,7 @@ package dev.balsa.internal.grpc;
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.kv.Event;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.responses.DeleteRangeResponse;
 import dev.balsa.kv.responses.PutResponse;

@@ -2,7 +2,7 @@ package dev.balsa.internal.grpc;
 
 import dev.balsa.internal.remote.TransportException;
 import dev.balsa.internal.remote.WatchReceiver;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.testing.Await;
 import java.util.List;

@@ -91,7 +91,7 @@ final class Replica {
     StoreView view = store.view();
     return List.of(
         view.range(RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END)),
-        view.history().from(0),
+        view.history().stream(0).toList(),
         view.leases().all(),
         view.leases().all().stream().map(lease -> view.leases().keys(lease.id())).toList(),
         view.alarms(),

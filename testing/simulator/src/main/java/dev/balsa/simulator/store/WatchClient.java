@@ -1,8 +1,8 @@
 package dev.balsa.simulator.store;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.kv.Change;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.watch.ViewQueue;
 import dev.balsa.kv.watch.WatchHub;

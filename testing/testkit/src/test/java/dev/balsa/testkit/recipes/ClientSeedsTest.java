@@ -14,8 +14,8 @@ import dev.balsa.internal.backend.WatchListener;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.remote.RemoteBackend;
 import dev.balsa.internal.remote.RemoteBalsa;
-import dev.balsa.kv.Change;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.PutRequest;
@@ -119,7 +119,7 @@ class ClientSeedsTest {
       run.calmDown();
 
       List<Write> applied =
-          run.store().history().from(1).stream()
+          run.store().history().stream(1)
               .filter(change -> change.key().utf8().startsWith("k"))
               .map(change -> writes.get(Integer.parseInt(change.after().value().utf8())))
               .toList();
@@ -283,7 +283,7 @@ class ClientSeedsTest {
   /** Copies the store's new changes before they are compacted, and returns its revision. */
   private static long record(StoreView store, List<Change> history) {
     long first = history.isEmpty() ? 1 : history.getLast().revision() + 1;
-    store.history().from(first).stream().forEach(history::add);
+    store.history().stream(first).forEach(history::add);
     return store.revision();
   }
 }

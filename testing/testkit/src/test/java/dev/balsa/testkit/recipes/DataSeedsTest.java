@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Balsa;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.member.EmbeddedMember;
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.recipes.DistributedMap;
 import dev.balsa.recipes.DistributedQueue;
@@ -64,7 +64,7 @@ class DataSeedsTest {
 
   static Stream<Change> history(RecipeRun run, String prefix) {
     return ((EmbeddedMember) run.cluster.member(1))
-        .store().view().history().from(1).stream()
+        .store().view().history().stream(1)
             .filter(change -> change.key().utf8().startsWith(prefix));
   }
 

@@ -1,6 +1,7 @@
-package dev.balsa.kv;
+package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.PairCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
 import dev.balsa.kv.requests.KeyValue;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the history section of a snapshot. An instance holds a decoded history until it
  * is linked to the live pairs.
  */
-final class HistorySnapshot {
+public final class HistorySnapshot {
   /*
    * Format: the compaction revision and the number of changes, followed by the changes, oldest
    * first. Each change consists of its revision delta, sub-revision and kind, and then the replaced
@@ -44,15 +45,17 @@ final class HistorySnapshot {
   private int unlinked;
   private long sizeBytes;
 
-  static void write(History history, SnapshotOutput out) throws IOException {
+  /** Writes a history that has no tables. */
+  public static void write(History history, SnapshotOutput out) throws IOException {
     out.buffer().varint(history.compactRevision()).varint(history.size());
     long revision = history.compactRevision();
-    for (Change change : history.from(0)) {
+    ChangeCursor changes = history.from(0);
+    for (Change change = changes.next(); change != null; change = changes.next()) {
       KeyValue before = change.before();
       out.buffer().varint(change.revision() - revision).varint(change.sub());
       out.buffer().varint((before != null ? REPLACES : 0) | (change.after() != null ? PUTS : 0));
       if (before != null) {
-        Snapshot.write(before, out);
+        PairCodec.write(before, out);
       } else if (change.after() == null) {
         out.buffer().bytes(change.key());
       }
@@ -62,7 +65,8 @@ final class HistorySnapshot {
   }
 
   /** Reads a history, reporting the accumulated size after each change. */
-  HistorySnapshot(SnapshotInput in, long storeRevision, LongConsumer sizeCheck) throws IOException {
+  public HistorySnapshot(SnapshotInput in, long storeRevision, LongConsumer sizeCheck)
+      throws IOException {
     this.in = in;
     this.compactRevision = in.varint("the compact revision", 0, storeRevision);
     long count = in.varint("the number of changes", 0, Integer.MAX_VALUE);
@@ -84,7 +88,7 @@ final class HistorySnapshot {
         unlinked++;
       }
       if ((kind & REPLACES) != 0) {
-        KeyValue before = Snapshot.readPair(in, revision, Bytes.EMPTY);
+        KeyValue before = PairCodec.read(in, revision, Bytes.EMPTY);
         befores[size] = before;
         link(before);
         sizeBytes += Change.OVERHEAD_BYTES + before.heapBytes();
@@ -99,7 +103,8 @@ final class HistorySnapshot {
     }
   }
 
-  long sizeBytes() {
+  /** Returns the size of the history in bytes. */
+  public long sizeBytes() {
     return sizeBytes;
   }
 
@@ -111,7 +116,7 @@ final class HistorySnapshot {
   }
 
   /** Links a pair to the change that wrote it, if that change is retained. */
-  void link(KeyValue pair) throws IOException {
+  public void link(KeyValue pair) throws IOException {
     if (size == 0 || pair.modRevision() < revisions[0]) {
       return;
     }
@@ -143,7 +148,7 @@ final class HistorySnapshot {
   }
 
   /** Returns the history. All live pairs must have been linked. */
-  History linked() throws IOException {
+  public History linked() throws IOException {
     if (unlinked != 0) {
       throw mismatch();
     }

@@ -1,4 +1,4 @@
-package dev.balsa.kv;
+package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
@@ -15,7 +15,7 @@ final class HistoryChunk {
    */
 
   static final int CHANGES_MAX = 1024;
-  static final HistoryChunk EMPTY = new HistoryChunk(new Change[0], 0, 0, 0);
+  static final HistoryChunk EMPTY = new HistoryChunk(new Change[0], 0, 0);
 
   private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Change[].class);
 
@@ -25,7 +25,6 @@ final class HistoryChunk {
   private final Change[] changes;
   private final int size;
   private final long sizeBytes;
-  private final long hash;
 
   /**
    * A hash table with linear probing. Each cell holds part of a key's hash in the high bits and its
@@ -36,11 +35,10 @@ final class HistoryChunk {
   /** The changes with the lowest and the highest key. Also built lazily. */
   private volatile Change @Nullable [] bounds;
 
-  private HistoryChunk(Change[] changes, int size, long sizeBytes, long hash) {
+  private HistoryChunk(Change[] changes, int size, long sizeBytes) {
     this.changes = changes;
     this.size = size;
     this.sizeBytes = sizeBytes;
-    this.hash = hash;
   }
 
   int size() {
@@ -49,10 +47,6 @@ final class HistoryChunk {
 
   long sizeBytes() {
     return sizeBytes;
-  }
-
-  long hash() {
-    return hash;
   }
 
   Change get(int slot) {
@@ -66,15 +60,13 @@ final class HistoryChunk {
       System.arraycopy(changes, 0, grown, 0, size);
       grown[size] = change;
     }
-    return new HistoryChunk(
-        grown, size + 1, sizeBytes + change.sizeBytes(), hash + change.contentHash());
+    return new HistoryChunk(grown, size + 1, sizeBytes + change.sizeBytes());
   }
 
   /** Returns a copy in which the slots of changes before the revision are empty. */
   HistoryChunk compacted(long revision) {
     Change[] kept = new Change[size];
     long keptBytes = sizeBytes;
-    long keptHash = hash;
     for (int i = 0; i < size; i++) {
       Change change = changes[i];
       if (change == null || change.revision() > revision) {
@@ -82,18 +74,17 @@ final class HistoryChunk {
         continue;
       }
       keptBytes -= change.sizeBytes();
-      keptHash -= change.contentHash();
       if (change.revision() == revision) {
         kept[i] = change.compacted();
         keptBytes += kept[i].sizeBytes();
-        keptHash += kept[i].contentHash();
       }
     }
-    return new HistoryChunk(kept, size, keptBytes, keptHash);
+    return new HistoryChunk(kept, size, keptBytes);
   }
 
   static long keyHash(Bytes key) {
-    return ContentHash.mixed(ContentHash.add(0, key));
+    long hash = key.hashCode() * 0x9e3779b97f4a7c15L;
+    return hash ^ (hash >>> 32);
   }
 
   /** Returns the first change to a key at or after the slot. */

@@ -1,11 +1,10 @@
-package dev.balsa.kv;
+package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
-import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.RandomAccess;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 public final class History {
-  static final History EMPTY = startingAt(0);
+  /** The history of a new store. */
+  public static final History EMPTY = startingAt(0);
 
   private static final int CHUNK = HistoryChunk.CHANGES_MAX;
 
@@ -26,25 +26,18 @@ public final class History {
   private final int start;
   private final long compactRevision;
   private final long fullBytes;
-  private final long fullHash;
 
   private History(
-      HistoryChunk[] full,
-      HistoryChunk last,
-      int start,
-      long compactRevision,
-      long fullBytes,
-      long fullHash) {
+      HistoryChunk[] full, HistoryChunk last, int start, long compactRevision, long fullBytes) {
     this.full = full;
     this.last = last;
     this.start = start;
     this.compactRevision = compactRevision;
     this.fullBytes = fullBytes;
-    this.fullHash = fullHash;
   }
 
   static History startingAt(long compactRevision) {
-    return new History(new HistoryChunk[0], HistoryChunk.EMPTY, 0, compactRevision, 0, 0);
+    return new History(new HistoryChunk[0], HistoryChunk.EMPTY, 0, compactRevision, 0);
   }
 
   /** Returns the oldest revision that can be read or watched, or 0 before the first compaction. */
@@ -53,7 +46,7 @@ public final class History {
   }
 
   /** Returns the number of changes. */
-  public int size() {
+  public long size() {
     return end() - start;
   }
 
@@ -62,13 +55,41 @@ public final class History {
     return fullBytes + last.sizeBytes();
   }
 
+  /** Returns the number of retained changes at and after a revision. */
+  public long countFrom(long revision) {
+    return end() - position(revision);
+  }
+
   /**
-   * Returns the retained changes at and after a revision, as an immutable random-access list. Takes
-   * logarithmic time and copies nothing. To detect missing changes, check {@link #compactRevision}
-   * first.
+   * Returns the retained changes at and after a revision, oldest first. To detect missing changes,
+   * check {@link #compactRevision} first.
    */
-  public Suffix from(long revision) {
-    return new Suffix(position(revision));
+  public ChangeCursor from(long revision) {
+    return from(revision, 0);
+  }
+
+  /** Returns the retained changes from a position within a revision on, oldest first. */
+  public ChangeCursor from(long revision, int sub) {
+    return new Forward(position(revision, sub));
+  }
+
+  /** Returns the retained changes at and after a revision, newest first. */
+  public ChangeCursor backwardTo(long revision) {
+    int first = position(revision);
+    return new ChangeCursor() {
+      private int position = end();
+
+      @Override
+      public @Nullable Change next() {
+        return position > first ? at(--position) : null;
+      }
+    };
+  }
+
+  /** Returns the changes of {@link #from(long)} as a lazy stream. */
+  public Stream<Change> stream(long revision) {
+    ChangeCursor changes = from(revision);
+    return Stream.iterate(changes.next(), Objects::nonNull, previous -> changes.next());
   }
 
   /** Returns the memory used by the changes through a revision, in bytes. */
@@ -84,55 +105,44 @@ public final class History {
     return bytes;
   }
 
-  long hash() {
-    return fullHash + last.hash() + ContentHash.mixed(compactRevision);
-  }
-
-  History with(Change change) {
+  /** Returns this history with a change that follows all of its changes. */
+  public History with(Change change) {
     HistoryChunk grown = last.with(change);
     if (grown.size() < CHUNK) {
-      return new History(full, grown, start, compactRevision, fullBytes, fullHash);
+      return new History(full, grown, start, compactRevision, fullBytes);
     }
     HistoryChunk[] more = Arrays.copyOf(full, full.length + 1);
     more[full.length] = grown;
     return new History(
-        more,
-        HistoryChunk.EMPTY,
-        start,
-        compactRevision,
-        fullBytes + grown.sizeBytes(),
-        fullHash + grown.hash());
+        more, HistoryChunk.EMPTY, start, compactRevision, fullBytes + grown.sizeBytes());
   }
 
   /**
    * Drops whole chunks without reading them, and copies only those that contain the revision
    * itself.
    */
-  History compacted(long revision) {
+  public History compacted(long revision) {
     int first = position(revision);
     int lastTouched = position(revision + 1) / CHUNK;
     int dropped = first / CHUNK;
     HistoryChunk[] kept = Arrays.copyOfRange(full, dropped, full.length);
     long bytes = 0;
-    long hash = 0;
     for (int i = 0; i < kept.length; i++) {
       if (dropped + i <= lastTouched) {
         kept[i] = kept[i].compacted(revision);
       }
       bytes += kept[i].sizeBytes();
-      hash += kept[i].hash();
     }
     return new History(
         kept,
         lastTouched == full.length ? last.compacted(revision) : last,
         first % CHUNK,
         revision,
-        bytes,
-        hash);
+        bytes);
   }
 
   /** Returns the lowest revision after which the changes use at most the given number of bytes. */
-  long revisionThatLeaves(long bytes) {
+  public long revisionThatLeaves(long bytes) {
     long left = sizeBytes();
     int position = start;
     for (int i = 0; i < full.length && left - full[i].sizeBytes() > bytes; i++) {
@@ -172,21 +182,25 @@ public final class History {
     return number < full.length ? full[number] : last;
   }
 
+  private int position(long revision) {
+    return position(revision, 0);
+  }
+
   /**
    * Returns the position of the first change at or after a revision. Searches from the end, where
    * watchers usually read.
    */
-  private int position(long revision) {
+  private int position(long revision, int sub) {
     int high = end();
     int step = 1;
-    while (high - step >= start && at(high - step).revision() >= revision) {
+    while (high - step >= start && !at(high - step).precedes(revision, sub)) {
       high -= step;
       step *= 2;
     }
     int low = Math.max(start, high - step);
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (at(middle).revision() < revision) {
+      if (at(middle).precedes(revision, sub)) {
         low = middle + 1;
       } else {
         high = middle;
@@ -195,34 +209,26 @@ public final class History {
     return low;
   }
 
-  /** The changes from some revision on. */
-  public final class Suffix extends AbstractList<Change> implements RandomAccess {
-    private final int first;
+  private final class Forward implements ChangeCursor {
+    private int position;
 
-    private Suffix(int first) {
-      this.first = first;
-    }
-
-    /**
-     * Skips up to 1,024 changes that are known to be outside a range, in amortized constant time.
-     *
-     * @return the index of the next change that may be in the range, which may be {@code index}
-     */
-    public int skip(int index, KeyRange keys) {
-      int chunk = (first + index) / CHUNK;
-      return chunk < full.length && !full[chunk].mayContain(keys, (first + index) % CHUNK)
-          ? (chunk + 1) * CHUNK - first
-          : index;
+    Forward(int position) {
+      this.position = position;
     }
 
     @Override
-    public Change get(int index) {
-      return at(first + Objects.checkIndex(index, size()));
+    public @Nullable Change next() {
+      return position < end() ? at(position++) : null;
     }
 
     @Override
-    public int size() {
-      return end() - first;
+    public boolean skip(KeyRange keys) {
+      int chunk = position / CHUNK;
+      if (chunk >= full.length || full[chunk].mayContain(keys, position % CHUNK)) {
+        return false;
+      }
+      position = (chunk + 1) * CHUNK;
+      return true;
     }
   }
 }

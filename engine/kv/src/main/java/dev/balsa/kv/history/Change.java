@@ -1,4 +1,4 @@
-package dev.balsa.kv;
+package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Change {
   /** The memory used by a change, excluding its pairs, in bytes. */
-  static final int OVERHEAD_BYTES = 56;
+  public static final int OVERHEAD_BYTES = 56;
 
   /** The memory used by {@link #ownKey}, excluding its content, in bytes. */
-  static final int KEY_OVERHEAD_BYTES = 64;
+  public static final int KEY_OVERHEAD_BYTES = 64;
 
   private final long revision;
   private final int sub;
@@ -77,20 +77,15 @@ public final class Change {
         + (after != null ? 0 : KEY_OVERHEAD_BYTES + KeyValue.arrayBytes(ownKey.length()));
   }
 
+  boolean precedes(long otherRevision, int otherSub) {
+    return revision < otherRevision || (revision == otherRevision && sub < otherSub);
+  }
+
   /** Returns this change without any pair from an earlier revision. */
-  Change compacted() {
+  public Change compacted() {
     return before == null || before.modRevision() == revision
         ? this
         : new Change(revision, sub, key(), null, after);
-  }
-
-  /** Excludes the new pair, which is hashed by the tree or by a later change. */
-  long contentHash() {
-    long hash = ContentHash.add(ContentHash.add(after == null ? 1 : 2, revision), sub);
-    return ContentHash.mixed(
-        before != null
-            ? ContentHash.add(hash, ContentHash.of(before))
-            : ContentHash.add(hash, ownKey));
   }
 
   @Override

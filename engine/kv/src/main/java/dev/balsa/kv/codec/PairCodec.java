@@ -1,0 +1,58 @@
+package dev.balsa.kv.codec;
+
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.kv.requests.KeyValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Reads and writes a pair with its value in a snapshot. */
+public final class PairCodec {
+  private PairCodec() {}
+
+  /** Always returns true, so that the scan continues. */
+  public static boolean write(KeyValue pair, SnapshotOutput out) {
+    Check.that(
+        pair.key().length() <= SnapshotInput.BYTES_MAX
+            && pair.valueLength() <= SnapshotInput.BYTES_MAX,
+        "key or value is too large for a snapshot");
+    ByteWriter buffer = out.buffer();
+    buffer.bytes(pair.key());
+    buffer.varint(pair.valueLength());
+    for (int i = 0; i < pair.valueChunkCount(); i++) {
+      buffer.raw(pair.valueChunk(i));
+    }
+    buffer.varint(pair.createRevision());
+    buffer.varint(pair.modRevision());
+    buffer.varint(pair.version());
+    buffer.varint(pair.lease());
+    buffer.varint(pair.sub());
+    try {
+      out.flushIfFull();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    return true;
+  }
+
+  /** Reads a pair whose key follows {@code before} and that was written by a revision. */
+  public static KeyValue read(SnapshotInput in, long revision, Bytes before) throws IOException {
+    Bytes key = in.key();
+    if (key.compareTo(before) <= 0) {
+      throw in.malformed("has the key " + key + " after the key " + before);
+    }
+    Bytes value = in.value();
+    long createRevision = in.varint("a create revision", 2, revision);
+    long modRevision = in.varint("a mod revision", createRevision, revision);
+    long version = in.varint("a version", 1, Long.MAX_VALUE);
+    return new KeyValue(
+        key,
+        value,
+        createRevision,
+        modRevision,
+        version,
+        in.varint(),
+        (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE));
+  }
+}

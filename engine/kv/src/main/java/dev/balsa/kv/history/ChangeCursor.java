@@ -1,0 +1,19 @@
+package dev.balsa.kv.history;
+
+import dev.balsa.kv.requests.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/** Reads changes one at a time, in one direction. Needs no closing. Not thread-safe. */
+public interface ChangeCursor {
+  /** Returns the next change, or null at the end. */
+  @Nullable Change next();
+
+  /**
+   * Skips up to 1,024 changes that are known to be outside a range, in amortized constant time.
+   *
+   * @return whether any change was skipped
+   */
+  default boolean skip(KeyRange keys) {
+    return false;
+  }
+}
