@@ -17,12 +17,8 @@ import dev.balsa.core.Check;
  *     dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB; the default is 32 MiB
  * @param group the Raft group of the log; not negative
  * @param owner the ID of the data directory; files with a different ID are rejected
- * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; the average size is
- *     1/8 of this; 512 bytes to 1 MiB; the default is 64 KiB
- * @param snapshotFingerprintsMax the maximum number of fingerprinted chunks per snapshot. A
- *     fingerprinted chunk is not sent if the receiver already has it; chunks beyond this limit are
- *     always sent. Each fingerprint uses up to 44 bytes of memory while the snapshot is read; 0 to
- *     4 Mi; the default is 1 Mi, which covers about 8 GiB
+ * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; 512 bytes to 1 MiB;
+ *     the default is 64 KiB
  */
 public record LogSettings(
     int segmentBytes,
@@ -31,8 +27,7 @@ public record LogSettings(
     long tailBytesMax,
     int group,
     long owner,
-    int snapshotChunkBytes,
-    int snapshotFingerprintsMax) {
+    int snapshotChunkBytes) {
   /**
    * Overhead of a segment with one payload: the segment header, end mark, batch header, and record
    * header.
@@ -50,12 +45,6 @@ public record LogSettings(
 
   /** Default value of {@code snapshotChunkBytes}. */
   public static final int SNAPSHOT_CHUNK_BYTES_DEFAULT = 64 << 10;
-
-  /** Maximum value of {@code snapshotFingerprintsMax}. */
-  public static final int SNAPSHOT_FINGERPRINTS_MAX = 4 << 20;
-
-  /** Default value of {@code snapshotFingerprintsMax}. */
-  public static final int SNAPSHOT_FINGERPRINTS_DEFAULT = 1 << 20;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -86,10 +75,9 @@ public record LogSettings(
         snapshotChunkBytes,
         SNAPSHOT_CHUNK_BYTES_MIN,
         SNAPSHOT_CHUNK_BYTES_MAX);
-    Check.range("snapshotFingerprintsMax", snapshotFingerprintsMax, 0, SNAPSHOT_FINGERPRINTS_MAX);
   }
 
-  /** Creates settings with the default snapshot chunk size and fingerprint limit. */
+  /** Creates settings with the default snapshot chunk size. */
   public LogSettings(
       int segmentBytes,
       int recordBytesMax,
@@ -104,8 +92,7 @@ public record LogSettings(
         tailBytesMax,
         group,
         owner,
-        SNAPSHOT_CHUNK_BYTES_DEFAULT,
-        SNAPSHOT_FINGERPRINTS_DEFAULT);
+        SNAPSHOT_CHUNK_BYTES_DEFAULT);
   }
 
   /** Returns a copy with the given segment size and maximum payload size. */
@@ -117,8 +104,7 @@ public record LogSettings(
         tailBytesMax,
         group,
         owner,
-        snapshotChunkBytes,
-        snapshotFingerprintsMax);
+        snapshotChunkBytes);
   }
 
   /** Returns a copy with the given maximum batch size and entry cache size. */
@@ -130,8 +116,7 @@ public record LogSettings(
         newTailBytesMax,
         group,
         owner,
-        snapshotChunkBytes,
-        snapshotFingerprintsMax);
+        snapshotChunkBytes);
   }
 
   /** Returns a copy with the given data directory ID. */
@@ -143,8 +128,7 @@ public record LogSettings(
         tailBytesMax,
         group,
         newOwner,
-        snapshotChunkBytes,
-        snapshotFingerprintsMax);
+        snapshotChunkBytes);
   }
 
   /** Returns a copy with the given group. */
@@ -156,8 +140,7 @@ public record LogSettings(
         tailBytesMax,
         newGroup,
         owner,
-        snapshotChunkBytes,
-        snapshotFingerprintsMax);
+        snapshotChunkBytes);
   }
 
   /** Returns a copy with the given maximum snapshot chunk size. */
@@ -169,21 +152,7 @@ public record LogSettings(
         tailBytesMax,
         group,
         owner,
-        newSnapshotChunkBytes,
-        snapshotFingerprintsMax);
-  }
-
-  /** Returns a copy with the given fingerprint limit. */
-  public LogSettings withSnapshotFingerprintsMax(int newSnapshotFingerprintsMax) {
-    return new LogSettings(
-        segmentBytes,
-        recordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        group,
-        owner,
-        snapshotChunkBytes,
-        newSnapshotFingerprintsMax);
+        newSnapshotChunkBytes);
   }
 
   /** Returns the size of the largest payload that fits in a segment of the given size. */

@@ -23,10 +23,6 @@ class LogSettingsTest {
     assertRejected(() -> new LogSettings(4096, 1, 512, 0, -1, 0), "group is -1");
     assertRejected(
         () -> LogSettings.DEFAULT.withSnapshotChunkBytes(511), "snapshotChunkBytes is 511");
-    assertRejected(
-        () -> LogSettings.DEFAULT.withSnapshotFingerprintsMax(-1),
-        "snapshotFingerprintsMax is -1; it must be from 0 to 4194304");
-    assertThat(LogSettings.DEFAULT.snapshotFingerprintsMax()).isEqualTo(1 << 20);
     assertThat(new LogSettings(4096, 2956, 512, 0, 0, -1).recordBytesMax()).isEqualTo(2956);
   }
 

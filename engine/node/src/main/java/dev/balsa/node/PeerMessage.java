@@ -153,8 +153,7 @@ public sealed interface PeerMessage {
 
   /**
    * A chunk of a snapshot, sent to a follower that needs entries that the sender has compacted
-   * (§7). Chunks may be lost or duplicated. The first chunks list the parts of the snapshot; the
-   * remaining chunks carry the parts that the follower lacks.
+   * (§7). Chunks may be lost or duplicated.
    *
    * @param term the sender's durable term, in or before which the snapshot's entries were committed
    * @param sizeBytes the size of the snapshot

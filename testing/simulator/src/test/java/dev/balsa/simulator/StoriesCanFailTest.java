@@ -62,8 +62,6 @@ class StoriesCanFailTest {
           new Detection("S3", "Snapshot", "b38ConsecutiveSnapshotsNeverLowerAppliedIndex"),
           new Detection("M33", "Snapshot", "b39CrashDuringSnapshotWriteLeavesOldOrNew"),
           new Detection("S4", "Snapshot", "b41InstalledSnapshotIsNotResent"),
-          new Detection("S11", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
-          new Detection("S12", "Snapshot", "followerWithOlderSnapshotReceivesOnlyMissingChunks"),
           new Detection("M42", "Read", "b27DeposedLeaderServesNoStaleRead"),
           new Detection("M43", "Read", "b27LateResponsesConfirmNoNewRead"),
           new Detection("M41", "Read", "b28FirstReadAfterRestartSeesAllWrites"),

@@ -58,20 +58,16 @@ public final class FileFormats {
     for (String name : FileDisk.at(directory).list()) {
       Path file = directory.resolve(name);
       if (IdentityFile.isSlot(name)) {
-        checkFile(file, IdentitySlot.MAGIC, IdentitySlot.VERSION, IdentitySlot.VERSION);
+        checkFile(file, IdentitySlot.MAGIC, IdentitySlot.VERSION);
       } else if (SegmentHeader.idOf(name) > 0) {
-        checkFile(file, SegmentHeader.MAGIC, SegmentHeader.VERSION, SegmentHeader.VERSION);
+        checkFile(file, SegmentHeader.MAGIC, SegmentHeader.VERSION);
       } else if (SnapshotHeader.isSnapshot(name)) {
-        checkFile(
-            file,
-            SnapshotHeader.MAGIC,
-            SnapshotHeader.VERSION_WITHOUT_TABLE,
-            SnapshotHeader.VERSION);
+        checkFile(file, SnapshotHeader.MAGIC, SnapshotHeader.VERSION);
       }
     }
   }
 
-  private static void checkFile(Path file, long magic, int oldest, int newest) throws IOException {
+  private static void checkFile(Path file, long magic, int supported) throws IOException {
     ByteBuffer prefix;
     try (InputStream in = Files.newInputStream(file)) {
       prefix = ByteBuffer.wrap(in.readNBytes(SnapshotHeader.CONFIGURATION + 1));
@@ -81,8 +77,8 @@ public final class FileFormats {
     if (prefix.limit() >= PREFIX_BYTES && prefix.getLong(0) == magic) {
       long version = Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
       // No release writes version 0, so let the checksum report it as corruption.
-      if (version != 0 && (version < oldest || version > newest)) {
-        throw new UnsupportedFormatException("the file " + file, version, newest);
+      if (version != 0 && version != supported) {
+        throw new UnsupportedFormatException("the file " + file, version, supported);
       }
       if (magic == SnapshotHeader.MAGIC && prefix.limit() > SnapshotHeader.CONFIGURATION) {
         int inner = Byte.toUnsignedInt(prefix.get(SnapshotHeader.CONFIGURATION));

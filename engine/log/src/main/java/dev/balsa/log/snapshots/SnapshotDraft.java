@@ -107,19 +107,10 @@ public final class SnapshotDraft {
     file.sync();
   }
 
-  /**
-   * Opens a scan of the file, whose header, table, and trailer must have been written.
-   *
-   * @throws DamagedSnapshotException if any of them is corrupt
-   */
-  SnapshotScan scan() throws IOException {
-    return SnapshotScan.of(name, file, settings);
-  }
-
   /** Syncs and verifies the file, then renames it to its final name. */
   void commit() throws IOException {
     file.sync();
-    SnapshotScan scan = scan();
+    SnapshotScan scan = SnapshotScan.of(name, file, settings);
     if (!scan.header().meta().equals(meta)) {
       throw new DamagedSnapshotException(name, 0, "its metadata does not match " + meta);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta meta) {
   /*
-   * A file consists of this header, the chunks, a chunk table, and a trailer (see SnapshotScan).
+   * A file consists of this header, the chunks, and a trailer (see SnapshotScan).
    * Layout, big-endian: 0 "BALSASNP", 8 checksum of the rest of the header, 12 version, 16 owner,
    * 24 group, 28 chunkBytes, 32 index, 40 term, 48 configuration length, 52 configuration (see
    * ConfigurationCodec), then zero padding to a sector boundary. The checksum covers the padding.
@@ -30,11 +30,8 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   /** The first 8 bytes of a snapshot file, in every format version. */
   public static final long MAGIC = 0x42414c5341534e50L;
 
-  /** The format version that this release writes. */
-  public static final int VERSION = 3;
-
-  /** The older format version, which has fixed-size chunks and no chunk table. */
-  public static final int VERSION_WITHOUT_TABLE = 2;
+  /** The format version that this release reads and writes. */
+  public static final int VERSION = 4;
 
   /** The offset of the configuration in the header. */
   public static final int CONFIGURATION = 52;
@@ -83,12 +80,8 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
         configurationBytes > 0
             && configurationBytes <= ConfigurationCodec.BYTES_MAX
             && sector.getLong(0) == MAGIC
-            && isReadable(sector.getInt(12));
+            && sector.getInt(12) == VERSION;
     return plausible ? Sectors.roundUp(CONFIGURATION + configurationBytes) : BYTES_MIN;
-  }
-
-  private static boolean isReadable(int version) {
-    return version == VERSION || version == VERSION_WITHOUT_TABLE;
   }
 
   ByteBuffer encode() {
@@ -113,12 +106,10 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
         || sectors.getInt(8) != new Checksum(0, 0).of(sectors, 12, bytes)) {
       return "the header does not match its checksum";
     }
-    if (!isReadable(sectors.getInt(12))) {
+    if (sectors.getInt(12) != VERSION) {
       return "it has format version "
           + sectors.getInt(12)
-          + ", but this release reads versions "
-          + VERSION_WITHOUT_TABLE
-          + " and "
+          + ", but this release reads version "
           + VERSION;
     }
     int chunkBytes = sectors.getInt(28);

@@ -37,17 +37,8 @@ public final class SnapshotReader implements Closeable {
   }
 
   /**
-   * Returns the length of the outline, which is transferred first and lets a {@link
-   * SnapshotReceiver} determine the missing chunks.
-   */
-  public long outlineBytes() {
-    return scan.layout().outlineBytes();
-  }
-
-  /**
-   * Reads the file in transfer order, for a {@link SnapshotReceiver} on another member.
+   * Reads the bytes of the file, for a {@link SnapshotReceiver} on another member.
    *
-   * @param position the byte offset in transfer order
    * @return the number of bytes read, which fills the buffer except at the end; 0 past the end
    * @throws IllegalArgumentException if the position is negative
    * @throws DamagedSnapshotException if a chunk in the range is corrupt
@@ -65,11 +56,6 @@ public final class SnapshotReader implements Closeable {
       total += length;
     }
     return total;
-  }
-
-  /** Returns the underlying scan, for copying chunks. */
-  public SnapshotScan scan() {
-    return scan;
   }
 
   /**

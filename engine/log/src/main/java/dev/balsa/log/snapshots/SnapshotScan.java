@@ -6,36 +6,33 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a snapshot file, verifying all data before returning it. Not thread-safe. */
 public final class SnapshotScan {
   /*
-   * The header is followed by the chunks, a table with the lengths and fingerprints of the leading
-   * chunks (ChunkTable), and a trailer. ContentChunker determines the boundaries of the chunks in
-   * the table; the others have header.chunkBytes() bytes, except for the last. Chunk layout,
-   * big-endian: 0 checksum of the rest, 4 content length, 8 zero-based chunk number, 16 content.
-   * Checksums are seeded with the index and term, so that a misplaced chunk or one from another
-   * snapshot fails verification. They exclude the owner, so that chunks can be transferred
-   * unchanged.
+   * The header is followed by the chunks and a trailer. Each chunk except the last has
+   * header.chunkBytes() bytes. Chunk layout, big-endian: 0 checksum of the rest, 4 content length,
+   * 8 zero-based chunk number, 16 content. Checksums are seeded with the index and term, so that a
+   * misplaced chunk or one from another snapshot fails verification. They exclude the owner, so
+   * that chunks can be transferred unchanged.
    */
-  public static final int CHUNK_HEAD_BYTES = 16;
+  static final int CHUNK_HEAD_BYTES = 16;
 
   private final String name;
   private final Disk.File file;
   private final SnapshotHeader header;
-  private final SnapshotLayout layout;
   private final Checksum checksum;
   private final ByteBuffer first;
-  private final ByteBuffer table;
   private final ByteBuffer end;
+  private final long chunksEnd;
+  private final long chunks;
   private final int wholeChecksum;
   private final ByteBuffer chunk;
   private long chunkNumber = -1;
 
-  /** Reads the table and the trailer. */
+  /** Reads the trailer. */
   private SnapshotScan(String name, Disk.File file, ByteBuffer first, SnapshotHeader header)
       throws IOException {
     this.name = name;
@@ -43,29 +40,18 @@ public final class SnapshotScan {
     this.first = first;
     this.header = header;
     this.checksum = new Checksum(header.meta().index(), header.meta().term());
-    long sizeBytes = file.sizeBytes();
-    long endAt = Math.max(0, sizeBytes - SnapshotTrailer.BYTES);
-    this.end = read(file, endAt, SnapshotTrailer.BYTES);
-    SnapshotTrailer parsed = SnapshotTrailer.decode(end, checksum);
-    long tableAt = parsed == null ? -1 : endAt - ChunkTable.bytes(parsed.tableChunks());
-    if (parsed == null || tableAt < first.limit()) {
-      throw damaged(endAt, "the trailer is missing or invalid");
+    this.chunksEnd = Math.max(first.limit(), file.sizeBytes() - SnapshotTrailer.BYTES);
+    this.end = read(file, chunksEnd, SnapshotTrailer.BYTES);
+    long chunksBytes = chunksEnd - first.limit();
+    this.chunks = Math.ceilDiv(chunksBytes, header.chunkBytes());
+    SnapshotTrailer trailer = SnapshotTrailer.decode(end, checksum);
+    if (trailer == null
+        || trailer.chunks() != chunks
+        || trailer.contentBytes() != chunksBytes - chunks * CHUNK_HEAD_BYTES) {
+      throw damaged(chunksEnd, "the trailer is missing or invalid");
     }
-    this.table = read(file, tableAt, (int) (endAt - tableAt));
-    ChunkTable chunks = ChunkTable.decode(table, checksum);
-    if (chunks == null) {
-      throw damaged(tableAt, "the chunk table does not match its checksum");
-    }
-    SnapshotLayout fitting =
-        SnapshotLayout.of(first.limit(), header.chunkBytes(), parsed, chunks, sizeBytes);
-    if (fitting == null) {
-      throw damaged(endAt, "the trailer is missing or invalid");
-    }
-    this.layout = fitting;
-    this.wholeChecksum = parsed.wholeChecksum();
-    this.chunk =
-        ByteBuffer.allocate(
-            (int) Math.min(header.chunkBytes(), layout.chunksEnd() - first.limit()));
+    this.wholeChecksum = trailer.wholeChecksum();
+    this.chunk = ByteBuffer.allocate((int) Math.min(header.chunkBytes(), chunksBytes));
   }
 
   /**
@@ -105,18 +91,13 @@ public final class SnapshotScan {
     return header;
   }
 
-  /** Returns the layout of the file. */
-  public SnapshotLayout layout() {
-    return layout;
-  }
-
   /** Returns the size of the file. */
   public long sizeBytes() {
-    return layout.sizeBytes();
+    return chunksEnd + SnapshotTrailer.BYTES;
   }
 
   long chunks() {
-    return layout.chunks();
+    return chunks;
   }
 
   /**
@@ -157,27 +138,23 @@ public final class SnapshotScan {
    * Returns the verified bytes from an offset to the end of its part or chunk. The buffer is valid
    * until the next call.
    *
-   * @param place an offset in transfer order (see SnapshotLayout), less than the file size
+   * @param position less than the file size
    * @throws DamagedSnapshotException if the bytes are corrupt
    */
-  ByteBuffer rawFrom(long place) throws IOException {
-    if (place >= layout.outlineBytes()) {
-      long position = layout.positionOf(place);
-      long number = layout.numberAt(position);
-      return chunk(number).duplicate().position((int) (position - layout.startOf(number)));
+  ByteBuffer rawFrom(long position) throws IOException {
+    if (position < first.limit()) {
+      return first.duplicate().position((int) position);
     }
-    int at = (int) place;
-    for (ByteBuffer part : List.of(first, end)) {
-      if (at < part.limit()) {
-        return part.duplicate().position(at);
-      }
-      at -= part.limit();
+    if (position >= chunksEnd) {
+      return end.duplicate().position((int) (position - chunksEnd));
     }
-    return table.duplicate().position(at);
+    long offset = position - first.limit();
+    ByteBuffer whole = chunk(offset / header.chunkBytes()).duplicate();
+    return whole.position((int) (offset % header.chunkBytes()));
   }
 
   /** Encodes the header of a chunk whose content follows it in the buffer, up to the limit. */
-  public static void encodeChunkHead(ByteBuffer chunk, long number, Checksum checksum) {
+  static void encodeChunkHead(ByteBuffer chunk, long number, Checksum checksum) {
     chunk.putInt(4, chunk.limit() - CHUNK_HEAD_BYTES).putLong(8, number);
     chunk.putInt(0, checksum.of(chunk, Integer.BYTES, chunk.limit()));
   }
@@ -185,8 +162,8 @@ public final class SnapshotScan {
   private ByteBuffer chunk(long number) throws IOException {
     if (number != chunkNumber) {
       chunkNumber = -1;
-      long start = layout.startOf(number);
-      int length = (int) (layout.startOf(number + 1) - start);
+      long start = first.limit() + number * header.chunkBytes();
+      int length = (int) Math.min(header.chunkBytes(), chunksEnd - start);
       chunk.clear().limit(length);
       file.read(start, chunk);
       boolean whole =

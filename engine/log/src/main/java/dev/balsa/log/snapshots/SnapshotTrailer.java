@@ -1,6 +1,5 @@
 package dev.balsa.log.snapshots;
 
-import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.Checksum;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -11,21 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param contentBytes the total content length
  * @param chunks the number of chunks
  * @param wholeChecksum the CRC32C of the entire content
- * @param tableChunks the number of chunks in the table that precedes the trailer
  */
-public record SnapshotTrailer(long contentBytes, long chunks, int wholeChecksum, int tableChunks) {
+record SnapshotTrailer(long contentBytes, long chunks, int wholeChecksum) {
   /*
    * Layout, big-endian: 0 checksum of the rest, 4 magic, 8 contentBytes, 16 chunks, 24
-   * wholeChecksum, 28 tableChunks (zero in format version 2).
+   * wholeChecksum.
    */
-  public static final int BYTES = 32;
+  static final int BYTES = 28;
 
   private static final int MAGIC = 0x454e4421;
 
   ByteBuffer encode(Checksum checksum) {
     ByteBuffer end = ByteBuffer.allocate(BYTES);
     end.putInt(4, MAGIC).putLong(8, contentBytes).putLong(16, chunks);
-    end.putInt(24, wholeChecksum).putInt(28, tableChunks);
+    end.putInt(24, wholeChecksum);
     return end.putInt(0, checksum.of(end, Integer.BYTES, BYTES));
   }
 
@@ -34,11 +32,7 @@ public record SnapshotTrailer(long contentBytes, long chunks, int wholeChecksum,
     boolean written =
         end.limit() == BYTES
             && end.getInt(0) == checksum.of(end, Integer.BYTES, BYTES)
-            && end.getInt(4) == MAGIC
-            && end.getInt(28) >= 0
-            && end.getInt(28) <= LogSettings.SNAPSHOT_FINGERPRINTS_MAX;
-    return written
-        ? new SnapshotTrailer(end.getLong(8), end.getLong(16), end.getInt(24), end.getInt(28))
-        : null;
+            && end.getInt(4) == MAGIC;
+    return written ? new SnapshotTrailer(end.getLong(8), end.getLong(16), end.getInt(24)) : null;
   }
 }

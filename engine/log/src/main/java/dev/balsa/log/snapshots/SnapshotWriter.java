@@ -21,21 +21,14 @@ public final class SnapshotWriter extends OutputStream {
   private final Checksum checksum;
   private final CRC32C whole = new CRC32C();
   private final ByteBuffer chunk;
-  private final int fingerprintsMax;
-  private final ContentChunker chunker;
-  private final Fingerprint fingerprint = new Fingerprint();
-  private final ChunkTable table = new ChunkTable();
   private long position;
   private long contentBytes;
   private long chunks;
 
-  public SnapshotWriter(SnapshotDraft draft, SnapshotHeader header, int fingerprintsMax)
-      throws IOException {
+  public SnapshotWriter(SnapshotDraft draft, SnapshotHeader header) throws IOException {
     this.draft = draft;
     this.meta = header.meta();
     this.checksum = new Checksum(meta.index(), meta.term());
-    this.fingerprintsMax = fingerprintsMax;
-    this.chunker = new ContentChunker(header.chunkBytes() - SnapshotScan.CHUNK_HEAD_BYTES);
     this.chunk = ByteBuffer.allocateDirect(header.chunkBytes());
     chunk.position(SnapshotScan.CHUNK_HEAD_BYTES);
     ByteBuffer first = header.encode();
@@ -73,12 +66,9 @@ public final class SnapshotWriter extends OutputStream {
     int from = offset;
     while (from < offset + length) {
       int some = Math.min(chunk.remaining(), offset + length - from);
-      if (cutsByContent()) {
-        some = chunker.consume(bytes, from, from + some);
-      }
       chunk.put(bytes, from, some);
       from += some;
-      if (!chunk.hasRemaining() || (cutsByContent() && chunker.isAtBoundary())) {
+      if (!chunk.hasRemaining()) {
         writeChunk();
       }
     }
@@ -108,14 +98,8 @@ public final class SnapshotWriter extends OutputStream {
     if (chunk.position() > SnapshotScan.CHUNK_HEAD_BYTES) {
       writeChunk();
     }
-    SnapshotTrailer end =
-        new SnapshotTrailer(contentBytes, chunks, (int) whole.getValue(), table.size());
-    ByteBuffer last = table.encode(checksum);
-    int tableBytes = last.remaining();
-    if (tableBytes > 0) {
-      draft.write(position, last);
-    }
-    draft.write(position + tableBytes, end.encode(checksum));
+    SnapshotTrailer end = new SnapshotTrailer(contentBytes, chunks, (int) whole.getValue());
+    draft.write(position, end.encode(checksum));
     draft.commit();
   }
 
@@ -125,16 +109,8 @@ public final class SnapshotWriter extends OutputStream {
     draft.close();
   }
 
-  private boolean cutsByContent() {
-    return table.size() < fingerprintsMax;
-  }
-
   private void writeChunk() throws IOException {
     chunk.flip();
-    if (cutsByContent()) {
-      ByteBuffer content = chunk.duplicate().position(SnapshotScan.CHUNK_HEAD_BYTES);
-      table.add(content.remaining(), fingerprint.of(content));
-    }
     SnapshotScan.encodeChunkHead(chunk, chunks, checksum);
     int length = chunk.limit();
     draft.write(position, chunk);

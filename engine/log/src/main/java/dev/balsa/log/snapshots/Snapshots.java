@@ -121,8 +121,7 @@ public final class Snapshots {
   public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve) throws IOException {
     SnapshotHeader header =
         new SnapshotHeader(settings.owner(), settings.group(), settings.snapshotChunkBytes(), meta);
-    return new SnapshotWriter(
-        draft(meta, mayUseReserve), header, settings.snapshotFingerprintsMax());
+    return new SnapshotWriter(draft(meta, mayUseReserve), header);
   }
 
   /**
@@ -134,26 +133,12 @@ public final class Snapshots {
    * @throws IOException if an I/O error occurs
    */
   public SnapshotReceiver receive(SnapshotMeta meta, long sizeBytes) throws IOException {
-    return receive(meta, sizeBytes, true, null);
-  }
-
-  /**
-   * Like {@link #receive(SnapshotMeta, long)}, but with control over chunk reuse.
-   *
-   * @param reuses whether to copy chunks from the latest local snapshot
-   * @param before an incomplete snapshot whose chunks are also copied; it is closed after copying
-   *     or with the new receiver
-   */
-  public SnapshotReceiver receive(
-      SnapshotMeta meta, long sizeBytes, boolean reuses, @Nullable SnapshotReceiver before)
-      throws IOException {
     if (sizeBytes < SIZE_BYTES_MIN) {
       throw new IllegalArgumentException("invalid snapshot size: " + sizeBytes + " bytes");
     }
     boolean freesSpace =
         sizeBytes < recentBytes && sizeBytes - settings.segmentBytes() <= disk.freeBytes();
-    return new SnapshotReceiver(
-        draft(meta, freesSpace), meta, sizeBytes, settings, reuses ? this : null, before);
+    return new SnapshotReceiver(draft(meta, freesSpace), meta, sizeBytes, settings);
   }
 
   /**
@@ -162,7 +147,7 @@ public final class Snapshots {
    *
    * @param meta a result of {@link #newest}
    * @throws NoSuchFileException if a newer snapshot has replaced it
-   * @throws DamagedSnapshotException if its header, table, or trailer is corrupt
+   * @throws DamagedSnapshotException if its header or trailer is corrupt
    * @throws IOException if an I/O error occurs
    */
   public SnapshotReader open(SnapshotMeta meta) throws IOException {

@@ -237,7 +237,7 @@ class LogStartTest {
     assertDamaged(missing, wanted, "the log starts after entry 50 of term 1", "there is none");
     MemoryDisk corrupt = disk.copy();
     corrupt.bytes(name)[512 + 512 + 20] ^= 1;
-    assertDamaged(corrupt, name, "at byte 650", "this one is corrupt: chunk 2");
+    assertDamaged(corrupt, name, "at byte 1024", "this one is corrupt: chunk 1");
     MemoryDisk early = disk.copy();
     early.delete(name);
     early.put(SnapshotHeader.fileName(meta(49, 1)), snapshotFile(meta(49, 1)));
@@ -259,7 +259,7 @@ class LogStartTest {
     assertThat(LogScanner.of(disk).verify().isIntact()).isTrue();
     assertThat(LogScanner.of(disk).verify().findings())
         .containsExactly(
-            new LogItem.UnusableSnapshot(newer, 573, "chunk 1 does not match its checksum"));
+            new LogItem.UnusableSnapshot(newer, 512, "chunk 0 does not match its checksum"));
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       assertThat(log.recovered().snapshot()).isEqualTo(meta(50, 1));
       assertThat(disk.list()).contains(older).doesNotContain(newer);
@@ -355,7 +355,7 @@ class LogStartTest {
                 SnapshotHeader.fileName(meta(60, 1)),
                 0,
                 meta(60, 1),
-                512 + 4 * 16 + LENGTH + 44 + 32));
+                512 + 2 * 16 + LENGTH + 28));
     assertThat(LogScanner.of(disk).verify())
         .isEqualTo(
             new LogScanner.Verdict(

@@ -1,7 +1,6 @@
 package dev.balsa.log.segments;
 
 import static dev.balsa.log.segments.SegmentedLogTest.command;
-import static dev.balsa.log.segments.SnapshotFormatTest.inTransferOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -204,7 +203,7 @@ public class SnapshotsTest {
 
   @Test
   void rejectsSnapshotWithUnexpectedMetadata() throws IOException {
-    byte[] sent = inTransferOrder(file(SETTINGS, meta(5, 1), 900), 2);
+    byte[] sent = file(SETTINGS, meta(5, 1), 900);
     MemoryDisk disk = new MemoryDisk();
     try (SegmentedLog log = log(disk, SETTINGS, 2)) {
       SnapshotMeta voters = new SnapshotMeta(5, 1, new Configuration(List.of(1L)));
@@ -213,11 +212,11 @@ public class SnapshotsTest {
             .isInstanceOf(DamagedSnapshotException.class);
       }
       LogSettings elsewhere = SETTINGS.withGroup(4);
-      byte[] group = inTransferOrder(file(elsewhere, meta(5, 1), 900), 2);
+      byte[] group = file(elsewhere, meta(5, 1), 900);
       assertThatThrownBy(() -> receive(log, meta(5, 1), group))
           .isInstanceOf(DamagedSnapshotException.class)
           .hasMessageContaining("group 4, not 3");
-      assertThatThrownBy(() -> log.snapshots().receive(meta(5, 1), 543))
+      assertThatThrownBy(() -> log.snapshots().receive(meta(5, 1), 539))
           .isInstanceOf(IllegalArgumentException.class);
       assertThat(files(disk)).isEmpty();
       assertThat(log.snapshots().newest()).isNull();
@@ -227,52 +226,48 @@ public class SnapshotsTest {
   /** Corrupts each byte of a small snapshot, both in transit and on disk. */
   @Test
   void detectsCorruptionAtEveryByte() throws IOException {
-    LogSettings settings = SETTINGS.withSnapshotFingerprintsMax(3);
-    byte[] sound = file(settings, meta(5, 1), 900);
+    byte[] sound = file(SETTINGS, meta(5, 1), 900);
     MemoryDisk disk = new MemoryDisk();
-    try (SegmentedLog log = log(disk, settings, 7)) {
+    try (SegmentedLog log = log(disk, SETTINGS, 7)) {
       for (int at = 0; at < sound.length; at++) {
         byte[] corrupt = sound.clone();
         corrupt[at] ^= 16;
-        byte[] sent = inTransferOrder(corrupt, 3);
-        assertThat(catchThrowable(() -> receive(log, meta(5, 1), sent)))
+        assertThat(catchThrowable(() -> receive(log, meta(5, 1), corrupt)))
             .as("byte %d", at)
             .isInstanceOf(DamagedSnapshotException.class);
         disk.put(SnapshotHeader.fileName(meta(5, 1)), corrupt);
-        Snapshots snapshots = new Snapshots(disk, settings, reserve -> {}, meta(5, 1));
+        Snapshots snapshots = new Snapshots(disk, SETTINGS, reserve -> {}, meta(5, 1));
         assertThat(catchThrowable(() -> contentOf(snapshots)))
             .as("byte %d", at)
             .isInstanceOf(DamagedSnapshotException.class);
-        assertThat(Snapshots.find(disk, disk.list(), settings).newest()).isNull();
+        assertThat(Snapshots.find(disk, disk.list(), SETTINGS).newest()).isNull();
       }
       disk.put(SnapshotHeader.fileName(meta(5, 1)), Arrays.copyOf(sound, sound.length + 1));
-      assertThat(Snapshots.find(disk, disk.list(), settings).newest()).isNull();
+      assertThat(Snapshots.find(disk, disk.list(), SETTINGS).newest()).isNull();
       disk.put(SnapshotHeader.fileName(meta(5, 1)), Arrays.copyOf(sound, sound.length - 1));
-      assertThat(Snapshots.find(disk, disk.list(), settings).newest()).isNull();
+      assertThat(Snapshots.find(disk, disk.list(), SETTINGS).newest()).isNull();
       disk.put(SnapshotHeader.fileName(meta(5, 1)), sound);
-      assertThat(Snapshots.find(disk, disk.list(), settings).newest()).isEqualTo(meta(5, 1));
+      assertThat(Snapshots.find(disk, disk.list(), SETTINGS).newest()).isEqualTo(meta(5, 1));
     }
   }
 
   @Test
   void neverReturnsCorruptChunk() throws IOException {
-    LogSettings settings = SETTINGS.withSnapshotFingerprintsMax(0);
     MemoryDisk disk = new MemoryDisk();
-    try (SegmentedLog log = log(disk, settings, 7)) {
+    try (SegmentedLog log = log(disk, SETTINGS, 7)) {
       take(log, meta(5, 1), content(5, 2000));
       disk.bytes(SnapshotHeader.fileName(meta(5, 1)))[512 + 2 * 512 + 100] ^= 1;
       try (SnapshotReader reader = log.snapshots().open(meta(5, 1))) {
-        assertThat(reader.outlineBytes()).isEqualTo(512 + 32);
-        ByteBuffer before = ByteBuffer.allocate(3 * 512 + 32);
-        assertThat(reader.read(0, before)).isEqualTo(3 * 512 + 32);
-        assertThatThrownBy(() -> reader.read(3 * 512 + 32 + 511, ByteBuffer.allocate(1)))
+        ByteBuffer before = ByteBuffer.allocate(3 * 512);
+        assertThat(reader.read(0, before)).isEqualTo(3 * 512);
+        assertThatThrownBy(() -> reader.read(3 * 512 + 511, ByteBuffer.allocate(1)))
             .isInstanceOfSatisfying(
                 DamagedSnapshotException.class,
                 e -> {
                   assertThat(e.file()).isEqualTo(SnapshotHeader.fileName(meta(5, 1)));
                   assertThat(e.offset()).isEqualTo(3 * 512);
                 });
-        assertThat(reader.read(4 * 512 + 32, ByteBuffer.allocate(512))).isEqualTo(512);
+        assertThat(reader.read(4 * 512, ByteBuffer.allocate(512))).isEqualTo(512);
       }
     }
   }
@@ -309,8 +304,8 @@ public class SnapshotsTest {
         log.sync();
       }
     }
-    // File creation, header, two chunks with a fingerprint and six without, table, and trailer.
-    assertThat(rejected).isEqualTo(12);
+    // File creation, header, seven chunks, and trailer.
+    assertThat(rejected).isEqualTo(10);
   }
 
   /** B39: a complete snapshot, either the old or the new one, exists at every point. */

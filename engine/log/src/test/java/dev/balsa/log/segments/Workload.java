@@ -23,11 +23,9 @@ import java.util.Random;
 public final class Workload {
   /** Small segments, batches, and cache, so that every code path runs often. */
   public static final LogSettings SETTINGS =
-      new LogSettings(4096, 1800, 1024, 400, 3, 7)
-          .withSnapshotChunkBytes(512)
-          .withSnapshotFingerprintsMax(2);
+      new LogSettings(4096, 1800, 1024, 400, 3, 7).withSnapshotChunkBytes(512);
 
-  /** The content size of each snapshot: two chunks with a fingerprint and two without. */
+  /** The content size of each snapshot: two chunks. */
   static final int SNAPSHOT_BYTES = 700;
 
   public final MemoryDisk disk = new MemoryDisk();

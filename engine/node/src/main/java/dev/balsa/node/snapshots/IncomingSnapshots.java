@@ -2,6 +2,7 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReceiver;
 import dev.balsa.log.snapshots.Snapshots;
@@ -19,17 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncomingSnapshots {
   /*
-   * Chunks that also occur in this member's latest snapshot are copied locally. Chunks of an
-   * unfinished transfer are reused when a newer snapshot or another sender takes over. If the final
-   * checksum is wrong after such reuse, later transfers use only the sender's chunks until one
-   * succeeds, so that a disk that returns bad data cannot prevent the member from ever catching up.
-   *
    * A snapshot is made durable only after the sender's term is. Otherwise a crash could leave it
    * alongside an older term, whose deposed leader has different entries at the same indexes.
    */
-
-  /** The maximum number of bytes copied from the local snapshot in one turn. */
-  public static final int COPIED_BYTES_MAX = 4 << 20;
 
   /** A response to the sender of a snapshot. */
   record Reply(long to, SnapshotMeta meta, PeerMessage.SnapshotChunkResponse response) {}
@@ -42,7 +35,6 @@ public final class IncomingSnapshots {
   private final long silenceNanos;
   private @Nullable Source source;
   private @Nullable SnapshotReceiver receiver;
-  private boolean reuses = true;
   private long lastChunkNanos;
   private long senderTerm;
 
@@ -64,8 +56,7 @@ public final class IncomingSnapshots {
   /**
    * Handles a chunk.
    *
-   * @return the response to the sender, or null if the chunk is ignored or {@link #copyLocalChunks}
-   *     will respond
+   * @return the response to the sender, or null if the chunk is ignored
    * @throws IOException if the disk fails
    */
   @Nullable Reply handle(long from, PeerMessage.SnapshotChunk chunk, long nowNanos)
@@ -87,25 +78,18 @@ public final class IncomingSnapshots {
       if (chunk.sizeBytes() < Snapshots.SIZE_BYTES_MIN) {
         return null;
       }
-      if (!reuses) {
-        abort();
-      }
-      into = snapshots.receive(meta, chunk.sizeBytes(), reuses, receiver);
+      abort();
+      into = snapshots.receive(meta, chunk.sizeBytes());
       source = offered;
       receiver = into;
     }
     lastChunkNanos = nowNanos;
     senderTerm = chunk.term();
-    if (into.isCopying()) {
-      return null;
-    }
     // The chunk's constructor has verified that it lies within the snapshot.
     if (!into.isComplete() && chunk.position() == into.position() && !write(into, chunk)) {
       return restart(offered);
     }
-    return into.isCopying()
-        ? null
-        : reply(offered, into, chunk.position() + chunk.bytes().length());
+    return reply(offered, into, chunk.position() + chunk.bytes().length());
   }
 
   /**
@@ -119,23 +103,6 @@ public final class IncomingSnapshots {
         || (index == current.meta().index() && offered.from() == current.from());
   }
 
-  /**
-   * Copies a limited amount of data from the local snapshot.
-   *
-   * @return the response to the sender, or null if there was nothing to copy
-   * @throws IOException if the disk fails
-   */
-  @Nullable Reply copyLocalChunks(long nowNanos) throws IOException {
-    SnapshotReceiver into = receiver;
-    Source current = source;
-    if (into == null || current == null || !into.isCopying()) {
-      return null;
-    }
-    lastChunkNanos = nowNanos;
-    into.copyLocalChunks(COPIED_BYTES_MAX);
-    return reply(current, into, 0);
-  }
-
   private Reply reply(Source current, SnapshotReceiver into, long chunkEnd) throws IOException {
     if (into.isComplete() && log.durableTerm() >= senderTerm) {
       return commit(into) ? durable(current) : restart(current);
@@ -146,8 +113,10 @@ public final class IncomingSnapshots {
         new PeerMessage.SnapshotChunkResponse(
             current.meta().index(),
             chunkEnd,
-            into.presentBytes(),
-            into.missingRanges(PeerMessage.SnapshotChunkResponse.WANTED_MAX),
+            into.position(),
+            into.isComplete()
+                ? List.of()
+                : List.of(new ByteRange(into.position(), into.sizeBytes())),
             false));
   }
 
@@ -185,29 +154,20 @@ public final class IncomingSnapshots {
     boolean valid = true;
     try {
       complete.commit();
-      reuses = true;
       source = null;
       receiver = null;
     } catch (DamagedSnapshotException damaged) {
       valid = false;
-      reuses = complete.reusedBytes() == 0;
       abort();
     }
     observers.snapshotArrived(
-        new NodeEvent.SnapshotArrived(
-            complete.meta(),
-            complete.presentBytes() - complete.reusedBytes(),
-            complete.reusedBytes(),
-            valid));
+        new NodeEvent.SnapshotArrived(complete.meta(), complete.sizeBytes(), 0, valid));
     return valid;
   }
 
-  /** Returns the time at which to resume copying or to abort a stalled transfer. */
+  /** Returns the time at which to abort a stalled transfer. */
   long deadlineNanos(long stallNanos) {
-    if (receiver == null) {
-      return Long.MAX_VALUE;
-    }
-    return receiver.isCopying() ? lastChunkNanos : lastChunkNanos + stallNanos;
+    return receiver == null ? Long.MAX_VALUE : lastChunkNanos + stallNanos;
   }
 
   /** Returns whether the transfer has received no chunk within the stall timeout. */

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a snapshot to one follower (§7): first the list of its parts, then the chunks that the
- * follower lacks, in order. Several chunks may be in flight.
+ * Sends a snapshot to one follower (§7): the chunks that the follower lacks, in order. Several
+ * chunks may be in flight.
  *
  * <p>A missing response does not mean that chunks were lost, since they may be queued on a slow
  * link. A timeout therefore only triggers a one-byte probe, which queues behind them. Chunks are
@@ -32,7 +32,6 @@ final class OutgoingSnapshot {
   private final long sizeBytes;
   private final SnapshotLimits.Sending limits;
   private final Transport transport;
-  private final long outlineBytes;
   private List<ByteRange> wanted;
   private boolean hasResponded;
   private boolean awaiting;
@@ -56,8 +55,7 @@ final class OutgoingSnapshot {
     this.reader = reader;
     this.meta = reader.meta();
     this.sizeBytes = reader.sizeBytes();
-    this.outlineBytes = reader.outlineBytes();
-    this.wanted = List.of(new ByteRange(0, outlineBytes));
+    this.wanted = List.of(new ByteRange(0, sizeBytes));
     this.limits = limits;
     this.transport = transport;
     this.progressNanos = nowNanos;
@@ -73,8 +71,8 @@ final class OutgoingSnapshot {
   }
 
   /**
-   * Handles the follower's response. Chunks that the follower has from an earlier attempt or
-   * another snapshot are skipped.
+   * Handles the follower's response. Chunks that the follower has from an earlier attempt are
+   * skipped.
    */
   void handleResponse(PeerMessage.SnapshotChunkResponse response, long nowNanos) {
     List<ByteRange> ranges = response.wanted();
@@ -89,9 +87,7 @@ final class OutgoingSnapshot {
     if (response.presentBytes() < present) {
       return;
     }
-    // Until the follower has the complete outline, it cannot determine which chunks it needs.
-    boolean begins = !ranges.isEmpty() && ranges.getFirst().from() < outlineBytes;
-    wanted = begins ? List.of(new ByteRange(ranges.getFirst().from(), outlineBytes)) : ranges;
+    wanted = ranges;
     if (response.presentBytes() > present) {
       present = response.presentBytes();
       progressNanos = nowNanos;
@@ -106,7 +102,7 @@ final class OutgoingSnapshot {
     if (nowNanos - sentNanos >= waitNanos()) {
       if (wanted.isEmpty()) {
         // The response to any chunk lists the chunks that are still missing.
-        wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
+        wanted = List.of(new ByteRange(0, Math.min(sizeBytes, limits.chunkBytes())));
         next = 0;
       }
       probeDue = unacknowledgedBytes() > 0;

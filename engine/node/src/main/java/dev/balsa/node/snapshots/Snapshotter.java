@@ -114,7 +114,7 @@ public final class Snapshotter implements Agent {
       }
       messages.clear();
       write();
-      return done + advanceTransfers() + copyLocalChunks() + scrubber.step(clock.nanos());
+      return done + advanceTransfers() + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
@@ -265,25 +265,14 @@ public final class Snapshotter implements Agent {
     }
   }
 
-  /** Copies the chunks of an incoming snapshot that are already on this disk. */
-  private int copyLocalChunks() throws IOException {
-    try {
-      return reply(receiving.copyLocalChunks(clock.nanos()));
-    } catch (DiskFullException full) {
-      abortForDiskFull(full);
-      return 1;
-    }
-  }
-
-  private int reply(IncomingSnapshots.@Nullable Reply response) {
+  private void reply(IncomingSnapshots.@Nullable Reply response) {
     if (response == null) {
-      return 0;
+      return;
     }
     if (response.response().durable()) {
       consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(response.meta())));
     }
     transport.send(response.to(), response.response());
-    return 1;
   }
 
   private void abortForDiskFull(DiskFullException full) throws IOException {

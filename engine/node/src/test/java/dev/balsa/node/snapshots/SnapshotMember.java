@@ -31,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The manually stepped snapshotter of a member with nine entries. Most chunks are 250 bytes. */
+/** The manually stepped snapshotter of a member with nine entries. */
 public record SnapshotMember(
     SegmentedLog log, Mailboxes mailboxes, RecordingTransport transport, Snapshotter snapshotter) {
   public void take(SnapshotMeta meta, byte[] content) {

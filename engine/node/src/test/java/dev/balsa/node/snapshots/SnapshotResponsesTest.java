@@ -48,9 +48,7 @@ public class SnapshotResponsesTest {
     leader.close();
   }
 
-  /**
-   * A follower that is busy copying, or whose responses are lost, is probed instead of abandoned.
-   */
+  /** A follower that waits for its term to become durable is probed instead of abandoned. */
   @Test
   void probesFollowerThatRequestsNoRanges() {
     for (int present = CHUNK; present < 20 * CHUNK; present += CHUNK) {

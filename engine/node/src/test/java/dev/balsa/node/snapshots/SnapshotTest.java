@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.log.snapshots.SnapshotReader;
-import dev.balsa.node.Counter;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
-import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.driver.SteppedCluster;
 import dev.balsa.node.driver.SteppedCluster.Member;
@@ -118,22 +116,6 @@ public class SnapshotTest {
       cluster.until("the read", read::isDone);
       assertThat(resultOf(read)).hasSize(400);
       assertThat(cluster.member(away).log().snapshots().newest()).isNotNull();
-    }
-  }
-
-  @Test
-  void sendsOnlyChunksMissingFromOlderSnapshot() throws IOException {
-    try (SteppedCluster cluster = cluster(3)) {
-      write(cluster, 300);
-      cluster.advance(1000);
-      long away = cluster.follower().id();
-      cluster.kill(away);
-      write(cluster, 100);
-      cluster.start(away);
-      assertEqual(cluster);
-      RaftNode node = cluster.member(away).node();
-      assertThat(node.count(Counter.SNAPSHOT_BYTES_REUSED)).isGreaterThan(30_000);
-      assertThat(node.count(Counter.SNAPSHOT_BYTES_RECEIVED)).isBetween(20_000L, 60_000L);
     }
   }
 

@@ -49,9 +49,6 @@ public record MemberSettings(
 
   private static final long QUEUE_BYTES_MIN = 2 << 20;
 
-  /** The memory used by one snapshot fingerprint, in bytes. */
-  private static final int FINGERPRINT_BYTES = 44;
-
   private static final int LEASE_SECONDS_MIN = 2;
   private static final int LEASE_SECONDS_DEFAULT = 10;
   private static final int LEASE_SECONDS_MAX = 600;
@@ -103,9 +100,7 @@ public record MemberSettings(
         NodeLimits.DEFAULT.withQueueBytes(
             Math.min(queues.proposalBytesMax(), waitingBytes),
             Math.min(queues.peerBytesMax(), 2 * waitingBytes)),
-        log.withMemory(log.batchBytesMax(), Math.min(log.tailBytesMax(), cacheBytes))
-            .withSnapshotFingerprintsMax(
-                (int) Math.min(log.snapshotFingerprintsMax(), waitingBytes / FINGERPRINT_BYTES)),
+        log.withMemory(log.batchBytesMax(), Math.min(log.tailBytesMax(), cacheBytes)),
         NetLimits.DEFAULT,
         SnapshotLimits.DEFAULT.limitedTo(waitingBytes / arrayInflation(heapBytes)),
         StoreLimits.DEFAULT

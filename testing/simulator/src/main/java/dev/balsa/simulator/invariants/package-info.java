@@ -73,8 +73,7 @@
  * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
  * §4.2.3</td><td>RemovedMemberDoesNotDisrupt</td></tr>
  * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
- * <tr><td>a received snapshot is intact, even if it reuses
- *     chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
+ * <tr><td>a received snapshot is intact</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
  * <tr><td>an active member is not replaced</td><td>docs/server/repair.md,
  * readmission</td><td>ActiveMemberIsNotReplaced</td></tr>
  * <tr><td>equal logs produce equal states</td><td>§2</td><td>EqualStates</td></tr>

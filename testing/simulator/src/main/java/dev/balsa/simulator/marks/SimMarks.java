@@ -78,7 +78,6 @@ public final class SimMarks {
   public static final String SESSION_UNKNOWN = "session command outcome unknown";
   public static final String SESSIONS_RESTORED = "open sessions restored from a snapshot";
 
-  public static final String SNAPSHOT_REUSED = "snapshot chunks reused from an older snapshot";
 
   public static final String WITNESS_LEADS = "witness leads";
   static final String WITNESS_ASKED = "write rejected by a witness";
@@ -181,7 +180,6 @@ public final class SimMarks {
           SESSION_OUT_OF_ORDER,
           SESSION_UNKNOWN,
           SESSIONS_RESTORED,
-          SNAPSHOT_REUSED,
           WITNESS_LEADS,
           WITNESS_ASKED,
           WITNESS_GOT_SNAPSHOT,

@@ -128,12 +128,9 @@ final class PlanGenerator {
             random.pick(List.of(0L, 512L, 8L << 10, 256L << 10)));
   }
 
-  /** Chooses chunks that suit the small simulated states, and sometimes limits fingerprints. */
+  /** Chooses chunks that suit the small simulated states. */
   private static LogSettings chunks(SeededRandom random, LogSettings settings) {
-    return settings
-        .withSnapshotChunkBytes((int) random.logUniform(512, 16 * 1024))
-        .withSnapshotFingerprintsMax(
-            random.pick(List.of(8, 64, LogSettings.SNAPSHOT_FINGERPRINTS_DEFAULT)));
+    return settings.withSnapshotChunkBytes((int) random.logUniform(512, 16 * 1024));
   }
 
   private static Plan.Network network(SeededRandom random, int electionMillis, boolean faultFree) {

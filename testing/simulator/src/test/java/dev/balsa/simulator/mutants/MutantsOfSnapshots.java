@@ -52,9 +52,9 @@ final class MutantsOfSnapshots {
               LOG + "snapshots/SnapshotDraft.java",
               """
               file.sync();
-                  SnapshotScan scan = scan();\
+                  SnapshotScan scan =\
               """,
-              "    SnapshotScan scan = scan();"),
+              "    SnapshotScan scan ="),
           usual(
               "M31c",
               "log compacted before the snapshot's directory entry is synced",
@@ -130,20 +130,5 @@ final class MutantsOfSnapshots {
               start = newStart;
                   startChanged = true;\
               """,
-              "    start = newStart;"),
-          usual(
-              "S11",
-              "chunk fingerprint covers only the length",
-              LOG + "snapshots/Fingerprint.java",
-              "digest.update(content.duplicate());",
-              "digest.update((byte) content.remaining());"),
-          usual(
-                  "S12",
-                  "chunk reused from an older snapshot without checking its fingerprint",
-                  LOG + "snapshots/LocalChunkSource.java",
-                  "while (slots[slot] != 0 && !table.same(slots[slot] - 1, wanted, number)) {",
-                  "while (slots[slot] == 0) {")
-              .and(
-                  "return wanted.has(number, fingerprint.of(content)) ? content : null;",
-                  "return content;"));
+              "    start = newStart;"));
 }

@@ -28,11 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests, with two manually stepped members, that only the missing parts of a snapshot are
- * transferred.
- */
-public class SnapshotReuseTest {
+/** Tests the transfer of a snapshot between two manually stepped members. */
+class SnapshotTransferTest {
   private static final int CHUNK = 1024;
   private static final int CONTENT = 200 * CHUNK;
   private static final SnapshotLimits LIMITS = new SnapshotLimits(1024, 0, CHUNK, 4, 100, 1000);
@@ -81,17 +78,6 @@ public class SnapshotReuseTest {
     return content;
   }
 
-  /** Returns a copy with one byte inserted and two bytes changed. */
-  private static byte[] changed(byte[] content) {
-    byte[] changed = new byte[content.length + 1];
-    System.arraycopy(content, 0, changed, 0, content.length / 2);
-    System.arraycopy(
-        content, content.length / 2, changed, content.length / 2 + 1, content.length / 2);
-    changed[10] ^= 1;
-    changed[content.length - 10] ^= 1;
-    return changed;
-  }
-
   /** Runs a transfer to completion, and returns whether the snapshot arrived. */
   private boolean send() {
     leader.events();
@@ -130,21 +116,7 @@ public class SnapshotReuseTest {
   }
 
   @Test
-  void sendsOnlyChunksMissingFromOlderSnapshot() throws IOException {
-    byte[] content = content();
-    follower.take(meta(3), content);
-    leader.take(meta(5), changed(content));
-    assertThat(send()).isTrue();
-    assertThat(follower.content()).isEqualTo(changed(content));
-    assertThat(sentBytes).isLessThan(CONTENT / 8);
-    assertThat(arrivals)
-        .containsExactly(
-            new NodeEvent.SnapshotArrived(
-                meta(5), sentBytes, leader.sizeBytes() - sentBytes, true));
-  }
-
-  @Test
-  void sendsEverythingWithoutOlderSnapshot() throws IOException {
+  void sendsEachByteOnce() throws IOException {
     leader.take(meta(5), content());
     assertThat(send()).isTrue();
     assertThat(sentBytes).isEqualTo(leader.sizeBytes());
@@ -152,40 +124,23 @@ public class SnapshotReuseTest {
         .containsExactly(new NodeEvent.SnapshotArrived(meta(5), sentBytes, 0, true));
   }
 
-  @Test
-  void reusedChunksDoNotCountTowardRate() throws IOException {
-    SnapshotLimits slow = LIMITS.withSendBytesPerSecond(8 * CHUNK);
-    leader = member("slow", slow);
-    byte[] content = content();
-    follower.take(meta(3), content);
-    leader.take(meta(5), changed(content));
-    long before = clock.nanos();
-    assertThat(send()).isTrue();
-    double seconds = (clock.nanos() - before) / 1e9;
-    assertThat(seconds).isBetween(0.8 * sentBytes / (8 * CHUNK), 1.2 * sentBytes / (8 * CHUNK));
-  }
-
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void toleratesLostChunksAndResponses(long seed) throws IOException {
     Random losing = new Random(seed);
     byte[] content = content();
-    follower.take(meta(3), content);
-    leader.take(meta(5), changed(content));
+    follower.take(meta(3), content());
+    leader.take(meta(5), content);
     lost = message -> losing.nextInt(4) == 0;
     while (!send()) {}
-    assertThat(follower.content()).isEqualTo(changed(content));
-    assertThat(sentBytes).isLessThan(CONTENT / 2);
+    assertThat(follower.content()).isEqualTo(content);
   }
 
   @Test
   void resumesInterruptedTransfer() throws IOException {
     byte[] content = content();
-    follower.take(meta(3), content);
-    byte[] other = content.clone();
-    byte[] half = content();
-    System.arraycopy(half, 0, other, 0, CONTENT / 2);
-    leader.take(meta(5), other);
+    follower.take(meta(3), content());
+    leader.take(meta(5), content);
     leader.events();
     leader.hand(new SnapshotterMessage.Send(2));
     while (sentBytes < CONTENT / 3) {
@@ -194,27 +149,9 @@ public class SnapshotReuseTest {
     leader.hand(new SnapshotterMessage.Lost(2));
     assertThat(leader.events()).containsExactly(new Event.SnapshotSent(2, 5, false));
     assertThat(send()).isTrue();
-    assertThat(follower.content()).isEqualTo(other);
-    assertThat(sentBytes).isLessThan(leader.sizeBytes() * 3 / 4);
+    assertThat(follower.content()).isEqualTo(content);
+    assertThat(sentBytes).isLessThan(leader.sizeBytes() + 10 * CHUNK);
     assertThat(arrivals).hasSize(1);
-  }
-
-  /** The leader takes a newer snapshot before the connection is restored. */
-  @Test
-  void newerSnapshotReusesPartialTransfer() throws IOException {
-    byte[] content = content();
-    leader.take(meta(5), content);
-    leader.events();
-    leader.hand(new SnapshotterMessage.Send(2));
-    while (sentBytes < CONTENT * 3 / 4) {
-      deliver();
-    }
-    leader.hand(new SnapshotterMessage.Lost(2));
-    leader.take(meta(7), changed(content));
-    assertThat(send()).isTrue();
-    assertThat(follower.content()).isEqualTo(changed(content));
-    assertThat(sentBytes).isLessThan(leader.sizeBytes() * 5 / 4);
-    assertThat(arrivals).singleElement().matches(each -> each.reusedBytes() > CONTENT / 2);
   }
 
   /**
@@ -289,15 +226,11 @@ public class SnapshotReuseTest {
     assertThat(follower.content()).isEqualTo(content);
   }
 
-  /**
-   * After a checksum failure with reused chunks, the whole snapshot is sent. Later transfers reuse
-   * chunks again.
-   */
   @Test
   void resendsWholeSnapshotAfterChecksumFailure() throws IOException {
     byte[] content = content();
-    follower.take(meta(3), content);
-    leader.take(meta(5), changed(content));
+    follower.take(meta(3), content());
+    leader.take(meta(5), content);
     wire =
         message -> {
           boolean last =
@@ -309,14 +242,10 @@ public class SnapshotReuseTest {
     assertThat(follower.log().snapshots().newest()).isEqualTo(meta(3));
     wire = UnaryOperator.identity();
     assertThat(send()).isTrue();
-    assertThat(follower.content()).isEqualTo(changed(content));
+    assertThat(follower.content()).isEqualTo(content);
     assertThat(arrivals).extracting(NodeEvent.SnapshotArrived::valid).containsExactly(false, true);
-    assertThat(arrivals.getFirst().reusedBytes()).isPositive();
     assertThat(arrivals.getLast())
         .isEqualTo(new NodeEvent.SnapshotArrived(meta(5), leader.sizeBytes(), 0, true));
-    leader.take(meta(7), changed(changed(content)));
-    assertThat(send()).isTrue();
-    assertThat(arrivals.getLast().reusedBytes()).isPositive();
   }
 
   private static PeerMessage bent(PeerMessage.SnapshotChunk chunk) {
@@ -324,44 +253,5 @@ public class SnapshotReuseTest {
     bytes[bytes.length - 1] ^= 1;
     return new PeerMessage.SnapshotChunk(
         chunk.term(), chunk.meta(), chunk.sizeBytes(), chunk.position(), Bytes.wrap(bytes));
-  }
-
-  @Test
-  void transfersSnapshotWithMoreGapsThanOneResponseHolds() throws IOException {
-    byte[] content = content();
-    follower.take(meta(3), content);
-    byte[] other = content.clone();
-    for (int at = 0; at < CONTENT; at += CONTENT / 150) {
-      other[at] ^= 1;
-    }
-    leader.take(meta(5), other);
-    assertThat(send()).isTrue();
-    assertThat(follower.content()).isEqualTo(other);
-    assertThat(sentBytes).isLessThan(leader.sizeBytes());
-  }
-
-  /** A follower copies a limited amount per turn, so that its other work is not delayed. */
-  @Test
-  void copiesInBoundedSteps() throws IOException {
-    byte[] content = new byte[2 * IncomingSnapshots.COPIED_BYTES_MAX];
-    random.nextBytes(content);
-    follower.take(meta(3), content);
-    leader.take(meta(5), content);
-    leader.events();
-    leader.hand(new SnapshotterMessage.Send(2));
-    int[] pauses = {0};
-    lost =
-        message -> {
-          boolean copies =
-              message instanceof PeerMessage.SnapshotChunkResponse response
-                  && response.wanted().isEmpty()
-                  && !response.durable();
-          pauses[0] += copies ? 1 : 0;
-          return false;
-        };
-    while (deliver()) {}
-    assertThat(pauses[0]).isBetween(1, 3);
-    assertThat(follower.log().snapshots().newest()).isEqualTo(meta(5));
-    assertThat(arrivals.getFirst().sentBytes()).isLessThan(content.length / 5);
   }
 }
