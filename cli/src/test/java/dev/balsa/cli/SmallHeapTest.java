@@ -20,7 +20,6 @@ import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,22 +62,10 @@ class SmallHeapTest {
   }
 
   @Test
-  void heapThatIsTooSmallForServerOrItsStoreIsRejected() throws Exception {
-    try (LocalCluster cluster = start(256, 57)) {
-      fill(cluster.client(1));
-      cluster.kill(1);
-
-      for (int heapMib : List.of(64, 128)) {
-        try (LocalCluster tooSmall = LocalCluster.of(cluster.members(), command(heapMib))) {
-          assertThat(tooSmall.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
-        }
-      }
-      assertThat(cluster.member(1).output())
-          .content()
-          .containsSubsequence(
-              "a server needs at least 128 MiB",
-              "cannot run: the cluster's store is at least",
-              "-Xmx");
+  void heapThatIsTooSmallIsRejected() throws Exception {
+    try (LocalCluster cluster = LocalCluster.create(1, command(64), directory)) {
+      assertThat(cluster.start(1).awaitExit()).isEqualTo(ExitCode.USAGE.number());
+      assertThat(cluster.member(1).output()).content().contains("a server needs at least 128 MiB");
     }
   }
 

@@ -202,6 +202,12 @@ enum Flag {
       "0",
       "Maximum size of the store, such as 100MiB; 0 for 2GiB. Lowered if the heap is too "
           + "small. The cluster uses the smallest quota of any member."),
+  QUOTA_MEMORY_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum memory for the changes of one write; also limits leases, users and roles. 0 for a "
+          + "quarter of the heap, at most 256MiB. The cluster uses the smallest of any member."),
   MEMORY_BUDGET_BYTES(
       TUNING,
       "BYTES",

@@ -60,7 +60,14 @@ final class FlagSettings {
                 quotaBytes,
                 store.responseBytesMax(),
                 scannedKeys(flags, quotaBytes),
-                unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax()));
+                unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax(),
+                memoryQuotaBytes(flags, store.memoryQuotaBytes())));
+  }
+
+  private static long memoryQuotaBytes(Flags flags, long defaultBytes) {
+    return flags.number(Flag.QUOTA_MEMORY_BYTES) == 0
+        ? defaultBytes
+        : flags.number(Flag.QUOTA_MEMORY_BYTES, 1 << 10, Runtime.getRuntime().maxMemory() / 2);
   }
 
   /** By default, a request may scan the whole store once, however small its keys are. */

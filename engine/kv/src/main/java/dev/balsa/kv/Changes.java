@@ -43,14 +43,10 @@ final class Changes {
   /** The length of Long.MIN_VALUE in decimal, including the sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
-  /** The values that one command copies may exceed the quota by the quota divided by this. */
-  private static final int COPIES_DIVISOR = 8;
-
   private final StoreView before;
   private final RequestBudget budget;
   private final Draft draft;
   private long quotaBytes = QuotaRequest.NONE;
-  private long copiedBytes;
 
   Changes(StoreView before, RequestBudget budget) {
     this.before = before;
@@ -89,7 +85,8 @@ final class Changes {
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
         case ControlRequest control ->
-            new ControlChanges(before, draft).run(control, access, quotaBytes);
+            new ControlChanges(before, draft)
+                .run(control, access, quotaBytes, budget.memoryQuotaBytes());
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
             Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
@@ -128,8 +125,11 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.addToResponse(old);
     }
-    if (request.ignoreValue() && old != null) {
-      checkCopy(old);
+    budget.change(
+        request.key(),
+        request.ignoreValue() && old != null ? old.valueLength() : request.value().length());
+    if (request.lease() != 0 && (old == null || old.lease() != request.lease())) {
+      ControlChanges.checkAttach(draft, request.lease(), request.key(), budget);
     }
     draft.put(
         old,
@@ -137,18 +137,6 @@ final class Changes {
         request.ignoreValue() && old != null ? old.value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
     return new PutResponse(draft.revision(), request.prevKv() ? old : null);
-  }
-
-  /**
-   * A small transaction could otherwise duplicate the whole store before the quota is checked. The
-   * first copy is like any other put.
-   */
-  private void checkCopy(KeyValue pair) {
-    if (copiedBytes > 0
-        && copiedBytes + before.liveBytes() - quotaBytes / COPIES_DIVISOR > quotaBytes) {
-      throw new KvException(KvError.NO_SPACE);
-    }
-    copiedBytes += pair.valueLength();
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
@@ -221,9 +209,12 @@ final class Changes {
         budget);
   }
 
-  /** Deleted keys do not count as visited, because a deletion must always be possible. */
+  /** Deleted keys count toward the memory quota, but not as visited. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
     Tree tree = draft.tree();
+    if (!request.rangeEnd().isEmpty()) {
+      budget.expectChanges(tree.count(request.keys()));
+    }
     PairList.Builder previous = new PairList.Builder();
     tree.scan(
         request.keys(),
@@ -232,6 +223,7 @@ final class Changes {
             budget.addToResponse(pair);
             previous.add(pair);
           }
+          budget.change(pair.key(), 0);
           draft.delete(pair);
           return true;
         });

@@ -36,7 +36,7 @@ public final class Commands {
    * whenever the previous version would decode a command differently or not at all, so that members
    * with the same format reject the same bytes.
    */
-  static final int FORMAT = 4;
+  static final int FORMAT = 5;
 
   /**
    * Replaces {@link #FORMAT} in a command whose {@link Origin} follows. Only members with an audit
@@ -102,6 +102,7 @@ public final class Commands {
     out.varint(command.responseBytesMax());
     out.varint(command.visitedKeysMax());
     out.varint(command.historyBytesMax());
+    out.varint(command.memoryQuotaBytes());
     out.varint(command.waiterId());
     AuthCodec.writeCaller(command.caller(), out);
     RequestCodec.write(command.request(), out);
@@ -129,6 +130,7 @@ public final class Commands {
             in.varint("responseBytesMax"),
             in.varint("visitedKeysMax"),
             in.varint("historyBytesMax"),
+            in.varint("memoryQuotaBytes"),
             in.varint("waiterId"),
             AuthCodec.readCaller(in),
             origin,
@@ -230,6 +232,7 @@ public final class Commands {
         limits.responseBytesMax(),
         limits.visitedKeysMax(),
         limits.historyBytesMax(),
+        limits.memoryQuotaBytes(),
         waiterId,
         caller,
         origin,

@@ -46,6 +46,12 @@ final class ControlChanges {
   /** The leases of a user other than root may fill the quota divided by this value. */
   private static final int USER_LEASES_DIVISOR = 8;
 
+  /** Such a user may also hold the maximum number of leases divided by this value. */
+  private static final int USER_LEASE_COUNT_DIVISOR = 4;
+
+  /** The store holds one lease for this many bytes of the memory quota. */
+  private static final int MEMORY_QUOTA_BYTES_PER_LEASE = 1024;
+
   private final StoreView before;
   private final Draft draft;
 
@@ -55,16 +61,17 @@ final class ControlChanges {
   }
 
   /** Executes an authorized request, or throws a {@link KvException} to reject it. */
-  ControlResponse run(ControlRequest request, Access access, long quotaBytes) {
+  ControlResponse run(
+      ControlRequest request, Access access, long quotaBytes, long memoryQuotaBytes) {
     return switch (request) {
       case CompactionRequest compaction -> compact(compaction.revision());
-      case LeaseGrantRequest grant -> grant(grant, owner(access), quotaBytes);
+      case LeaseGrantRequest grant -> grant(grant, owner(access), quotaBytes, memoryQuotaBytes);
       case LeaseRevokeRequest revoke -> revoke(revoke.id());
       case LeaseRenewRequest renew -> renew(renew.ids());
-      case TickRequest tick -> tick(tick);
+      case TickRequest tick -> tick(tick, memoryQuotaBytes);
       case AuthRequest change -> {
-        AuthState auth =
-            AuthChanges.apply(before.auth(), change, before.logTimeMillis(), quotaBytes);
+        long bytes = Math.min(quotaBytes, memoryQuotaBytes);
+        AuthState auth = AuthChanges.apply(before.auth(), change, before.logTimeMillis(), bytes);
         draft.control(draft.control().withAuth(auth));
         yield done();
       }
@@ -104,18 +111,14 @@ final class ControlChanges {
       draft.control(draft.control().withMember(new MemberAttributes(id, "", List.of(), List.of())));
     }
     for (long member : before.control().quotas().keys()) {
-      draft.control(draft.control().withQuota(member, QuotaRequest.NONE));
+      draft.control(draft.control().withQuota(QuotaRequest.deletion(member)));
     }
     before.leases().all().forEach(this::refresh);
     return done();
   }
 
   private RevisionResponse recordQuota(QuotaRequest request) {
-    if (StoreCapacity.isOutgrown(
-        request.capacityBytes(), before.sizeBytes(), before.quotaBytes())) {
-      throw new KvException(KvError.NO_SPACE);
-    }
-    draft.control(draft.control().withQuota(request.member(), request.quotaBytes()));
+    draft.control(draft.control().withQuota(request));
     return done();
   }
 
@@ -137,14 +140,22 @@ final class ControlChanges {
   }
 
   /** A grant needs no permission, so any user could otherwise fill the store. */
-  private LeaseGrantResponse grant(LeaseGrantRequest request, long owner, long quotaBytes) {
+  private LeaseGrantResponse grant(
+      LeaseGrantRequest request, long owner, long quotaBytes, long memoryQuotaBytes) {
     long id = request.id() != 0 ? request.id() : unusedId();
     if (leases().get(id) != null) {
       throw new KvException(KvError.LEASE_EXISTS);
     }
-    long leasesMax = quotaBytes / USER_LEASES_DIVISOR / Leases.LEASE_BYTES;
-    if (owner != 0 && leases().count(owner) >= leasesMax) {
+    long leasesMax = memoryQuotaBytes / MEMORY_QUOTA_BYTES_PER_LEASE;
+    long userLeasesMax =
+        Math.min(
+            quotaBytes / USER_LEASES_DIVISOR / Leases.LEASE_BYTES,
+            leasesMax / USER_LEASE_COUNT_DIVISOR);
+    if (owner != 0 && leases().count(owner) >= userLeasesMax) {
       throw new KvException(KvError.TOO_MANY_LEASES);
+    }
+    if (leases().size() >= leasesMax) {
+      throw new KvException(KvError.LEASES_FULL);
     }
     long ttlSeconds = Math.max(1, request.ttlSeconds());
     start(id, ttlSeconds, owner);
@@ -194,7 +205,7 @@ final class ControlChanges {
     return done();
   }
 
-  private TickResponse tick(TickRequest tick) {
+  private TickResponse tick(TickRequest tick, long memoryQuotaBytes) {
     long now = Math.max(before.logTimeMillis(), tick.fromMillis() + tick.elapsedMillis());
     if (now > before.logTimeMillis()) {
       ControlState advanced = draft.control().advanced(tick, now);
@@ -202,13 +213,34 @@ final class ControlChanges {
     }
     List<Long> expired = new ArrayList<>();
     int keys = 0;
+    long bytes = 0;
     for (Lease due = leases().due(now);
         due != null && keys < EXPIRED_KEYS_PER_TICK;
         due = leases().due(now)) {
+      bytes += endBytes(leases(), due.id());
+      if (bytes > memoryQuotaBytes && !expired.isEmpty()) {
+        break;
+      }
       keys += Math.max(1, end(due));
       expired.add(due.id());
     }
     return new TickResponse(draft.revision(), expired);
+  }
+
+  /**
+   * Checks that a lease has room for another key. The end of a lease cannot be rejected, so its
+   * deletions must fit in the memory quota.
+   */
+  static void checkAttach(Draft draft, long id, Bytes key, RequestBudget budget) {
+    long bytes = endBytes(draft.control().leases(), id);
+    if (bytes > 0
+        && bytes + RequestBudget.changeBytes(1, key.length()) > budget.memoryQuotaBytes()) {
+      throw new KvException(KvError.TOO_MANY_LEASE_KEYS);
+    }
+  }
+
+  private static long endBytes(Leases leases, long id) {
+    return RequestBudget.changeBytes(leases.keyCount(id), leases.keyBytes(id));
   }
 
   /** Returns the number of deleted keys. */

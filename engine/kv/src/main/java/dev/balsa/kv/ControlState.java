@@ -18,7 +18,7 @@ import dev.balsa.kv.tree.ImmutableTreeMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.ToLongFunction;
 
 /**
  * The state of a store other than its keys and their history. Most writes do not change it.
@@ -31,7 +31,7 @@ record ControlState(
     List<Alarm> alarms,
     ImmutableTreeMap<Long, MemberAttributes> members,
     AuthState auth,
-    ImmutableTreeMap<Long, Long> quotas,
+    ImmutableTreeMap<Long, QuotaRequest> quotas,
     Restoring restoring) {
   static final ControlState EMPTY =
       new ControlState(
@@ -101,14 +101,17 @@ record ControlState(
     return new ControlState(logTime, leases, alarms, members, newAuth, quotas, restoring);
   }
 
-  ControlState withQuota(long member, long bytes) {
+  ControlState withQuota(QuotaRequest quota) {
+    long member = quota.member();
     return new ControlState(
         logTime,
         leases,
         alarms,
         members,
         auth,
-        bytes == QuotaRequest.NONE ? quotas.without(member) : quotas.with(member, bytes),
+        quota.quotaBytes() == QuotaRequest.NONE
+            ? quotas.without(member)
+            : quotas.with(member, quota),
         restoring);
   }
 
@@ -117,15 +120,19 @@ record ControlState(
   }
 
   long quotaBytes() {
-    long least = QuotaRequest.NONE;
-    for (long bytes : quotas.values()) {
-      least = Math.min(least, bytes);
-    }
-    return least;
+    return smallest(QuotaRequest::quotaBytes);
   }
 
-  long quotaBytes(long member) {
-    return Objects.requireNonNullElse(quotas.get(member), QuotaRequest.NONE);
+  long memoryQuotaBytes() {
+    return smallest(QuotaRequest::memoryQuotaBytes);
+  }
+
+  private long smallest(ToLongFunction<QuotaRequest> bytes) {
+    long least = QuotaRequest.NONE;
+    for (QuotaRequest quota : quotas.values()) {
+      least = Math.min(least, bytes.applyAsLong(quota));
+    }
+    return least;
   }
 
   /** Returns whether anything can expire, which requires the leader to propose ticks. */
@@ -149,7 +156,10 @@ record ControlState(
     ControlCodec.writeList(alarms, out, alarm -> ControlCodec.writeAlarm(alarm, out));
     ControlCodec.writeList(members.values(), out, member -> ControlCodec.writeMember(member, out));
     ControlCodec.writeList(
-        quotas.keys(), out, member -> out.varint(member).varint(quotaBytes(member)));
+        quotas.values(),
+        out,
+        each ->
+            out.varint(each.member()).varint(each.quotaBytes()).varint(each.memoryQuotaBytes()));
     RequestCodec.constant(restoring, out);
     return out.written();
   }
@@ -199,7 +209,10 @@ record ControlState(
       state = state.withMember(member);
     }
     for (int left = rest.elements("quotas"); left > 0; left--) {
-      state = state.withQuota(rest.varint("member"), rest.varint("quotaBytes"));
+      state =
+          state.withQuota(
+              new QuotaRequest(
+                  rest.varint("member"), rest.varint("quotaBytes"), rest.varint("memoryQuota")));
     }
     state = state.withRestoring(RequestCodec.constant(rest, Restoring.values()));
     rest.end();

@@ -19,7 +19,7 @@ public final class Leases {
       new Leases(
           ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
 
-  private record WithKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys) {}
+  private record WithKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, long keyBytes) {}
 
   private final ImmutableTreeMap<Long, WithKeys> byId;
   private final ImmutableTreeMap<Lease, Lease> byExpiry;
@@ -73,6 +73,12 @@ public final class Leases {
     return found == null ? 0 : found.keys.size();
   }
 
+  /** Returns the total length of the keys of a lease, or 0 if the lease does not exist. */
+  long keyBytes(long id) {
+    WithKeys found = byId.get(id);
+    return found == null ? 0 : found.keyBytes;
+  }
+
   /** Returns the first key of a lease at or after the given key, or null if there is none. */
   @Nullable Bytes ceilingKey(long id, Bytes from) {
     WithKeys found = byId.get(id);
@@ -104,7 +110,7 @@ public final class Leases {
     WithKeys old = byId.get(lease.id());
     if (old == null) {
       return new Leases(
-          byId.with(lease.id(), new WithKeys(lease, ImmutableTreeMap.empty())),
+          byId.with(lease.id(), new WithKeys(lease, ImmutableTreeMap.empty(), 0)),
           byExpiry.with(lease, lease),
           counted(lease.owner(), 1),
           sizeBytes + LEASE_BYTES,
@@ -113,7 +119,7 @@ public final class Leases {
     return old.lease.equals(lease)
         ? this
         : new Leases(
-            byId.with(lease.id(), new WithKeys(lease, old.keys)),
+            byId.with(lease.id(), new WithKeys(lease, old.keys, old.keyBytes)),
             byExpiry.without(old.lease).with(lease, lease),
             countByOwner,
             sizeBytes,
@@ -156,23 +162,19 @@ public final class Leases {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     Bytes key = pair.copyOfKey();
     return withKeys(
-        old.lease, old.keys.with(key, key), ATTACHMENT_BYTES + KeyValue.arrayBytes(key.length()));
+        new WithKeys(old.lease, old.keys.with(key, key), old.keyBytes + key.length()),
+        ATTACHMENT_BYTES + KeyValue.arrayBytes(key.length()));
   }
 
   Leases detached(KeyValue pair) {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     return withKeys(
-        old.lease,
-        old.keys.without(pair.key()),
+        new WithKeys(old.lease, old.keys.without(pair.key()), old.keyBytes - pair.key().length()),
         -ATTACHMENT_BYTES - KeyValue.arrayBytes(pair.key().length()));
   }
 
-  private Leases withKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, long moreBytes) {
+  private Leases withKeys(WithKeys changed, long moreBytes) {
     return new Leases(
-        byId.with(lease.id(), new WithKeys(lease, keys)),
-        byExpiry,
-        countByOwner,
-        sizeBytes + moreBytes,
-        hash);
+        byId.with(changed.lease.id(), changed), byExpiry, countByOwner, sizeBytes + moreBytes, hash);
   }
 }

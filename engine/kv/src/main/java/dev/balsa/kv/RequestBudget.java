@@ -1,5 +1,6 @@
 package dev.balsa.kv;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
@@ -8,9 +9,9 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the keys that one request may visit and the size of its response. Both are counted during
- * execution, so an oversized request is rejected before it consumes excessive time or memory. Each
- * request has a separate budget. Not thread-safe.
+ * Limits the keys that one request may visit, the size of its response, and the memory of its
+ * changes. They are counted during execution, so an oversized request is rejected before it
+ * consumes excessive time or memory. Each request has a separate budget. Not thread-safe.
  */
 public final class RequestBudget {
   /** The number of visited keys between cancellation checks. */
@@ -19,9 +20,23 @@ public final class RequestBudget {
   /** Comparing this many bytes of a value counts as visiting one more key. */
   static final int COMPARED_BYTES_PER_KEY = 1024;
 
+  /** The memory of a change in the history and in the trees, without its key and value. */
+  private static final int CHANGE_BYTES = 400;
+
+  private static final int COPIES_PER_KEY = 3;
+
+  /**
+   * The changes and returned pairs that never exceed the memory quota, so that any key can be
+   * written, deleted and taken. A transaction may read a key before and after it changes it.
+   */
+  private static final int SINGLE_KEY_ITEMS = 3;
+
   private final long visitedKeysMax;
   private final long responseBytesMax;
   private final BooleanSupplier isCanceled;
+  private long memoryQuotaBytes = Long.MAX_VALUE;
+  private long heldBytes;
+  private long heldItems;
   private long visitedKeys;
   private long responseBytes;
   private long nextCancellationCheck = KEYS_PER_CANCELLATION_CHECK;
@@ -41,12 +56,15 @@ public final class RequestBudget {
   }
 
   /** Returns the budget of a command, which is the same on every member. */
-  static RequestBudget of(Command command) {
+  static RequestBudget of(Command command, StoreView before) {
     long responseBytesMax =
         command.waiterId() != 0
             ? Long.MAX_VALUE
             : Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
-    return new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
+    var budget = new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
+    budget.memoryQuotaBytes =
+        Math.min(command.memoryQuotaBytes(), before.control().memoryQuotaBytes());
+    return budget;
   }
 
   /** Returns a budget without limits. */
@@ -92,8 +110,46 @@ public final class RequestBudget {
   }
 
   void addToResponse(KeyValue pair, boolean keyOnly) {
-    responseBytes += pair.sizeBytes() - (keyOnly ? pair.valueLength() : 0);
+    long bytes = pair.sizeBytes() - (keyOnly ? pair.valueLength() : 0);
+    responseBytes += bytes;
     checkResponseSize(responseBytes);
+    hold(bytes);
+  }
+
+  /** See {@link StoreLimits#memoryQuotaBytes()}. */
+  long memoryQuotaBytes() {
+    return memoryQuotaBytes;
+  }
+
+  /** Returns what changes count toward the memory quota, without their values. */
+  static long changeBytes(long changes, long keyBytes) {
+    return changes * CHANGE_BYTES + COPIES_PER_KEY * keyBytes;
+  }
+
+  /** Counts a put, or a deletion with a value length of 0, toward the memory quota. */
+  void change(Bytes key, int valueLength) {
+    hold(changeBytes(1, key.length()) + valueLength);
+  }
+
+  /** Rejects a command early if it cannot make this many changes even with the smallest keys. */
+  void expectChanges(long changes) {
+    checkMemory(heldItems + changes, heldBytes + changeBytes(changes, 0));
+  }
+
+  /**
+   * Counts a pair or change that a command keeps on the heap until it completes.
+   *
+   * @throws KvException if the memory quota is exceeded
+   */
+  void hold(long bytes) {
+    heldBytes += bytes;
+    checkMemory(++heldItems, heldBytes);
+  }
+
+  private void checkMemory(long items, long bytes) {
+    if (bytes > memoryQuotaBytes && items > SINGLE_KEY_ITEMS) {
+      throw new KvException(KvError.WRITE_TOO_LARGE);
+    }
   }
 
   long responseBytes() {
@@ -107,6 +163,7 @@ public final class RequestBudget {
    */
   void expectPairs(int pairs) {
     checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+    checkMemory(heldItems + pairs, heldBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
   }
 
   private void checkResponseSize(long bytes) {

@@ -37,7 +37,7 @@ public final class Snapshot {
    */
 
   /** The format version. Everything after it may differ between versions. */
-  static final int FORMAT = 4;
+  static final int FORMAT = 5;
 
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
@@ -71,16 +71,14 @@ public final class Snapshot {
    *
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
-  static StoreView read(InputStream from, StoreCapacity capacity) throws IOException {
+  static StoreView read(InputStream from) throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
     long revision = in.varint("the revision", 1, Long.MAX_VALUE);
     ControlState control = readControl(in);
     Leases leases = control.leases();
-    long quotaBytes = control.quotaBytes();
-    HistorySnapshot history =
-        new HistorySnapshot(in, revision, bytes -> capacity.check(bytes, quotaBytes));
+    HistorySnapshot history = new HistorySnapshot(in, revision);
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
     TreeBuilder tree = new TreeBuilder(count);
     long sizeBytes = 0;
@@ -97,7 +95,6 @@ public final class Snapshot {
         leases = leases.attached(pair);
       }
       sizeBytes += pair.heapBytes();
-      capacity.check(history.sizeBytes() + sizeBytes + leases.sizeBytes(), quotaBytes);
       hash += ContentHash.of(pair);
       before = pair.key();
     }

@@ -4,7 +4,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
-import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -35,30 +34,11 @@ public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
   private final List<BiConsumer<Request, Response>> resultListeners = new CopyOnWriteArrayList<>();
   private final ResponseWaiters waiters = new ResponseWaiters();
-  private final StoreCapacity capacity;
   private volatile StoreView view = StoreView.EMPTY;
   private volatile @Nullable CommandObserver observer;
 
-  /** Creates an empty store with unlimited capacity. */
-  public Store() {
-    this.capacity = StoreCapacity.UNLIMITED;
-  }
-
-  /**
-   * Creates an empty store whose {@link #apply} and {@link #restore} throw {@link
-   * CapacityExceededException} instead of exhausting the heap.
-   *
-   * @param capacityBytes the largest quota that fits in the heap
-   * @param limits the member's limits
-   */
-  public Store(long capacityBytes, StoreLimits limits) {
-    this.capacity = new StoreCapacity(capacityBytes, limits.commandBytesMax());
-  }
-
-  /** Returns the largest quota that this store can hold, in bytes. */
-  public long capacityBytes() {
-    return capacity.quotaBytesMax();
-  }
+  /** Creates an empty store. */
+  public Store() {}
 
   /** Returns the callers on this member that wait for responses of unlimited size. */
   public ResponseWaiters waiters() {
@@ -84,12 +64,9 @@ public final class Store implements StateMachine {
     Response response;
     try {
       Command command = Commands.decode(entry.payload());
-      RequestBudget budget = RequestBudget.of(command);
+      RequestBudget budget = RequestBudget.of(command, view);
       StoreView.Trial done = new Changes(view, budget).apply(command, entry.index());
       StoreView after = done.after();
-      if (after.sizeBytes() > Math.max(view.sizeBytes(), capacityBytes())) {
-        capacity.check(after.sizeBytes(), StoreQuota.quotaBytes(command, after.control()));
-      }
       response = done.response();
       if (command.waiterId() != 0
           && budget.responseBytes() > ResponseWaiters.INLINE_BYTES_MAX
@@ -165,7 +142,7 @@ public final class Store implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    view = Snapshot.read(snapshot, capacity).replacing(view);
+    view = Snapshot.read(snapshot).replacing(view);
     notifyListeners();
   }
 

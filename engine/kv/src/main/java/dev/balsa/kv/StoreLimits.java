@@ -3,12 +3,13 @@ package dev.balsa.kv;
 import dev.balsa.core.Check;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A member's limits for client requests, checked by the member that receives a request. Members may
- * have different limits. The last four affect how a command is applied, so they are included in the
+ * have different limits. The last five affect how a command is applied, so they are included in the
  * command.
  *
  * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the
@@ -35,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  *     oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs
  *     and leases, down to 1/16 of the quota, and never causes a rejection. With {@link
  *     #HISTORY_UNLIMITED}, writes never compact and history counts toward the quota, as in etcd
+ * @param memoryQuotaBytes the memory quota, which limits what every member must hold on its heap
+ *     even if its store is in tables. The cluster uses the smallest memory quota of its members.
+ *     The changes and the response of one command must fit in it, where a change counts as 400
+ *     bytes, three times its key, and its new value; a write of a single key always fits. So must
+ *     the deletion of the keys of one lease. The store holds one lease for each KiB of it. 1 KiB to
+ *     2^40; the default is 256 MiB
  */
 public record StoreLimits(
     int keyBytesMax,
@@ -45,7 +52,8 @@ public record StoreLimits(
     long storeBytesMax,
     int responseBytesMax,
     long visitedKeysMax,
-    long historyBytesMax) {
+    long historyBytesMax,
+    long memoryQuotaBytes) {
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
 
@@ -67,6 +75,7 @@ public record StoreLimits(
   private static final int RESPONSE_BYTES_DEFAULT = 4 * MIB;
   private static final long VISITED_KEYS_DEFAULT = 1_000_000;
   private static final long HISTORY_BYTES_DEFAULT = 64L * MIB;
+  private static final long MEMORY_QUOTA_BYTES_DEFAULT = 256L * MIB;
 
   /**
    * The default limits, which match etcd's where it has one: 1.5 MiB per request, 128 operations
@@ -90,9 +99,10 @@ public record StoreLimits(
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
+    Check.range("memoryQuotaBytes", memoryQuotaBytes, KIB, 1L << 40);
   }
 
-  /** Creates limits with the defaults for response size, visited keys and history. */
+  /** Creates limits with the defaults for response size, visited keys, history and memory. */
   public StoreLimits(
       int keyBytesMax,
       int valueBytesMax,
@@ -109,7 +119,8 @@ public record StoreLimits(
         storeBytesMax,
         RESPONSE_BYTES_DEFAULT,
         VISITED_KEYS_DEFAULT,
-        HISTORY_BYTES_DEFAULT);
+        HISTORY_BYTES_DEFAULT,
+        MEMORY_QUOTA_BYTES_DEFAULT);
   }
 
   /** Returns a copy with the given maximum command size. */
@@ -123,7 +134,8 @@ public record StoreLimits(
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        historyBytesMax);
+        historyBytesMax,
+        memoryQuotaBytes);
   }
 
   /** Returns a copy with the given quota. */
@@ -137,7 +149,8 @@ public record StoreLimits(
         newStoreBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        historyBytesMax);
+        historyBytesMax,
+        memoryQuotaBytes);
   }
 
   /** Returns a copy with the given history limit. */
@@ -151,7 +164,28 @@ public record StoreLimits(
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        newHistoryBytesMax);
+        newHistoryBytesMax,
+        memoryQuotaBytes);
+  }
+
+  /** Returns a copy with the given memory quota. */
+  public StoreLimits withMemoryQuotaBytes(long newMemoryQuotaBytes) {
+    return new StoreLimits(
+        keyBytesMax,
+        valueBytesMax,
+        commandBytesMax,
+        txnOpsMax,
+        txnDepthMax,
+        storeBytesMax,
+        responseBytesMax,
+        visitedKeysMax,
+        historyBytesMax,
+        newMemoryQuotaBytes);
+  }
+
+  /** Returns the request with which a member records these limits for the cluster. */
+  public QuotaRequest quotas(long member) {
+    return new QuotaRequest(member, storeBytesMax, memoryQuotaBytes);
   }
 
   /**

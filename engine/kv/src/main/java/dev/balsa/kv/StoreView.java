@@ -172,14 +172,14 @@ public final class StoreView implements FrozenState {
     return control.quotaBytes();
   }
 
-  /** Returns the recorded quota of a member in bytes, or {@link QuotaRequest#NONE}. */
-  public long quotaBytes(long member) {
-    return control.quotaBytes(member);
+  /** Returns the quotas that members have recorded, in the order of their IDs. */
+  public List<QuotaRequest> quotas() {
+    return control.quotas().values();
   }
 
-  /** Returns the IDs of the members that have recorded a quota, in order. */
-  public List<Long> quotaMembers() {
-    return control.quotas().keys();
+  /** Returns the memory quota in bytes for a write through a member with the given limits. */
+  public long memoryQuotaBytes(StoreLimits limits) {
+    return Math.min(limits.memoryQuotaBytes(), control.memoryQuotaBytes());
   }
 
   /** Returns the quota in bytes for a write through a member with the given limits. */

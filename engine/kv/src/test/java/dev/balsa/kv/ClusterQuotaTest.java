@@ -1,12 +1,10 @@
 package dev.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.requests.Alarm;
-import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
@@ -18,9 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the cluster-wide quota, and that a member that cannot hold the store stops with an error.
- */
+/** Tests the cluster-wide quota. */
 class ClusterQuotaTest {
   private static final long SMALL = 100_000;
   private static final long LARGE = 120_000;
@@ -48,39 +44,6 @@ class ClusterQuotaTest {
     assertThat(store.sizeBytes()).isBetween(LARGE - 500, LARGE);
     apply(new RestoreRequest());
     assertThat(store.view().quotaBytes()).isEqualTo(QuotaRequest.NONE);
-  }
-
-  @Test
-  void undersizedMemberStopsWithoutLoweringQuota() {
-    apply(new QuotaRequest(1, LARGE, LARGE));
-    fill();
-    assertThat(apply(new QuotaRequest(2, SMALL, SMALL))).isEqualTo(NO_SPACE);
-    assertThat(store.view().quotaBytes()).isEqualTo(LARGE);
-    assertThatThrownBy(() -> restored(new Store(SMALL, LIMITS)))
-        .isInstanceOf(CapacityExceededException.class)
-        .hasMessageContaining("-Xmx");
-
-    apply(new QuotaRequest(1, SMALL / 4, LARGE));
-    assertThat(store.view().quotaBytes()).as("a member that can hold it").isEqualTo(SMALL / 4);
-    assertThatThrownBy(() -> restored(new Store(SMALL / 2, LIMITS)))
-        .isInstanceOf(CapacityExceededException.class);
-  }
-
-  @Test
-  void replayStopsAtTheCapacity() {
-    store = new Store(SMALL, LIMITS);
-    assertThatThrownBy(this::fill).isInstanceOf(CapacityExceededException.class);
-    assertThat(store.sizeBytes()).isBetween(SMALL - 500, SMALL);
-  }
-
-  @Test
-  void deletionsThatExceedTheQuotaStopNoMember() throws IOException {
-    store = new Store(SMALL, LIMITS);
-    apply(new QuotaRequest(2, SMALL, SMALL));
-    fill();
-    apply(Fixtures.delete("k", "l"));
-    assertThat(store.sizeBytes()).isGreaterThan(SMALL + SMALL / 5);
-    assertThat(restored(new Store(SMALL, LIMITS)).stateHash()).isEqualTo(store.stateHash());
   }
 
   private void fill() {

@@ -143,7 +143,7 @@ class CommandsTest {
   void rejectsOtherFormat() {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {1, 0, 1})))
-        .withMessageContaining("has format 1, but this version supports format 4 only");
+        .withMessageContaining("has format 1, but this version supports format 5 only");
   }
 
   @Test

@@ -60,7 +60,16 @@ public final class Fixtures {
   /** Returns limits with the given response size and visited key count. */
   static StoreLimits limits(int responseBytesMax, long visitedKeysMax) {
     return new StoreLimits(
-        1 << 10, 1 << 20, 1 << 20, 128, 16, 1 << 30, responseBytesMax, visitedKeysMax, 1 << 26);
+        1 << 10,
+        1 << 20,
+        1 << 20,
+        128,
+        16,
+        1 << 30,
+        responseBytesMax,
+        visitedKeysMax,
+        1 << 26,
+        1 << 28);
   }
 
   /** Applies requests to a store as a node would. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
   private static final Bytes KEY = Fixtures.bytes("key");
-  private static final byte[] HEAD = "balsakv\4".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEAD = "balsakv\5".getBytes(StandardCharsets.US_ASCII);
 
   private final Fixtures.Log log = new Fixtures.Log();
 
@@ -64,7 +64,7 @@ class MalformedSnapshotTest {
   void rejectsOtherFormat() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRejected(whole, "has format 1", "reads format 4", "use the version that wrote it");
+    expectRejected(whole, "has format 1", "reads format 5", "use the version that wrote it");
   }
 
   @Test

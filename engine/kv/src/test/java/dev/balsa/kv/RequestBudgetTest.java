@@ -110,7 +110,8 @@ class RequestBudgetTest {
         for (int keys = 1; keys <= 200; keys = keys * 2) {
           Command command = Fixtures.command(request, Fixtures.limits(1 << 20, keys));
           Response actual =
-              new Changes(before.view(), RequestBudget.of(command)).run(command.request());
+              new Changes(before.view(), RequestBudget.of(command, before.view()))
+                  .run(command.request());
           if (actual.equals(TOO_MANY)) {
             assertThat(allowed).as("%s with %d keys", request, keys).isFalse();
             rejected++;

@@ -134,7 +134,7 @@ class SnapshotTest {
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.freeze())))
-        .matches("62616c73616b7604" + "0304" + control + history + pairs + hashAndChecksum);
+        .matches("62616c73616b7605" + "0304" + control + history + pairs + hashAndChecksum);
   }
 
   @Test

@@ -28,9 +28,7 @@ import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.kv.responses.TxnResponse;
 import dev.balsa.testing.Rounds;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -176,20 +174,6 @@ class StoreQuotaTest {
     }
     apply(new MemberAttributesRequest(new MemberAttributes(999, "started", List.of(), List.of())));
     assertThat(log.store.view().members().size()).isEqualTo(ControlChanges.MEMBERS_MAX + 1);
-  }
-
-  @Test
-  void transactionCannotDuplicateFullStore() {
-    limits = limits.withHistoryBytes(1000);
-    List<RequestOp> touches = new ArrayList<>();
-    for (int i = 0; i < 80; i++) {
-      Bytes key = Fixtures.bytes("k" + i);
-      apply(PutRequest.of(key, PUT.value())).as(PutResponse.class);
-      touches.add(new PutRequest(key, Bytes.EMPTY, 0, false, true, false));
-    }
-    assertThat(apply(new TxnRequest(List.of(), touches, List.of()))).isEqualTo(NO_SPACE);
-    assertThat(apply(new TxnRequest(List.of(), touches.subList(0, 10), List.of())))
-        .isInstanceOf(TxnResponse.class);
   }
 
   @Test

@@ -37,9 +37,8 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
     // The limit on client requests may be too small for these commands.
     StoreLimits limits =
         member.memberSettings().store().withCommandBytes(StoreLimits.DEFAULT.commandBytesMax());
-    long number = member.self().id();
-    if (view.quotaBytes(number) != limits.storeBytesMax()) {
-      var quota = new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes());
+    QuotaRequest quota = limits.quotas(member.self().id());
+    if (!view.quotas().contains(quota)) {
       member.raftNode().propose(Commands.encode(quota, limits)).get();
     }
     if (!own.equals(old)) {

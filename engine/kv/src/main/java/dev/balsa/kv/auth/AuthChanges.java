@@ -14,7 +14,8 @@ public final class AuthChanges {
   /**
    * Returns the state after a request that {@link dev.balsa.kv.Access} has authorized.
    *
-   * @param quotaBytes the store's quota, on which the limits for users, roles and tokens depend
+   * @param quotaBytes the smaller of the store's quota and its memory quota, on which the limits
+   *     for users, roles and tokens depend
    * @throws KvException if the request is rejected
    */
   public static AuthState apply(

@@ -11,6 +11,7 @@ import dev.balsa.kv.requests.Request;
  * @param responseBytesMax see {@link dev.balsa.kv.StoreLimits#responseBytesMax()}
  * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
  * @param historyBytesMax see {@link dev.balsa.kv.StoreLimits#historyBytesMax()}
+ * @param memoryQuotaBytes see {@link dev.balsa.kv.StoreLimits#memoryQuotaBytes()}
  * @param waiterId the ID of the {@link dev.balsa.kv.responses.ResponseWaiters.Waiter} that receives
  *     a large response, which {@code responseBytesMax} then does not limit; or 0
  * @param caller the requester's credentials
@@ -22,6 +23,7 @@ public record Command(
     long responseBytesMax,
     long visitedKeysMax,
     long historyBytesMax,
+    long memoryQuotaBytes,
     long waiterId,
     Caller caller,
     Origin origin,

@@ -60,7 +60,7 @@ public final class ControlCodec {
           out.octet(QUOTA)
               .varint(quota.member())
               .varint(quota.quotaBytes())
-              .varint(quota.capacityBytes());
+              .varint(quota.memoryQuotaBytes());
       case AlarmRequest alarm -> {
         RequestCodec.constant(alarm.action(), out.octet(ALARM));
         RequestCodec.constant(alarm.type(), out.varint(alarm.memberId()));
@@ -99,7 +99,7 @@ public final class ControlCodec {
       case RESTORE, RESTORE_AT_REVISION -> new RestoreRequest(type == RESTORE_AT_REVISION);
       case QUOTA ->
           new QuotaRequest(
-              in.varint("member"), in.varint("quotaBytes"), in.varint("capacityBytes"));
+              in.varint("member"), in.varint("quotaBytes"), in.varint("memoryQuotaBytes"));
       case MEMBER -> new MemberAttributesRequest(readMember(in));
       default -> throw in.malformed("has unknown control request type " + type);
     };

@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Queue;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +42,6 @@ public final class HistorySnapshot {
 
   private int size;
   private int unlinked;
-  private long sizeBytes;
 
   /** Writes a history that has no tables. */
   public static void write(History history, SnapshotOutput out) throws IOException {
@@ -64,9 +62,8 @@ public final class HistorySnapshot {
     }
   }
 
-  /** Reads a history, reporting the accumulated size after each change. */
-  public HistorySnapshot(SnapshotInput in, long storeRevision, LongConsumer sizeCheck)
-      throws IOException {
+  /** Reads a history. */
+  public HistorySnapshot(SnapshotInput in, long storeRevision) throws IOException {
     this.in = in;
     this.compactRevision = in.varint("the compact revision", 0, storeRevision);
     long count = in.varint("the number of changes", 0, Integer.MAX_VALUE);
@@ -91,21 +88,10 @@ public final class HistorySnapshot {
         KeyValue before = PairCodec.read(in, revision, Bytes.EMPTY);
         befores[size] = before;
         link(before);
-        sizeBytes += Change.OVERHEAD_BYTES + before.heapBytes();
       } else if (kind == 0) {
-        Change deletion = new Change(revision, subs[size], in.bytes("a key"), null, null);
-        deletions.add(deletion);
-        sizeBytes += deletion.sizeBytes();
-      } else {
-        sizeBytes += Change.OVERHEAD_BYTES;
+        deletions.add(new Change(revision, subs[size], in.bytes("a key"), null, null));
       }
-      sizeCheck.accept(sizeBytes);
     }
-  }
-
-  /** Returns the size of the history in bytes. */
-  public long sizeBytes() {
-    return sizeBytes;
   }
 
   private void grow(int capacity) {

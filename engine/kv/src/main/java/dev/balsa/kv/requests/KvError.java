@@ -49,8 +49,18 @@ public enum KvError {
   LEASE_TTL_TOO_LARGE(18, Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
   /** The maximum number of alarms has been reached. */
   TOO_MANY_ALARMS(19, Code.RESOURCE_EXHAUSTED, "balsa: too many alarms are raised; disarm some"),
-  /** The user's leases fill its share of the quota. */
+  /** The user's leases fill its share of the quotas. */
   TOO_MANY_LEASES(20, Code.RESOURCE_EXHAUSTED, "balsa: the user has too many leases; revoke some"),
+  /** The store has as many leases as the {@link StoreLimits#memoryQuotaBytes()} allows. */
+  LEASES_FULL(21, Code.RESOURCE_EXHAUSTED, "balsa: there are too many leases; revoke some"),
+  /** Deleting the keys of the lease would exceed the {@link StoreLimits#memoryQuotaBytes()}. */
+  TOO_MANY_LEASE_KEYS(
+      22, Code.RESOURCE_EXHAUSTED, "balsa: the lease has too many keys; use several leases"),
+  /** The changes and the response would exceed the {@link StoreLimits#memoryQuotaBytes()}. */
+  WRITE_TOO_LARGE(
+      23,
+      Code.INVALID_ARGUMENT,
+      "balsa: write changes or returns too much data; split it into smaller ranges"),
   /** The request has no credentials, or a new user has no name. */
   USER_EMPTY(40, Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
   /** A new role has no name. */

@@ -31,11 +31,20 @@ public enum Limit {
   /** The size of the store. */
   QUOTA("--quota-backend-bytes"),
 
-  /** One user's leases, which may fill a part of the quota. */
-  USER_LEASES("--quota-backend-bytes"),
+  /** The changes and the response of one write. */
+  WRITE_SIZE("--quota-memory-bytes"),
 
-  /** The size of all users and roles, which depends on the quota. */
-  USERS_AND_ROLES("--quota-backend-bytes"),
+  /** The number of leases. */
+  LEASES("--quota-memory-bytes"),
+
+  /** The keys of one lease. */
+  LEASE_KEYS("--quota-memory-bytes"),
+
+  /** One user's leases, which may fill a part of the quotas. */
+  USER_LEASES("--quota-memory-bytes"),
+
+  /** The size of all users and roles, which depends on the quotas. */
+  USERS_AND_ROLES("--quota-memory-bytes"),
 
   /** The keys that one request reads or compares. */
   SCANNED_KEYS("--max-scanned-keys"),

@@ -1,7 +1,6 @@
 package dev.balsa.server.process;
 
 import dev.balsa.exception.BalsaStartException;
-import dev.balsa.kv.requests.CapacityExceededException;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
@@ -91,9 +90,6 @@ public enum ExitCode {
       case DivergedException other -> DIVERGED;
       case RemovedException removed -> REMOVED;
       case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;
-      case CapacityExceededException inSnapshot -> USAGE;
-      case IllegalStateException inLog when inLog.getCause() instanceof CapacityExceededException ->
-          USAGE;
       default -> NODE_FAILED;
     };
   }

@@ -112,6 +112,9 @@ public final class StoreAccess {
     Limit limit =
         switch (error) {
           case NO_SPACE -> Limit.QUOTA;
+          case WRITE_TOO_LARGE -> Limit.WRITE_SIZE;
+          case LEASES_FULL -> Limit.LEASES;
+          case TOO_MANY_LEASE_KEYS -> Limit.LEASE_KEYS;
           case TOO_MANY_LEASES -> Limit.USER_LEASES;
           case AUTH_FULL -> Limit.USERS_AND_ROLES;
           case TOO_MANY_KEYS -> Limit.SCANNED_KEYS;

@@ -81,8 +81,9 @@ public final class Failures {
 
   private static Reason reason(KvError error) {
     return switch (error) {
-      case NO_SPACE, TOO_MANY_LEASES -> Reason.NO_SPACE;
-      case TOO_LARGE, TOO_MANY_OPS, RESPONSE_TOO_LARGE, TOO_MANY_KEYS -> Reason.TOO_LARGE;
+      case NO_SPACE, TOO_MANY_LEASES, LEASES_FULL, TOO_MANY_LEASE_KEYS -> Reason.NO_SPACE;
+      case TOO_LARGE, TOO_MANY_OPS, RESPONSE_TOO_LARGE, TOO_MANY_KEYS, WRITE_TOO_LARGE ->
+          Reason.TOO_LARGE;
       case COMPACTED -> Reason.COMPACTED;
       case USER_EMPTY, AUTH_FAILED, AUTH_OLD_REVISION, PERMISSION_DENIED, INVALID_AUTH_TOKEN ->
           Reason.PERMISSION_DENIED;

@@ -37,9 +37,7 @@ public final class DutyProposer {
     this.limits = settings.store();
     this.duties = new LeaderDuties(settings.compaction(), limits);
     long number = MemberId.number(member.identity().memberId());
-    this.quotas =
-        new QuotaRecords(
-            new QuotaRequest(number, limits.storeBytesMax(), member.store().capacityBytes()));
+    this.quotas = new QuotaRecords(limits.quotas(number));
     this.loggedQuotaBytes = limits.storeBytesMax();
     this.ticker = member.threads().ticker("balsa-" + number + "-duties", LeaderDuties.POLL_MILLIS);
   }

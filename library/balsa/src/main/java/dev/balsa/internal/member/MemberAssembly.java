@@ -91,10 +91,7 @@ public record MemberAssembly(
       for (MemberConfig.Observing observing : cluster.observers()) {
         through = observing.between(through);
       }
-      Store store =
-          new Store(
-              MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
-              cluster.memberSettings().store());
+      Store store = new Store();
       for (NodeObserver each : observers) {
         if (each instanceof CommandObserver commands) {
           store.observer(commands);

@@ -106,7 +106,9 @@ public record MemberSettings(
         StoreLimits.DEFAULT
             .withStoreBytes(
                 Math.min(StoreLimits.DEFAULT.storeBytesMax(), heapBytes / STORE_HEAP_DIVISOR))
-            .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes)),
+            .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes))
+            .withMemoryQuotaBytes(
+                Math.min(StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / STORE_HEAP_DIVISOR)),
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
         sessions.withBytes(Math.min(sessions.bytesMax(), 2 * waitingBytes)),

@@ -47,12 +47,12 @@ final class QuotaRecords {
   }
 
   private @Nullable QuotaRequest due(StoreView view, List<Long> members, boolean isLeader) {
-    if (members.contains(own.member()) && view.quotaBytes(own.member()) != own.quotaBytes()) {
+    if (members.contains(own.member()) && !view.quotas().contains(own)) {
       return own;
     }
-    for (long member : view.quotaMembers()) {
-      if (isLeader && !members.contains(member)) {
-        return new QuotaRequest(member, QuotaRequest.NONE, QuotaRequest.NONE);
+    for (QuotaRequest recorded : view.quotas()) {
+      if (isLeader && !members.contains(recorded.member())) {
+        return QuotaRequest.deletion(recorded.member());
       }
     }
     return null;
