@@ -34,6 +34,11 @@ module dev.balsa.kv {
       dev.balsa.client,
       dev.balsa.simulator,
       dev.balsa.testkit;
+  exports dev.balsa.kv.table to
+      dev.balsa,
+      dev.balsa.client,
+      dev.balsa.simulator,
+      dev.balsa.testkit;
   exports dev.balsa.kv.watch to
       dev.balsa,
       dev.balsa.client,

@@ -1,7 +1,9 @@
 package dev.balsa.kv.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A short value shares an array with its key, so retaining {@link #key} also retains the value.
  * A long value is stored in chunks, because garbage collectors round large arrays up to whole pages
  * or regions: with ZGC, 265 kB can occupy 2 MiB.
+ *
+ * <p>A pair that was read from a table knows only the length and checksum of its value until the
+ * store loads it; see {@link #hasValue}.
  */
 public final class KeyValue {
   /**
@@ -19,7 +24,7 @@ public final class KeyValue {
    */
   public static final int OVERHEAD_BYTES = 144;
 
-  /** The length of every value chunk except the last. The hash requires a multiple of 8. */
+  /** The length of every value chunk except the last. */
   private static final int CHUNK_BYTES = 32 << 10;
 
   /** The longest array that ZGC and G1 pack densely at every heap size. */
@@ -40,6 +45,8 @@ public final class KeyValue {
 
   private final byte[][] chunks;
   private final int keyLength;
+  private final int valueLength;
+  private final int valueCrc;
   private final int sub;
   private final long createRevision;
   private final long modRevision;
@@ -61,7 +68,22 @@ public final class KeyValue {
       long version,
       long lease,
       int sub) {
+    this(key, value, value.length(), crc(value), createRevision, modRevision, version, lease, sub);
+  }
+
+  private KeyValue(
+      Bytes key,
+      Bytes value,
+      int valueLength,
+      int valueCrc,
+      long createRevision,
+      long modRevision,
+      long version,
+      long lease,
+      int sub) {
     this.keyLength = key.length();
+    this.valueLength = valueLength;
+    this.valueCrc = valueCrc;
     int inlineBytes = value.length() <= CHUNK_BYTES ? value.length() : 0;
     this.keyAndValue = new byte[keyLength + inlineBytes];
     this.chunks = inlineBytes == value.length() ? NO_CHUNKS : split(value);
@@ -73,6 +95,54 @@ public final class KeyValue {
     this.version = version;
     this.lease = lease;
     this.sub = sub;
+  }
+
+  /** Returns a pair whose value is in a table. An empty value counts as loaded. */
+  public static KeyValue unloaded(
+      Bytes key,
+      int valueLength,
+      int valueCrc,
+      long createRevision,
+      long modRevision,
+      long version,
+      long lease,
+      int sub) {
+    return new KeyValue(
+        key, Bytes.EMPTY, valueLength, valueCrc, createRevision, modRevision, version, lease, sub);
+  }
+
+  /** Returns this pair without its loaded value. Its sizes and its hash remain the same. */
+  public KeyValue unloaded() {
+    return hasValue()
+        ? unloaded(key(), valueLength, valueCrc, createRevision, modRevision, version, lease, sub)
+        : this;
+  }
+
+  /**
+   * Returns this pair with a value. The caller must check that {@link #valueLength} and {@link
+   * #valueCrc} are unchanged.
+   */
+  public KeyValue withValue(Bytes value) {
+    return new KeyValue(key(), value, createRevision, modRevision, version, lease, sub);
+  }
+
+  /**
+   * Returns whether the value is in memory. If it is not, the methods that return or compare it
+   * throw {@link IllegalStateException}.
+   */
+  public boolean hasValue() {
+    return chunks.length > 0 || keyAndValue.length - keyLength == valueLength;
+  }
+
+  /** Returns the CRC32C of the value. */
+  public int valueCrc() {
+    return valueCrc;
+  }
+
+  private static int crc(Bytes value) {
+    CRC32C crc = new CRC32C();
+    crc.update(value.sharedArray(), value.sharedOffset(), value.length());
+    return (int) crc.getValue();
   }
 
   private static byte[][] split(Bytes value) {
@@ -118,9 +188,7 @@ public final class KeyValue {
 
   /** Returns the length of the value in bytes, without copying it. */
   public int valueLength() {
-    return chunks.length == 0
-        ? keyAndValue.length - keyLength
-        : (chunks.length - 1) * CHUNK_BYTES + chunks[chunks.length - 1].length;
+    return valueLength;
   }
 
   /** Returns the number of chunks that make up the value, at least 1. */
@@ -132,6 +200,7 @@ public final class KeyValue {
    * Returns a chunk of the value without copying it; the index is below {@link #valueChunkCount}.
    */
   public Bytes valueChunk(int index) {
+    Check.that(hasValue(), "the value has not been loaded");
     return chunks.length == 0
         ? Bytes.wrap(keyAndValue, keyLength, keyAndValue.length - keyLength)
         : Bytes.wrap(chunks[index]);
@@ -194,7 +263,8 @@ public final class KeyValue {
    */
   public long heapBytes() {
     long copyBytes = Math.max(0, arrayBytes(keyLength) - SHORT_KEY_BYTES);
-    return sizeBytes() - keyAndValue.length + arrayBytes(keyAndValue.length) + copyBytes;
+    int arrayLength = keyLength + (valueLength <= CHUNK_BYTES ? valueLength : 0);
+    return sizeBytes() - arrayLength + arrayBytes(arrayLength) + copyBytes;
   }
 
   public KeyValue withoutValue() {
@@ -205,6 +275,8 @@ public final class KeyValue {
   public boolean equals(@Nullable Object other) {
     return other instanceof KeyValue pair
         && keyLength == pair.keyLength
+        && valueLength == pair.valueLength
+        && valueCrc == pair.valueCrc
         && createRevision == pair.createRevision
         && modRevision == pair.modRevision
         && version == pair.version
@@ -220,7 +292,8 @@ public final class KeyValue {
 
   @Override
   public String toString() {
+    Object shown = hasValue() ? value() : "(" + valueLength + " bytes in a table)";
     return "KeyValue[key=%s, value=%s, createRevision=%s, modRevision=%s, version=%s, lease=%s]"
-        .formatted(key(), value(), createRevision, modRevision, version, lease);
+        .formatted(key(), shown, createRevision, modRevision, version, lease);
   }
 }

@@ -1,0 +1,131 @@
+package dev.balsa.kv.table;
+
+import dev.balsa.core.Check;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set-associative cache of verified blocks and values, with CLOCK eviction. Thread-safe. A lookup
+ * takes no lock, so threads that must not block can use it.
+ */
+public final class BlockCache {
+  /** The size of the largest block or value that is cached. */
+  static final int ITEM_BYTES_MAX = 64 << 10;
+
+  private static final int ITEM_OVERHEAD_BYTES = 64;
+  private static final int BYTES_PER_SLOT = 1024;
+  private static final int WAYS = 4;
+
+  private static final class Item {
+    final long table;
+    final Pointer pointer;
+    final byte[] bytes;
+
+    /** Accessed without synchronization: a lost update only changes which item is evicted. */
+    boolean referenced;
+
+    Item(long table, Pointer pointer, byte[] bytes) {
+      this.table = table;
+      this.pointer = pointer;
+      this.bytes = bytes;
+    }
+  }
+
+  private final long capacityBytes;
+  private final AtomicReferenceArray<@Nullable Item> slots;
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  private long sizeBytes;
+  private int hand;
+
+  /** Creates an empty cache with a capacity of 0 to 2<sup>40</sup> bytes. */
+  public BlockCache(long capacityBytes) {
+    Check.range("capacityBytes", capacityBytes, 0, 1L << 40);
+    this.capacityBytes = capacityBytes;
+    int sets = (int) Math.max(1, capacityBytes / BYTES_PER_SLOT / WAYS);
+    this.slots = new AtomicReferenceArray<>(sets * WAYS);
+  }
+
+  /** Returns the limit of {@link #sizeBytes}. */
+  public long capacityBytes() {
+    return capacityBytes;
+  }
+
+  /** Returns the memory used by the cached items, in bytes. */
+  public synchronized long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Returns the number of lookups that found their item. */
+  public long hits() {
+    return hits.sum();
+  }
+
+  /** Returns the number of lookups that did not find their item. */
+  public long misses() {
+    return misses.sum();
+  }
+
+  byte @Nullable [] get(long table, Pointer pointer) {
+    int set = set(table, pointer);
+    for (int slot = set; slot < set + WAYS; slot++) {
+      Item item = slots.get(slot);
+      if (item != null && item.table == table && item.pointer.equals(pointer)) {
+        item.referenced = true;
+        hits.increment();
+        return item.bytes;
+      }
+    }
+    misses.increment();
+    return null;
+  }
+
+  synchronized void put(long table, Pointer pointer, byte[] bytes) {
+    long itemBytes = (long) ITEM_OVERHEAD_BYTES + bytes.length;
+    if (bytes.length > ITEM_BYTES_MAX || itemBytes > capacityBytes) {
+      return;
+    }
+    int slot = freeSlot(set(table, pointer));
+    // Lookups may set the flags again, so they count only during one revolution.
+    for (long passed = 0; sizeBytes + itemBytes > capacityBytes; passed++) {
+      hand = (hand + 1) % slots.length();
+      evict(hand, passed >= slots.length());
+    }
+    slots.set(slot, new Item(table, pointer, bytes));
+    sizeBytes += itemBytes;
+  }
+
+  private int freeSlot(int set) {
+    for (int slot = set; slot < set + WAYS; slot++) {
+      if (slots.get(slot) == null) {
+        return slot;
+      }
+    }
+    int passed = 0;
+    while (!evict(set + passed % WAYS, passed >= WAYS)) {
+      passed++;
+    }
+    return set + passed % WAYS;
+  }
+
+  /** Returns whether the slot is empty afterward. */
+  private boolean evict(int slot, boolean evenIfReferenced) {
+    Item item = slots.get(slot);
+    if (item == null) {
+      return true;
+    }
+    if (item.referenced && !evenIfReferenced) {
+      item.referenced = false;
+      return false;
+    }
+    slots.set(slot, null);
+    sizeBytes -= ITEM_OVERHEAD_BYTES + item.bytes.length;
+    return true;
+  }
+
+  private int set(long table, Pointer pointer) {
+    long hash = (table + pointer.offset()) * 0x9e3779b97f4a7c15L >>> 33;
+    return (int) (hash % (slots.length() / WAYS)) * WAYS;
+  }
+}

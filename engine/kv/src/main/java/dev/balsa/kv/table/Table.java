@@ -1,0 +1,154 @@
+package dev.balsa.kv.table;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.files.StateFiles;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable file of entries that are sorted by key. It is a B+tree whose branches store the
+ * number of entries and the sum of the weights below them, so one descent finds a key, a position
+ * or a cumulative weight. Thread-safe.
+ *
+ * <p>Every byte is verified before it is used. Methods of a table and of its cursors that read
+ * throw {@link CorruptFileException}, {@link DeletedFileException} or {@link NotCachedException}.
+ */
+public final class Table {
+  private final TableName name;
+  private final String fileName;
+  private final StateFiles files;
+  private final BlockCache cache;
+  private volatile @Nullable Footer footer;
+
+  Table(String fileName, StateFiles files, BlockCache cache) {
+    this.name = TableName.parse(fileName);
+    this.fileName = fileName;
+    this.files = files;
+    this.cache = cache;
+  }
+
+  /** Creates the same table in a newer list. */
+  Table(Table table, StateFiles files) {
+    this.name = table.name;
+    this.fileName = table.fileName;
+    this.files = files;
+    this.cache = table.cache;
+    this.footer = table.footer;
+  }
+
+  /** Returns the name, without I/O. */
+  public TableName name() {
+    return name;
+  }
+
+  /** Returns {@link #name} as it appears in {@link StateFiles#names}. */
+  public String fileName() {
+    return fileName;
+  }
+
+  /** Returns the size of the file in bytes, without I/O. */
+  public long sizeBytes() {
+    return files.sizeBytes(fileName);
+  }
+
+  /** Returns the number of entries. */
+  public long count() {
+    return footer().count();
+  }
+
+  /** Returns the sum of all weights. */
+  public long weight() {
+    return footer().weight();
+  }
+
+  /** Returns a cursor at the entry with a key, or null if there is none. */
+  public @Nullable TableCursor find(Bytes key) {
+    TableCursor cursor = new TableCursor(this);
+    return cursor.descendTo(key) ? cursor : null;
+  }
+
+  /** Returns the sum of the weights of the entries whose keys are less than a key. */
+  public long weightBefore(Bytes key) {
+    TableCursor cursor = new TableCursor(this);
+    cursor.descendTo(key);
+    return cursor.weightBefore();
+  }
+
+  /** Returns the number of entries whose keys are less than a key. */
+  public long countBefore(Bytes key) {
+    TableCursor cursor = new TableCursor(this);
+    cursor.descendTo(key);
+    return cursor.position();
+  }
+
+  /** Returns a cursor at the first entry at or after a key, or at the end. */
+  public TableCursor cursor(Bytes from) {
+    TableCursor cursor = new TableCursor(this);
+    cursor.descendTo(from);
+    cursor.leaveEndOfLeaf();
+    return cursor;
+  }
+
+  /** Returns a cursor at a zero-based position, or at the end if that is at least the count. */
+  public TableCursor cursorAt(long position) {
+    TableCursor cursor = new TableCursor(this);
+    cursor.descendToPosition(position);
+    return cursor;
+  }
+
+  /**
+   * Returns a cursor at the first entry through which the weights sum to more than a given weight,
+   * or at the end. No weight in the table may be negative.
+   */
+  public TableCursor cursorAfterWeight(long weight) {
+    TableCursor cursor = new TableCursor(this);
+    cursor.descendToWeight(weight);
+    return cursor;
+  }
+
+  /** Reports that the contents are wrong, and returns the exception to throw. */
+  public CorruptFileException corrupt(String problem) {
+    return files.corrupt(fileName, problem);
+  }
+
+  Footer footer() {
+    Footer known = footer;
+    if (known == null) {
+      long offset = sizeBytes() - Footer.BYTES;
+      known = offset < 0 ? null : Footer.decode(fileName, readFile(offset, Footer.BYTES));
+      if (known == null) {
+        throw corrupt("its footer is invalid");
+      }
+      footer = known;
+    }
+    return known;
+  }
+
+  byte[] read(Pointer pointer, boolean fillCache) {
+    byte[] bytes = cache.get(name.id(), pointer);
+    if (bytes == null) {
+      bytes = readFile(pointer.offset(), pointer.length());
+      if (Pointer.crc(Bytes.wrap(bytes)) != pointer.crc()) {
+        throw corrupt("the checksum of the bytes at offset " + pointer.offset() + " is wrong");
+      }
+      if (fillCache) {
+        cache.put(name.id(), pointer, bytes);
+      }
+    }
+    return bytes;
+  }
+
+  private byte[] readFile(long offset, int length) {
+    TableReads.check();
+    byte[] bytes = new byte[length];
+    files.read(fileName, offset, ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  @Override
+  public String toString() {
+    return fileName;
+  }
+}

@@ -1,0 +1,51 @@
+package dev.balsa.kv.table;
+
+import java.util.HexFormat;
+import java.util.Locale;
+
+/**
+ * The name of a table's file: {@code KIND-FIRST-LAST-ID}.
+ *
+ * @param kind the contents
+ * @param first the lowest revision that the table covers
+ * @param last the highest revision that the table covers
+ * @param id a random number, so that no name is used twice
+ */
+public record TableName(Kind kind, long first, long last, long id) {
+  /** The contents of a table. */
+  public enum Kind {
+    /** The metadata of pairs, by key. */
+    KEYS,
+    /** The keys that are attached to leases, by lease ID and key. */
+    LEASED,
+    /** Changes and their values, by revision and sub-revision. */
+    CHANGES
+  }
+
+  /**
+   * Parses the result of {@link #toString}.
+   *
+   * @throws IllegalArgumentException if the text is not the name of a table
+   */
+  public static TableName parse(String text) {
+    String[] parts = text.split("-", -1);
+    if (parts.length == 4) {
+      TableName name =
+          new TableName(
+              Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)),
+              Long.parseLong(parts[1]),
+              Long.parseLong(parts[2]),
+              HexFormat.fromHexDigitsToLong(parts[3]));
+      if (name.toString().equals(text)) {
+        return name;
+      }
+    }
+    throw new IllegalArgumentException(text + " is not the name of a table");
+  }
+
+  @Override
+  public String toString() {
+    String prefix = kind.name().toLowerCase(Locale.ROOT);
+    return prefix + '-' + first + '-' + last + '-' + HexFormat.of().toHexDigits(id);
+  }
+}

@@ -1,0 +1,127 @@
+package dev.balsa.kv.table;
+
+import dev.balsa.core.ByteWriter;
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.log.files.NewFiles;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes a {@link Table} in one pass, from the leaves up. It holds one block per level in memory.
+ * Not thread-safe.
+ */
+public final class TableWriter {
+  /*
+   * The body of an entry:
+   * - in a leaf: a length-prefixed payload, then 0 and the value, or 1 and a pointer to the value
+   * - in a branch: the number of leaf entries through this child, then a pointer to the child
+   * The key in a branch is the shortest one that separates the child from its predecessor.
+   */
+
+  /** The unfinished block of one level. */
+  private static final class Level {
+    final Bytes separator;
+    final Block.Builder block = new Block.Builder();
+    long leafEntries;
+
+    Level(Bytes separator) {
+      this.separator = separator;
+    }
+  }
+
+  private final TableName name;
+  private final OutputStream out;
+  private final int blockBytes;
+  private final List<Level> levels = new ArrayList<>(List.of(new Level(Bytes.EMPTY)));
+  private Bytes lastKey = Bytes.EMPTY;
+  private long offset;
+
+  /**
+   * Creates the table's file.
+   *
+   * @throws IOException if the file cannot be created
+   */
+  public TableWriter(NewFiles files, TableName name, TableSettings settings) throws IOException {
+    this.name = name;
+    this.out = files.create(name.toString());
+    this.blockBytes = settings.blockBytes();
+  }
+
+  /**
+   * Appends an entry. The arguments are retained until its block is written.
+   *
+   * @param key a nonempty key that is greater than the previous one
+   * @param weight a number of which the table can sum any prefix; may be negative
+   * @param payload small data that is stored with the key
+   * @param value data of any size that a scan can skip; may be empty
+   * @throws IOException if the file cannot be written
+   */
+  public void add(Bytes key, long weight, Bytes payload, Bytes value) throws IOException {
+    Check.that(key.compareTo(lastKey) > 0, "the keys of a table must ascend");
+    if (isFull(0)) {
+      flush(0, key.slice(0, Block.commonPrefixLength(lastKey, key) + 1));
+    }
+    boolean inline = value.length() < blockBytes / 4;
+    ByteWriter body = new ByteWriter(payload.length() + (inline ? value.length() + 4 : 24));
+    body.bytes(payload);
+    if (inline) {
+      body.octet(0).raw(value);
+    } else {
+      write(value).write(body.octet(1));
+    }
+    levels.getFirst().block.add(key, weight, body.written());
+    levels.getFirst().leafEntries++;
+    lastKey = key;
+  }
+
+  /** Returns the approximate size of the table so far, in bytes. */
+  public long sizeBytes() {
+    return offset + levels.getFirst().block.sizeBytes();
+  }
+
+  /**
+   * Writes the remaining blocks and the footer, and closes the file.
+   *
+   * @throws IOException if the file cannot be written
+   */
+  public void finish() throws IOException {
+    int level = 0;
+    for (; level < levels.size() - 1; level++) {
+      flush(level, Bytes.EMPTY);
+    }
+    Level root = levels.get(level);
+    Pointer pointer = write(root.block.build(level));
+    out.write(new Footer(pointer, root.leafEntries, root.block.weight()).encode(name.toString()));
+    out.close();
+  }
+
+  /** Two entries per block keep the height logarithmic for keys of any length. */
+  private boolean isFull(int level) {
+    Block.Builder block = levels.get(level).block;
+    return block.count() >= 2 && block.sizeBytes() >= blockBytes;
+  }
+
+  private void flush(int level, Bytes nextSeparator) throws IOException {
+    Level child = levels.set(level, new Level(nextSeparator));
+    Pointer pointer = write(child.block.build(level));
+    if (level + 1 == levels.size()) {
+      levels.add(new Level(child.separator));
+    } else if (isFull(level + 1)) {
+      flush(level + 1, child.separator);
+    }
+    Level parent = levels.get(level + 1);
+    parent.leafEntries += child.leafEntries;
+    ByteWriter body = pointer.write(new ByteWriter(24).varint(parent.leafEntries));
+    parent.block.add(child.separator, child.block.weight(), body.written());
+  }
+
+  private Pointer write(Bytes bytes) throws IOException {
+    Pointer pointer = new Pointer(offset, bytes.length(), Pointer.crc(bytes));
+    out.write(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
+    offset += bytes.length();
+    return pointer;
+  }
+}
