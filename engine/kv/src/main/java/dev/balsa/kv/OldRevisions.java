@@ -46,8 +46,7 @@ final class OldRevisions {
     KeyValue pair = view.tree().find(request.key());
     if (pair == null || pair.modRevision() > request.revision()) {
       budget.visit(view.history().countFrom(request.revision() + 1) / INDEXED_PER_VISIT);
-      Change next = view.history().firstAfter(request.revision(), request.key());
-      pair = next == null ? null : next.before();
+      pair = view.history().pairAt(request.revision(), request.key(), pair);
     }
     return pair == null ? Tree.EMPTY : Tree.EMPTY.with(pair);
   }

@@ -6,7 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or delete of one key. Immutable. Its pairs are shared with the tree and with other changes.
+ * A put or delete of one key. Immutable. In memory, its pairs are shared with the tree and with
+ * other changes. Pairs from tables have no values; see {@link History#load(Change, boolean)}.
  */
 public final class Change {
   /** The memory used by a change, excluding its pairs, in bytes. */
@@ -75,6 +76,14 @@ public final class Change {
     }
     return OVERHEAD_BYTES
         + (after != null ? 0 : KEY_OVERHEAD_BYTES + KeyValue.arrayBytes(ownKey.length()));
+  }
+
+  /** Returns the memory that this change added to the store, in bytes. */
+  long addedBytes() {
+    boolean copiesBefore = before != null && !before.hasValue();
+    return OVERHEAD_BYTES
+        + (after == null ? 0 : after.heapBytes())
+        + (after == null || copiesBefore ? KeyValue.OVERHEAD_BYTES + (long) key().length() : 0);
   }
 
   boolean precedes(long otherRevision, int otherSub) {

@@ -2,20 +2,42 @@ package dev.balsa.kv.history;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.node.FileJob;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes to a store since its last compaction, ordered by revision and sub-revision.
  * Immutable.
+ *
+ * <p>The changes through {@link #tablesRevision} are in change tables, and the others in memory. No
+ * result depends on that boundary, except that pairs from tables have no values until they are
+ * {@linkplain #load(KeyValue) loaded}. A method or cursor that needs such a revision reads files,
+ * and throws the exceptions of a {@link dev.balsa.kv.table.Table}.
+ *
+ * <p>This class is long because it is the only entry point to both parts, and the part in memory
+ * is inlined so that a write allocates one object less.
  */
 public final class History {
   /** The history of a new store. */
   public static final History EMPTY = startingAt(0);
 
   private static final int CHUNK = HistoryChunk.CHANGES_MAX;
+
+  /** The cost of a lookup in a table, in scanned changes. */
+  private static final int SCANNED_PER_LOOKUP = 32;
+
+  /** The memory for the marks of {@link #olderPairs}, in bytes. */
+  private static final long MARK_BYTES_MAX = 32 << 20;
+
+  private final SpilledChanges spilled;
 
   /*
    * Positions count slots from the start of the first chunk. Chunk boundaries differ on members
@@ -24,40 +46,85 @@ public final class History {
   private final HistoryChunk[] full;
   private final HistoryChunk last;
   private final int start;
-  private final long compactRevision;
   private final long fullBytes;
 
+  private final long addedChanges;
+  private final long addedBytes;
+
   private History(
-      HistoryChunk[] full, HistoryChunk last, int start, long compactRevision, long fullBytes) {
+      SpilledChanges spilled,
+      HistoryChunk[] full,
+      HistoryChunk last,
+      int start,
+      long fullBytes,
+      long addedChanges,
+      long addedBytes) {
+    this.spilled = spilled;
     this.full = full;
     this.last = last;
     this.start = start;
-    this.compactRevision = compactRevision;
     this.fullBytes = fullBytes;
+    this.addedChanges = addedChanges;
+    this.addedBytes = addedBytes;
   }
 
   static History startingAt(long compactRevision) {
-    return new History(new HistoryChunk[0], HistoryChunk.EMPTY, 0, compactRevision, 0);
+    return of(TableSet.NONE, 0, compactRevision, 0, 0);
+  }
+
+  /**
+   * Returns a history that is entirely in tables, without reading them.
+   *
+   * @param revision the store's revision
+   * @param size the history's {@link #size}
+   * @param sizeBytes its {@link #sizeBytes}
+   */
+  public static History of(
+      TableSet tables, long revision, long compactRevision, long size, long sizeBytes) {
+    SpilledChanges all =
+        new SpilledChanges(new ChangeTables(tables), revision, compactRevision, size, sizeBytes);
+    return new History(all, new HistoryChunk[0], HistoryChunk.EMPTY, 0, 0, 0, 0);
   }
 
   /** Returns the oldest revision that can be read or watched, or 0 before the first compaction. */
   public long compactRevision() {
-    return compactRevision;
+    return spilled.compactRevision();
   }
 
-  /** Returns the number of changes. */
+  /** Returns the revision through which the changes are in tables, or 0. */
+  public long tablesRevision() {
+    return spilled.lastRevision();
+  }
+
+  /** Returns the number of changes, without reading a table. */
   public long size() {
-    return end() - start;
+    return spilled.count() + end() - start;
   }
 
-  /** Returns the memory used by the changes and the pairs that they replaced, in bytes. */
+  /**
+   * Returns the memory that the changes and the pairs that they replaced would use without tables,
+   * in bytes. Reads no table.
+   */
   public long sizeBytes() {
-    return fullBytes + last.sizeBytes();
+    return spilled.sizeBytes() + fullBytes + last.sizeBytes();
+  }
+
+  /**
+   * Returns the number of changes since the last spill or restore. Compacted changes count, because
+   * their pairs may still be in memory.
+   */
+  public long changesInMemory() {
+    return addedChanges;
+  }
+
+  /** Returns the memory that {@link #changesInMemory} and their new pairs added, in bytes. */
+  public long bytesInMemory() {
+    return addedBytes;
   }
 
   /** Returns the number of retained changes at and after a revision. */
   public long countFrom(long revision) {
-    return end() - position(revision);
+    return spilled.countFrom(revision) + end() - position(revision);
   }
 
   /**
@@ -70,20 +137,32 @@ public final class History {
 
   /** Returns the retained changes from a position within a revision on, oldest first. */
   public ChangeCursor from(long revision, int sub) {
-    return new Forward(position(revision, sub));
+    ChangeCursor inMemory = new Forward(position(revision, sub));
+    return isInMemory(revision)
+        ? inMemory
+        : new ChainedCursor(spilled.from(revision, sub), inMemory);
   }
 
   /** Returns the retained changes at and after a revision, newest first. */
   public ChangeCursor backwardTo(long revision) {
     int first = position(revision);
-    return new ChangeCursor() {
-      private int position = end();
+    ChangeCursor inMemory =
+        new ChangeCursor() {
+          private int position = end();
 
-      @Override
-      public @Nullable Change next() {
-        return position > first ? at(--position) : null;
-      }
-    };
+          @Override
+          public @Nullable Change next() {
+            return position > first ? at(--position) : null;
+          }
+        };
+    return isInMemory(revision)
+        ? inMemory
+        : new ChainedCursor(inMemory, spilled.backwardTo(revision));
+  }
+
+  /** Returns whether no retained change at or after a revision is in a table. */
+  public boolean isInMemory(long revision) {
+    return revision > tablesRevision() || spilled.count() == 0;
   }
 
   /** Returns the changes of {@link #from(long)} as a lazy stream. */
@@ -92,7 +171,7 @@ public final class History {
     return Stream.iterate(changes.next(), Objects::nonNull, previous -> changes.next());
   }
 
-  /** Returns the memory used by the changes through a revision, in bytes. */
+  /** Returns the size of the changes through a revision that are in memory, in bytes. */
   public long sizeBytesThrough(long revision) {
     long bytes = 0;
     int end = position(revision + 1);
@@ -108,18 +187,20 @@ public final class History {
   /** Returns this history with a change that follows all of its changes. */
   public History with(Change change) {
     HistoryChunk grown = last.with(change);
+    long count = addedChanges + 1;
+    long bytes = addedBytes + change.addedBytes();
     if (grown.size() < CHUNK) {
-      return new History(full, grown, start, compactRevision, fullBytes);
+      return new History(spilled, full, grown, start, fullBytes, count, bytes);
     }
     HistoryChunk[] more = Arrays.copyOf(full, full.length + 1);
     more[full.length] = grown;
     return new History(
-        more, HistoryChunk.EMPTY, start, compactRevision, fullBytes + grown.sizeBytes());
+        spilled, more, HistoryChunk.EMPTY, start, fullBytes + grown.sizeBytes(), count, bytes);
   }
 
   /**
-   * Drops whole chunks without reading them, and copies only those that contain the revision
-   * itself.
+   * Returns this history compacted at a later revision. Drops whole chunks without reading them,
+   * and copies only those that contain the revision itself.
    */
   public History compacted(long revision) {
     int first = position(revision);
@@ -134,22 +215,28 @@ public final class History {
       bytes += kept[i].sizeBytes();
     }
     return new History(
+        spilled.compacted(revision),
         kept,
         lastTouched == full.length ? last.compacted(revision) : last,
         first % CHUNK,
-        revision,
-        bytes);
+        bytes,
+        addedChanges,
+        addedBytes);
   }
 
   /** Returns the lowest revision after which the changes use at most the given number of bytes. */
   public long revisionThatLeaves(long bytes) {
-    long left = sizeBytes();
+    long left = fullBytes + last.sizeBytes();
+    if (left <= bytes) {
+      long excess = sizeBytes() - bytes;
+      return excess > 0 ? spilled.revisionThatFrees(excess) : compactRevision();
+    }
     int position = start;
     for (int i = 0; i < full.length && left - full[i].sizeBytes() > bytes; i++) {
       left -= full[i].sizeBytes();
       position = (i + 1) * CHUNK;
     }
-    long revision = compactRevision;
+    long revision = compactRevision();
     for (; left > bytes; position++) {
       left -= at(position).sizeBytes();
       revision = at(position).revision();
@@ -157,17 +244,134 @@ public final class History {
     return revision;
   }
 
-  /** Returns the first change to a key after a revision, or null if there is none. */
-  public @Nullable Change firstAfter(long revision, Bytes key) {
+  /**
+   * Returns a key's pair at a revision that is not compacted, or null if it had none.
+   *
+   * @param current the key's current pair, if any, which must be newer than the revision
+   */
+  public @Nullable KeyValue pairAt(long revision, Bytes key, @Nullable KeyValue current) {
+    if (!isInMemory(revision + 1)) {
+      // Following the replaced pairs is fast for a rarely written key, and scanning for a busy one.
+      KeyValue newer = current;
+      if (current == null || current.modRevision() > tablesRevision()) {
+        newer = pairInMemoryAt(tablesRevision(), key);
+      }
+      ChangeCursor changes = spilled.from(revision + 1, 0);
+      for (long scanned = 0; ; scanned++) {
+        if (newer != null && newer.modRevision() <= revision) {
+          return newer;
+        } else if (newer != null && scanned % SCANNED_PER_LOOKUP == 0) {
+          newer = tables().changeOf(newer).before();
+        }
+        Change change = changes.next();
+        if (change == null) {
+          break;
+        } else if (change.key().equals(key)) {
+          return change.before();
+        }
+      }
+    }
+    return pairInMemoryAt(revision, key);
+  }
+
+  /** Returns the pair that the first change to a key in memory after a revision replaced. */
+  private @Nullable KeyValue pairInMemoryAt(long revision, Bytes key) {
     long keyHash = HistoryChunk.keyHash(key);
     int first = position(revision + 1);
     for (int chunk = first / CHUNK; chunk <= full.length; chunk++) {
       Change found = chunk(chunk).first(key, keyHash, Math.max(0, first - chunk * CHUNK));
       if (found != null) {
-        return found;
+        return found.before();
       }
     }
     return null;
+  }
+
+  /**
+   * Returns a pair with its value, which is verified against the pair's checksum.
+   *
+   * @param pair a current pair, or one of a retained change
+   */
+  public KeyValue load(KeyValue pair) {
+    return pair.hasValue() ? pair : tables().load(pair);
+  }
+
+  /** Returns a retained change with its new value and, if requested, its previous one. */
+  public Change load(Change change, boolean withBefore) {
+    KeyValue before = change.before();
+    KeyValue after = change.after();
+    boolean loadsBefore = withBefore && before != null && !before.hasValue();
+    if (!loadsBefore && (after == null || after.hasValue())) {
+      return change;
+    }
+    return new Change(
+        change.revision(),
+        change.sub(),
+        change.key(),
+        withBefore && before != null ? load(before) : before,
+        after == null ? null : load(after));
+  }
+
+  /**
+   * Returns the pairs written at or before the compaction revision that are current, or that a
+   * retained change replaced, ordered by revision and sub-revision. Needs a fixed amount of memory
+   * in addition to a reference to each such pair that is in memory.
+   *
+   * @param current the store's pairs, which are iterated over several times
+   * @param replacedAfter the revision through which replaced pairs are omitted
+   * @param isWanted polled while scanning; if it returns false, this method or the iterator throws
+   *     {@link java.util.concurrent.CancellationException}
+   */
+  public Iterator<KeyValue> olderPairs(
+      Iterable<KeyValue> current, long replacedAfter, BooleanSupplier isWanted) {
+    return new OlderPairs(new Marking(this, current, replacedAfter, MARK_BYTES_MAX), isWanted);
+  }
+
+  /**
+   * Returns the job that writes every needed version after {@link #tablesRevision} to tables.
+   *
+   * @param revision the store's revision, to which no change will be added
+   * @param pairsInMemory the current pairs, or at least those after {@link #tablesRevision}
+   */
+  public FileJob spill(long revision, Iterable<KeyValue> pairsInMemory, TableSettings settings) {
+    return new ChangeSpill(this, revision, pairsInMemory, settings);
+  }
+
+  /**
+   * Returns this history without the memory of the changes that a spill has written. Reads no
+   * table.
+   *
+   * @param frozen this history, or the earlier one whose {@link #spill} has ended
+   * @param revision the revision of that spill
+   */
+  public History spilled(History frozen, long revision, TableSet tables) {
+    History rest = EMPTY;
+    for (int position = position(revision + 1); position < end(); position++) {
+      rest = rest.with(at(position));
+    }
+    return new History(
+        new SpilledChanges(
+            new ChangeTables(tables),
+            revision,
+            compactRevision(),
+            size() - rest.size(),
+            sizeBytes() - rest.sizeBytes()),
+        rest.full,
+        rest.last,
+        0,
+        rest.fullBytes,
+        addedChanges - frozen.addedChanges,
+        addedBytes - frozen.addedBytes);
+  }
+
+  /** Returns this history with other tables for the same revisions. Reads no table. */
+  public History withTables(TableSet tables) {
+    return new History(
+        spilled.withTables(tables), full, last, start, fullBytes, addedChanges, addedBytes);
+  }
+
+  ChangeTables tables() {
+    return spilled.tables();
   }
 
   private int end() {

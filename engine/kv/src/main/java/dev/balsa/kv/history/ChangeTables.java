@@ -1,0 +1,218 @@
+package dev.balsa.kv.history;
+
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.Table;
+import dev.balsa.kv.table.TableCursor;
+import dev.balsa.kv.table.TableName;
+import dev.balsa.kv.table.TableName.Kind;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.log.files.CorruptFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The change tables of one snapshot. Immutable.
+ *
+ * <p>A table contains every version in its range of revisions that the state needed when the table
+ * was written: retained changes, the pairs that they replaced, and current pairs. A later state
+ * needs a subset of these, on any member. Tables may therefore overlap, in which case either one
+ * serves, and there may be gaps where no version is needed.
+ */
+public final class ChangeTables {
+  private final List<Table> all;
+  private final List<TableSpan> spans = new ArrayList<>();
+
+  ChangeTables(TableSet tables) {
+    this.all = tables.of(Kind.CHANGES);
+    long next = 0;
+    for (Table table : withoutRedundant(all, Table::name)) {
+      spans.add(new TableSpan(table, Math.max(next, table.name().first())));
+      next = table.name().last() + 1;
+    }
+  }
+
+  /**
+   * Selects the files for another member's newer snapshot: this member's change tables, the offered
+   * ones that cover other revisions, and all other offered tables.
+   *
+   * @param own intact tables of states that are not newer than the offered one
+   * @param offered the tables of the snapshot
+   * @throws IllegalArgumentException if a name is not a {@link TableName}
+   */
+  public static List<String> choose(List<String> own, List<String> offered) {
+    List<TableName> theirs = offered.stream().map(TableName::parse).toList();
+    List<TableName> needed = theirs.stream().filter(name -> name.kind() == Kind.CHANGES).toList();
+    NavigableMap<Long, Long> neededRanges = ranges(needed);
+    List<TableName> changes = new ArrayList<>();
+    for (String text : own) {
+      TableName name = TableName.parse(text);
+      // A table in a gap of the offered ones contains nothing that is needed.
+      if (name.kind() == Kind.CHANGES
+          && coveredThrough(neededRanges, name.last()) >= name.first()
+          && name.last() <= coveredThrough(neededRanges, Long.MAX_VALUE)) {
+        changes.add(name);
+      }
+    }
+    NavigableMap<Long, Long> ownRanges = ranges(changes);
+    for (TableName name : needed) {
+      if (coveredThrough(ownRanges, name.first()) < name.last()) {
+        changes.add(name);
+      }
+    }
+    List<TableName> chosen = withoutRedundant(changes, name -> name);
+    theirs.stream().filter(name -> name.kind() != Kind.CHANGES).forEach(chosen::add);
+    return chosen.stream().map(TableName::toString).sorted().toList();
+  }
+
+  /** Returns the maximal ranges that tables cover, as a map from first to last revision. */
+  private static NavigableMap<Long, Long> ranges(List<TableName> names) {
+    NavigableMap<Long, Long> ranges = new TreeMap<>();
+    for (TableName name : withoutRedundant(names, each -> each)) {
+      boolean extendsLast = coveredThrough(ranges, name.first()) >= name.first() - 1;
+      ranges.put(extendsLast ? ranges.lastKey() : name.first(), name.last());
+    }
+    return ranges;
+  }
+
+  /** Returns the end of the last range that starts at or before a revision, or -2 if none does. */
+  private static long coveredThrough(NavigableMap<Long, Long> ranges, long revision) {
+    var range = ranges.floorEntry(revision);
+    return range == null ? -2 : range.getValue();
+  }
+
+  /** Returns the tables that no other one contains, in order. */
+  private static <T> List<T> withoutRedundant(List<T> tables, Function<T, TableName> name) {
+    Comparator<TableName> order =
+        Comparator.comparingLong(TableName::first).thenComparingLong(each -> -each.last());
+    List<T> kept = new ArrayList<>();
+    for (T table : tables.stream().sorted(Comparator.comparing(name, order)).toList()) {
+      if (kept.isEmpty() || name.apply(table).last() > name.apply(kept.getLast()).last()) {
+        kept.add(table);
+      }
+    }
+    return kept;
+  }
+
+  /** Returns all tables, including those that have no span because another contains them. */
+  List<Table> all() {
+    return all;
+  }
+
+  /** Returns the disjoint spans, in order. */
+  List<TableSpan> spans() {
+    return spans;
+  }
+
+  /** Returns the index of the first span that ends at or after a revision, or their number. */
+  int indexOf(long revision) {
+    int low = 0;
+    int high = spans.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (spans.get(middle).last() < revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** Returns the spans that end at or after a revision. */
+  List<TableSpan> from(long revision) {
+    return spans.subList(indexOf(revision), spans.size());
+  }
+
+  /** Returns the change that wrote a pair that is still needed. */
+  Change changeOf(KeyValue pair) {
+    return ChangeCodec.read(entryOf(pair));
+  }
+
+  KeyValue load(KeyValue pair) {
+    KeyValue loaded = pair.withValue(entryOf(pair).value());
+    if (loaded.valueLength() != pair.valueLength() || loaded.valueCrc() != pair.valueCrc()) {
+      throw corrupt(pair, "has the wrong value");
+    }
+    return loaded;
+  }
+
+  private TableCursor entryOf(KeyValue pair) {
+    TableCursor entry = tableOf(pair).find(ChangeCodec.address(pair.modRevision(), pair.sub()));
+    if (entry == null) {
+      throw corrupt(pair, "is missing");
+    }
+    return entry;
+  }
+
+  /** Returns the index of the span of a pair that is still needed. */
+  int spanOf(KeyValue pair) {
+    int index = indexOf(pair.modRevision());
+    if (index == spans.size() || pair.modRevision() < spans.get(index).first()) {
+      throw corrupt(pair, "is missing");
+    }
+    return index;
+  }
+
+  /** For a pair in a gap, returns a neighbor. The repair of any table also fills the gaps. */
+  private Table tableOf(KeyValue pair) {
+    return spans.get(Math.min(indexOf(pair.modRevision()), spans.size() - 1)).table();
+  }
+
+  private CorruptFileException corrupt(KeyValue pair, String problem) {
+    return tableOf(pair)
+        .corrupt("change %s of revision %s %s".formatted(pair.sub(), pair.modRevision(), problem));
+  }
+
+  /** Returns the entries from an address on, as they were written. */
+  ChangeCursor forward(long revision, int sub) {
+    return new ChangeCursor() {
+      private int index = indexOf(revision);
+      private @Nullable TableCursor entry;
+
+      @Override
+      public @Nullable Change next() {
+        TableCursor at = entry;
+        if (at != null && !at.isAtEnd()) {
+          at.next();
+        }
+        while (at == null || at.isAtEnd()) {
+          if (index == spans.size()) {
+            return null;
+          }
+          at = spans.get(index++).cursor(revision, sub);
+          entry = at;
+        }
+        return ChangeCodec.read(at);
+      }
+    };
+  }
+
+  /** Returns the entries at and after a revision as they were written, newest first. */
+  ChangeCursor backwardTo(long revision) {
+    return new ChangeCursor() {
+      private final int firstIndex = indexOf(revision);
+      private int index = spans.size() - 1;
+      private @Nullable TableCursor entry;
+
+      @Override
+      public @Nullable Change next() {
+        for (; index >= firstIndex; index--) {
+          TableSpan span = spans.get(index);
+          TableCursor at = entry != null ? entry : span.table().cursorAt(Long.MAX_VALUE);
+          Change change = at.previous() ? ChangeCodec.read(at) : null;
+          if (change != null && change.revision() >= Math.max(revision, span.first())) {
+            entry = at;
+            return change;
+          }
+          entry = null;
+        }
+        return null;
+      }
+    };
+  }
+}
