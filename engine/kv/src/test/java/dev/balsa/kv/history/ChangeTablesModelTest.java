@@ -51,7 +51,7 @@ class ChangeTablesModelTest {
       if (isAway) {
         // A corrupt table is left out in the same way.
         List<String> own = new ArrayList<>(second.files.list().names());
-        own.removeIf(name -> random.nextInt(8) == 0);
+        own.removeIf(name -> random.nextInt(3) == 0);
         second.restore(first, own);
         check(second, random);
       }
