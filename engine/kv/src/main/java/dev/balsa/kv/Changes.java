@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Compare;
@@ -29,7 +30,6 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,7 +89,7 @@ final class Changes {
                 .run(control, access, quotaBytes, budget.memoryQuotaBytes());
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
-            Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
+            Ranges.evaluate(draft.tree(), before::load, draft.revision(), range, budget);
         case RequestOp op -> one(op);
       };
     } catch (KvException rejected) {
@@ -134,9 +134,10 @@ final class Changes {
     draft.put(
         old,
         request.key(),
-        request.ignoreValue() && old != null ? old.value() : request.value(),
+        request.ignoreValue() && old != null ? before.load(old).value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
-    return new PutResponse(draft.revision(), request.prevKv() ? old : null);
+    return new PutResponse(
+        draft.revision(), request.prevKv() && old != null ? before.load(old) : null);
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
@@ -160,14 +161,15 @@ final class Changes {
         RangeRequest.prefix(request.prefix()).keys(),
         pair -> {
           budget.visit();
-          if (before.get(request.marker(pair.key())) == null) {
+          if (before.tree().find(request.marker(pair.key())) == null) {
             free.add(pair);
           }
           return free.isEmpty();
         });
     if (!free.isEmpty()) {
+      budget.addToResponse(free.getFirst());
+      free.replaceAll(before::load);
       KeyValue element = free.getFirst();
-      budget.addToResponse(element);
       if (request.lease() == 0) {
         draft.delete(element);
       } else {
@@ -184,7 +186,7 @@ final class Changes {
   private AddResponse add(AddRequest request) {
     KeyValue old = draft.tree().find(request.key());
     try {
-      long sum = Math.addExact(old == null ? 0 : number(old.value()), request.delta());
+      long sum = Math.addExact(old == null ? 0 : number(old), request.delta());
       budget.visit();
       draft.put(old, request.key(), Bytes.utf8(Long.toString(sum)), old == null ? 0 : old.lease());
       return new AddResponse(draft.revision(), sum);
@@ -193,17 +195,18 @@ final class Changes {
     }
   }
 
-  private static long number(Bytes value) {
-    if (value.length() > NUMBER_BYTES_MAX) {
+  private long number(KeyValue pair) {
+    if (pair.valueLength() > NUMBER_BYTES_MAX) {
       throw new NumberFormatException();
     }
-    return Long.parseLong(value.utf8());
+    return Long.parseLong(before.load(pair).value().utf8());
   }
 
   private RangeResponse range(RangeRequest request) {
     OldRevisions.check(before, request.revision());
     return Ranges.evaluate(
         request.revision() > 0 ? OldRevisions.treeFor(before, request, budget) : draft.tree(),
+        before::load,
         draft.revision(),
         request,
         budget);
@@ -211,7 +214,7 @@ final class Changes {
 
   /** Deleted keys count toward the memory quota, but not as visited. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-    Tree tree = draft.tree();
+    KeyIndex tree = draft.tree();
     if (!request.rangeEnd().isEmpty()) {
       budget.expectChanges(tree.count(request.keys()));
     }
@@ -228,7 +231,7 @@ final class Changes {
           return true;
         });
     return new DeleteRangeResponse(
-        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false));
+        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false, before::load));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */
@@ -249,7 +252,7 @@ final class Changes {
     budget.visit();
     if (compare.rangeEnd().isEmpty()) {
       KeyValue pair = draft.tree().find(compare.key());
-      return pair == null ? holdsForMissingKey(compare) : compare.holds(pair);
+      return pair == null ? holdsForMissingKey(compare) : holds(compare, pair);
     }
     KeyRange range = compare.keys();
     if (draft.tree().count(range) == 0) {
@@ -267,10 +270,14 @@ final class Changes {
               } else {
                 budget.visit();
               }
-              all[0] = compare.holds(pair);
+              all[0] = holds(compare, pair);
               return all[0];
             });
     return all[0];
+  }
+
+  private boolean holds(Compare compare, KeyValue pair) {
+    return compare.holds(compare.target() == Compare.Target.VALUE ? before.load(pair) : pair);
   }
 
   private static boolean holdsForMissingKey(Compare compare) {

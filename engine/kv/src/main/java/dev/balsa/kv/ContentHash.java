@@ -25,10 +25,7 @@ public final class ContentHash {
     hash = add(hash, pair.lease());
     hash = add(hash, pair.key());
     hash = add(hash, pair.valueLength());
-    for (int i = 0; i < pair.valueChunkCount(); i++) {
-      hash = addContent(hash, pair.valueChunk(i));
-    }
-    return mixed(hash);
+    return mixed(add(hash, pair.valueCrc()));
   }
 
   /** Mixes the bits of a value so that each input bit affects all output bits. */
@@ -46,14 +43,10 @@ public final class ContentHash {
 
   /** Returns the hash combined with a byte string and its length. */
   public static long add(long hash, Bytes bytes) {
-    return addContent(add(hash, bytes.length()), bytes);
-  }
-
-  private static long addContent(long hash, Bytes bytes) {
     byte[] array = bytes.sharedArray();
     int position = bytes.sharedOffset();
     int end = position + bytes.length();
-    long sum = hash;
+    long sum = add(hash, bytes.length());
     for (; position <= end - Long.BYTES; position += Long.BYTES) {
       sum = add(sum, (long) LONGS.get(array, position));
     }

@@ -3,8 +3,9 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.tree.Tree;
+import dev.balsa.kv.table.TableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * command needs no rollback.
  */
 final class Draft {
-  private Tree tree;
+  private final TableSet tables;
+  private KeyIndex tree;
   private History history;
   private ControlState control;
   private long pairBytes;
@@ -24,6 +26,7 @@ final class Draft {
   private StoreView.Discarded discarded;
 
   Draft(StoreView before) {
+    this.tables = before.tables();
     this.tree = before.tree();
     this.history = before.history();
     this.control = before.control();
@@ -33,7 +36,7 @@ final class Draft {
     this.discarded = before.discarded();
   }
 
-  Tree tree() {
+  KeyIndex tree() {
     return tree;
   }
 
@@ -82,7 +85,7 @@ final class Draft {
     if (lease != 0 && (old == null || old.lease() != lease)) {
       control(control.withLeases(control.leases().attached(pair)));
     }
-    tree = tree.with(pair);
+    tree = tree.with(old, pair);
     pairBytes += pair.heapBytes();
     pairHash += ContentHash.of(pair);
     history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
@@ -92,7 +95,7 @@ final class Draft {
 
   void delete(KeyValue pair) {
     subtract(pair, 0);
-    tree = tree.without(pair.key());
+    tree = tree.without(pair);
     history = history.with(new Change(nextRevision, nextSub++, pair.key(), pair, null));
     discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
   }
@@ -121,6 +124,7 @@ final class Draft {
   }
 
   StoreView published(long index) {
-    return new StoreView(tree, revision(), index, pairBytes, pairHash, history, control, discarded);
+    return new StoreView(
+        tree, revision(), index, pairBytes, pairHash, history, control, tables, discarded);
   }
 }

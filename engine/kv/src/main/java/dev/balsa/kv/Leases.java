@@ -1,8 +1,15 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.codec.SnapshotInput;
+import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.keys.KeyIndex;
+import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.tree.ImmutableTreeMap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +24,17 @@ public final class Leases {
 
   static final Leases EMPTY =
       new Leases(
-          ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), 0, 0);
+          ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), KeyIndex.EMPTY, 0, 0);
 
-  private record WithKeys(Lease lease, ImmutableTreeMap<Bytes, Bytes> keys, long keyBytes) {}
+  private record WithKeys(Lease lease, int keyCount, long keyBytes) {}
 
   private final ImmutableTreeMap<Long, WithKeys> byId;
   private final ImmutableTreeMap<Lease, Lease> byExpiry;
   private final ImmutableTreeMap<Long, Integer> countByOwner;
+
+  /** Has a key for each attachment, which consists of the lease's ID and the attached key. */
+  private final KeyIndex attachments;
+
   private final long sizeBytes;
   private final long hash;
 
@@ -31,11 +42,13 @@ public final class Leases {
       ImmutableTreeMap<Long, WithKeys> byId,
       ImmutableTreeMap<Lease, Lease> byExpiry,
       ImmutableTreeMap<Long, Integer> countByOwner,
+      KeyIndex attachments,
       long sizeBytes,
       long hash) {
     this.byId = byId;
     this.byExpiry = byExpiry;
     this.countByOwner = countByOwner;
+    this.attachments = attachments;
     this.sizeBytes = sizeBytes;
     this.hash = hash;
   }
@@ -61,16 +74,32 @@ public final class Leases {
     return byExpiry.values();
   }
 
-  /** Returns the keys of a lease in order, or an empty list if the lease does not exist. */
+  /**
+   * Returns the keys of a lease in order, or an empty list if the lease does not exist. May read
+   * tables.
+   */
   public List<Bytes> keys(long id) {
-    WithKeys found = byId.get(id);
-    return found == null ? List.of() : found.keys.keys();
+    return keys(id, Bytes.EMPTY, keyCount(id));
+  }
+
+  private List<Bytes> keys(long id, Bytes from, int limit) {
+    List<Bytes> keys = new ArrayList<>();
+    if (limit > 0) {
+      attachments.scan(
+          KeyRange.of(indexKey(id, from), KeyRange.prefixEnd(indexKey(id, Bytes.EMPTY))),
+          attachment -> {
+            Bytes key = attachment.key();
+            keys.add(key.slice(Long.BYTES, key.length()));
+            return keys.size() < limit;
+          });
+    }
+    return keys;
   }
 
   /** Returns the number of keys of a lease, or 0 if the lease does not exist. */
   public int keyCount(long id) {
     WithKeys found = byId.get(id);
-    return found == null ? 0 : found.keys.size();
+    return found == null ? 0 : found.keyCount;
   }
 
   /** Returns the total length of the keys of a lease, or 0 if the lease does not exist. */
@@ -81,8 +110,8 @@ public final class Leases {
 
   /** Returns the first key of a lease at or after the given key, or null if there is none. */
   @Nullable Bytes ceilingKey(long id, Bytes from) {
-    WithKeys found = byId.get(id);
-    return found == null ? null : found.keys.ceiling(from);
+    List<Bytes> first = keys(id, from, 1);
+    return first.isEmpty() ? null : first.getFirst();
   }
 
   /** Returns the earliest lease that has expired at the log time, or null. */
@@ -110,18 +139,20 @@ public final class Leases {
     WithKeys old = byId.get(lease.id());
     if (old == null) {
       return new Leases(
-          byId.with(lease.id(), new WithKeys(lease, ImmutableTreeMap.empty(), 0)),
+          byId.with(lease.id(), new WithKeys(lease, 0, 0)),
           byExpiry.with(lease, lease),
           counted(lease.owner(), 1),
+          attachments,
           sizeBytes + LEASE_BYTES,
           hash + lease.contentHash());
     }
     return old.lease.equals(lease)
         ? this
         : new Leases(
-            byId.with(lease.id(), new WithKeys(lease, old.keys, old.keyBytes)),
+            byId.with(lease.id(), new WithKeys(lease, old.keyCount, old.keyBytes)),
             byExpiry.without(old.lease).with(lease, lease),
             countByOwner,
+            attachments,
             sizeBytes,
             hash + lease.contentHash() - old.lease.contentHash());
   }
@@ -153,28 +184,64 @@ public final class Leases {
         byId.without(lease.id()),
         byExpiry.without(lease),
         counted(lease.owner(), -1),
+        attachments,
         sizeBytes - LEASE_BYTES,
         hash - lease.contentHash());
   }
 
   /** Attaches a pair to its lease, which must exist. */
   Leases attached(KeyValue pair) {
-    WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
-    Bytes key = pair.copyOfKey();
-    return withKeys(
-        new WithKeys(old.lease, old.keys.with(key, key), old.keyBytes + key.length()),
-        ATTACHMENT_BYTES + KeyValue.arrayBytes(key.length()));
+    return counted(pair, 1, attachments.with(null, attachment(pair)));
   }
 
   Leases detached(KeyValue pair) {
-    WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
-    return withKeys(
-        new WithKeys(old.lease, old.keys.without(pair.key()), old.keyBytes - pair.key().length()),
-        -ATTACHMENT_BYTES - KeyValue.arrayBytes(pair.key().length()));
+    return counted(pair, -1, attachments.without(attachment(pair)));
   }
 
-  private Leases withKeys(WithKeys changed, long moreBytes) {
-    return new Leases(
-        byId.with(changed.lease.id(), changed), byExpiry, countByOwner, sizeBytes + moreBytes, hash);
+  private Leases counted(KeyValue pair, int sign, KeyIndex changed) {
+    WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
+    int length = pair.key().length();
+    WithKeys lease = new WithKeys(old.lease, old.keyCount + sign, old.keyBytes + sign * length);
+    long bytes = sizeBytes + sign * (ATTACHMENT_BYTES + KeyValue.arrayBytes(length));
+    return new Leases(byId.with(pair.lease(), lease), byExpiry, countByOwner, changed, bytes, hash);
+  }
+
+  private static KeyValue attachment(KeyValue pair) {
+    return KeyValue.unloaded(indexKey(pair.lease(), pair.key()), 0, 0, 0, 0, 0, 0, 0);
+  }
+
+  private static Bytes indexKey(long id, Bytes key) {
+    ByteBuffer joined = ByteBuffer.allocate(Long.BYTES + key.length()).putLong(id);
+    return Bytes.wrap(joined.put(key.sharedArray(), key.sharedOffset(), key.length()).array());
+  }
+
+  KeyIndex attachments() {
+    return attachments;
+  }
+
+  /** Replaces the index with one that has the same keys. */
+  Leases withAttachments(KeyIndex same) {
+    return new Leases(byId, byExpiry, countByOwner, same, sizeBytes, hash);
+  }
+
+  /** Writes what a restore cannot learn without reading all attachments. */
+  void writeTotals(SnapshotOutput out) throws IOException {
+    out.buffer().varint(sizeBytes);
+    for (WithKeys lease : byId.values()) {
+      out.buffer().varint(lease.keyCount).varint(lease.keyBytes);
+      out.flushIfFull();
+    }
+  }
+
+  /** Returns these leases with the totals that {@link #writeTotals} wrote. */
+  Leases readTotals(SnapshotInput in) throws IOException {
+    long bytes = in.varint("the size of the leases", sizeBytes, Long.MAX_VALUE);
+    ImmutableTreeMap<Long, WithKeys> counted = byId;
+    for (WithKeys lease : byId.values()) {
+      int count = (int) in.varint("the number of attached keys", 0, Integer.MAX_VALUE);
+      long keyBytes = in.varint("the size of attached keys", count, Long.MAX_VALUE);
+      counted = counted.with(lease.lease.id(), new WithKeys(lease.lease, count, keyBytes));
+    }
+    return new Leases(counted, byExpiry, countByOwner, attachments, bytes, hash);
   }
 }

@@ -3,12 +3,12 @@ package dev.balsa.kv;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.history.ChangeCursor;
 import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.tree.Tree;
 
 /** Reconstructs a past revision by undoing the changes made since. */
 final class OldRevisions {
@@ -39,7 +39,7 @@ final class OldRevisions {
    * Returns a tree in which the requested keys have their state at the requested revision. The
    * state of other keys is unspecified.
    */
-  static Tree treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
+  static KeyIndex treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
     if (!request.rangeEnd().isEmpty()) {
       return undo(view.tree(), view.history(), request.revision(), request.keys(), budget);
     }
@@ -48,23 +48,24 @@ final class OldRevisions {
       budget.visit(view.history().countFrom(request.revision() + 1) / INDEXED_PER_VISIT);
       pair = view.history().pairAt(request.revision(), request.key(), pair);
     }
-    return pair == null ? Tree.EMPTY : Tree.EMPTY.with(pair);
+    return pair == null ? KeyIndex.EMPTY : KeyIndex.EMPTY.with(null, pair);
   }
 
   /** Undoes the changes made to a key range after the revision. */
-  static Tree undo(Tree tree, History history, long revision, KeyRange keys, RequestBudget budget) {
+  static KeyIndex undo(KeyIndex tree, History history, long revision, KeyRange keys, RequestBudget budget) {
     budget.visit(history.countFrom(revision + 1) / SCANNED_PER_VISIT);
-    Tree undone = tree;
+    KeyIndex undone = tree;
     ChangeCursor changes = history.backwardTo(revision + 1);
     for (Change change = changes.next(); change != null; change = changes.next()) {
       KeyValue before = change.before();
       // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {
         budget.visit();
+        KeyValue current = undone.find(change.key());
         if (before != null) {
-          undone = undone.with(before);
-        } else if (undone.find(change.key()) != null) {
-          undone = undone.without(change.key());
+          undone = undone.with(current, before);
+        } else if (current != null) {
+          undone = undone.without(current);
         }
       }
     }

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -8,10 +9,10 @@ import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a {@link RangeRequest} against a tree. */
@@ -21,20 +22,25 @@ final class Ranges {
   /**
    * Evaluates the request, ignoring its revision.
    *
+   * @param loader returns a pair with its value
    * @throws KvException if the budget is exceeded
    */
   static RangeResponse evaluate(
-      Tree tree, long revision, RangeRequest request, RequestBudget budget) {
+      KeyIndex tree,
+      UnaryOperator<KeyValue> loader,
+      long revision,
+      RangeRequest request,
+      RequestBudget budget) {
     budget.visit();
     if (request.rangeEnd().isEmpty()) {
-      return one(tree.find(request.key()), revision, request, budget);
+      return one(tree.find(request.key()), loader, revision, request, budget);
     }
-    int count = tree.count(request.keys());
+    long count = tree.count(request.keys());
     if (request.countOnly() || count == 0) {
       return new RangeResponse(revision, List.of(), false, count);
     }
     // No list can be longer, and doubling this value cannot overflow.
-    long limit = request.limit() > 0 ? Math.min(request.limit(), Integer.MAX_VALUE) : count;
+    long limit = Math.min(request.limit() > 0 ? request.limit() : count, Integer.MAX_VALUE);
     PairList.Builder pairs = new PairList.Builder();
     Consumer<KeyValue> add =
         pair -> {
@@ -42,10 +48,10 @@ final class Ranges {
           pairs.add(pair);
         };
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
-      TopPairs best = best(tree, request, limit, budget);
+      TopPairs best = best(tree, loader, request, limit, budget);
       best.sorted().forEach(add);
       return new RangeResponse(
-          revision, pairs.build(request.keysOnly(), false), best.offered() > limit, count);
+          revision, pairs.build(request.keysOnly(), false, loader), best.offered() > limit, count);
     }
     int wanted = (int) Math.min(limit, count);
     boolean descending = request.sortOrder() == SortOrder.DESCEND;
@@ -57,19 +63,19 @@ final class Ranges {
           return pairs.size() < wanted;
         });
     return new RangeResponse(
-        revision, pairs.build(request.keysOnly(), descending), count > limit, count);
+        revision, pairs.build(request.keysOnly(), descending, loader), count > limit, count);
   }
 
   /** The fast path for single-key reads, which need no counting or sorting. */
   private static RangeResponse one(
-      @Nullable KeyValue pair, long revision, RangeRequest request, RequestBudget budget) {
+      @Nullable KeyValue pair, UnaryOperator<KeyValue> loader, long revision, RangeRequest request, RequestBudget budget) {
     if (pair == null || request.countOnly() || !isWithin(pair, request)) {
       return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
     }
     budget.visit();
     budget.addToResponse(pair, request.keysOnly());
     return new RangeResponse(
-        revision, List.of(request.keysOnly() ? pair.withoutValue() : pair), false, 1);
+        revision, List.of(request.keysOnly() ? pair.withoutValue() : loader.apply(pair)), false, 1);
   }
 
   /**
@@ -77,14 +83,14 @@ final class Ranges {
    * are requested in ascending key order or no order is given. Without an order, etcd takes the
    * first limit + 1 keys and sorts only those.
    */
-  private static TopPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {
+  private static TopPairs best(KeyIndex tree, UnaryOperator<KeyValue> loader, RangeRequest request, long limit, RequestBudget budget) {
     boolean bounded = isBounded(request);
     boolean byValue = request.sortTarget() == SortTarget.VALUE;
     boolean firstKeysSuffice =
         request.sortTarget() == SortTarget.KEY
             ? request.sortOrder() != SortOrder.DESCEND
             : request.sortOrder() == SortOrder.NONE && !bounded;
-    TopPairs best = new TopPairs(order(request), limit, budget);
+    TopPairs best = new TopPairs(order(request, loader), limit, budget);
     tree.scan(
         request.keys(),
         pair -> {
@@ -118,14 +124,15 @@ final class Ranges {
   }
 
   /** Ties remain in ascending key order, even in a descending sort. */
-  private static Comparator<KeyValue> order(RangeRequest request) {
+  private static Comparator<KeyValue> order(RangeRequest request, UnaryOperator<KeyValue> loader) {
     Comparator<KeyValue> order =
         switch (request.sortTarget()) {
           case KEY -> Comparator.<KeyValue, Bytes>comparing(KeyValue::key);
           case VERSION -> Comparator.comparingLong(KeyValue::version);
           case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
           case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-          case VALUE -> KeyValue::compareValueTo;
+          // Loading the values for each comparison keeps the memory of a sort small.
+          case VALUE -> (one, other) -> loader.apply(one).compareValueTo(loader.apply(other));
         };
     return request.sortOrder() == SortOrder.DESCEND ? order.reversed() : order;
   }

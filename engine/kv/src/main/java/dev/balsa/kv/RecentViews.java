@@ -1,10 +1,10 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class RecentViews {
   private static final long LAG_LIMIT_MIN = 10_000;
 
   /** A tree in which the keys of the range have their state at the revision. */
-  private record Kept(long revision, KeyRange keys, Tree tree, long usedNanos) {
+  private record Kept(long revision, KeyRange keys, KeyIndex tree, long usedNanos) {
     boolean covers(long wantedRevision, KeyRange wanted) {
       Bytes to = keys.to();
       return revision == wantedRevision
@@ -70,7 +70,7 @@ public final class RecentViews {
       found =
           new Kept(revision, request.keys(), OldRevisions.treeFor(view, request, budget), nowNanos);
     }
-    RangeResponse response = Ranges.evaluate(found.tree, view.revision(), request, budget);
+    RangeResponse response = Ranges.evaluate(found.tree, view::load, view.revision(), request, budget);
     if (response.more()) {
       keep(new Kept(revision, found.keys, found.tree, nowNanos), view);
     }

@@ -6,15 +6,22 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.PairCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.history.HistorySnapshot;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.TableName;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.TreeBuilder;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.files.StateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The serialized form of a {@link StoreView}. Equal states produce identical bytes on every member.
@@ -25,12 +32,16 @@ public final class Snapshot {
    * - "balsakv" and a one-byte format version
    * - applied index and revision
    * - log time, leases, alarms, members and quotas (ControlState)
+   * - 0, or 1 if the pairs and the history are in tables
    * - history (HistorySnapshot)
    * - number of pairs
    * - each pair, in key order: length-prefixed key and value, create revision, mod revision,
    *   version, lease and sub-revision
    * - state hash
    * - CRC32C of all preceding bytes
+   *
+   * With tables, totals take the place of the history and the pairs: the leases' totals, the
+   * history's totals, and the number, size and hash of the pairs.
    *
    * The checksum detects corruption after writing. The state hash is recomputed from the decoded
    * pairs, so it also detects a field that the format or the reader omits.
@@ -46,7 +57,7 @@ public final class Snapshot {
 
   private Snapshot() {}
 
-  static void write(StoreView view, OutputStream to) throws IOException {
+  private static SnapshotOutput writeHead(StoreView view, OutputStream to) throws IOException {
     SnapshotOutput out = new SnapshotOutput(to);
     for (int i = 0; i < MAGIC.length(); i++) {
       out.buffer().octet(MAGIC.at(i));
@@ -55,10 +66,30 @@ public final class Snapshot {
     out.buffer().varint(view.appliedIndex());
     out.buffer().varint(view.revision());
     view.control().write(out);
+    return out;
+  }
+
+  /** Writes what remains of a view after its spill. */
+  static void writeWithoutTables(StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(view, to);
+    out.buffer().octet(1);
+    view.leases().writeTotals(out);
+    History history = view.history();
+    out.buffer().varint(history.compactRevision());
+    out.buffer().varint(history.size()).varint(history.sizeBytes());
+    out.buffer().varint(view.keyCount()).varint(view.pairBytes()).varint(view.hash());
+    out.buffer().varint(view.stateHash());
+    out.end();
+  }
+
+  /** Writes the entire view. */
+  static void write(StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(view, to);
+    out.buffer().octet(0);
     try {
       HistorySnapshot.write(view.history(), out);
       out.buffer().varint(view.keyCount());
-      view.tree().scan(KeyRange.ALL, pair -> PairCodec.write(pair, out));
+      view.tree().scan(KeyRange.ALL, pair -> PairCodec.write(view.load(pair), out));
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }
@@ -69,14 +100,74 @@ public final class Snapshot {
   /**
    * Reads a view, consuming the entire stream.
    *
+   * @param files the files of the snapshot, or null if the caller has none
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
-  static StoreView read(InputStream from) throws IOException {
+  static StoreView read(InputStream from, @Nullable StateFiles files, TableSettings settings)
+      throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
     long revision = in.varint("the revision", 1, Long.MAX_VALUE);
     ControlState control = readControl(in);
+    StoreView view;
+    if (in.varint("the marker of tables", 0, 1) == 0) {
+      view = readPairs(in, appliedIndex, revision, control);
+    } else if (files == null) {
+      throw in.malformed("cannot be read without its tables");
+    } else {
+      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings));
+    }
+    long written = in.varint();
+    in.end();
+    if (view.stateHash() != written) {
+      throw in.malformed(
+          "has state hash %016x, but the computed hash is %016x"
+              .formatted(written, view.stateHash()));
+    }
+    return view;
+  }
+
+  private static TableSet open(SnapshotInput in, StateFiles files, TableSettings settings)
+      throws IOException {
+    try {
+      return TableSet.NONE.with(files, settings.cache());
+    } catch (IllegalArgumentException unknown) {
+      throw in.malformed("has an unknown file (" + unknown.getMessage() + ")");
+    }
+  }
+
+  private static StoreView readTotals(
+      SnapshotInput in, long appliedIndex, long revision, ControlState control, TableSet tables)
+      throws IOException {
+    KeyIndex attachments = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED));
+    Leases leases = control.leases().readTotals(in).withAttachments(attachments);
+    History history = 
+        History.of(
+            tables,
+            revision,
+            in.varint("the compact revision", 0, revision),
+            in.varint("the number of changes", 0, Long.MAX_VALUE),
+            in.varint("the size of the changes", 0, Long.MAX_VALUE));
+    KeyIndex keys = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.KEYS));
+    long count = in.varint("the number of pairs", 0, Long.MAX_VALUE);
+    if (keys.size() != count) {
+      throw in.malformed("has " + count + " keys, but its tables have " + keys.size());
+    }
+    return new StoreView(
+        keys,
+        revision,
+        appliedIndex,
+        in.varint("the size of the pairs", 0, Long.MAX_VALUE),
+        in.varint(),
+        history,
+        control.withLeases(leases),
+        tables,
+        StoreView.Discarded.NONE);
+  }
+
+  private static StoreView readPairs(
+      SnapshotInput in, long appliedIndex, long revision, ControlState control) throws IOException {
     Leases leases = control.leases();
     HistorySnapshot history = new HistorySnapshot(in, revision);
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
@@ -98,23 +189,14 @@ public final class Snapshot {
       hash += ContentHash.of(pair);
       before = pair.key();
     }
-    long written = in.varint();
-    in.end();
-    StoreView view =
-        new StoreView(
-            tree.build(),
-            revision,
-            appliedIndex,
-            sizeBytes,
-            hash,
-            history.linked(),
-            control.withLeases(leases));
-    if (view.stateHash() != written) {
-      throw in.malformed(
-          "has state hash %016x, but the computed hash is %016x"
-              .formatted(written, view.stateHash()));
-    }
-    return view;
+    return new StoreView(
+        KeyIndex.of(tree.build()),
+        revision,
+        appliedIndex,
+        sizeBytes,
+        hash,
+        history.linked(),
+        control.withLeases(leases));
   }
 
   private static ControlState readControl(SnapshotInput in) throws IOException {

@@ -4,17 +4,26 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.requests.AddRequest;
+import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.ResponseWaiters;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.CommandClass;
+import dev.balsa.node.FileState;
+import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,20 +34,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated, in-memory key-value store with etcd's keys, revisions and transactions.
+ * A replicated key-value store with etcd's keys, revisions and transactions. It is in memory until
+ * it outgrows {@link TableSettings#memoryBytes}, and then keeps all but recent changes in tables.
  *
- * <p>{@link #apply} and {@link #restore} must be called from a single thread. All other methods are
- * thread-safe and may run concurrently with them.
+ * <p>{@link #apply}, {@link #freeze} and {@link #restore} must be called from a single thread. All
+ * other methods are thread-safe and may run concurrently with them.
  */
 public final class Store implements StateMachine {
   private final List<Consumer<StoreView>> listeners = new CopyOnWriteArrayList<>();
   private final List<BiConsumer<Request, Response>> resultListeners = new CopyOnWriteArrayList<>();
   private final ResponseWaiters waiters = new ResponseWaiters();
+  private final StoreTables tables;
   private volatile StoreView view = StoreView.EMPTY;
   private volatile @Nullable CommandObserver observer;
 
-  /** Creates an empty store. */
-  public Store() {}
+  /** Creates an empty store that stays in memory. */
+  public Store() {
+    this(TableSettings.IN_MEMORY);
+  }
+
+  /** Creates an empty store that uses tables as the settings specify. */
+  public Store(TableSettings settings) {
+    this.tables = new StoreTables(settings, this::view, this::publish);
+  }
 
   /** Returns the callers on this member that wait for responses of unlimited size. */
   public ResponseWaiters waiters() {
@@ -126,14 +144,48 @@ public final class Store implements StateMachine {
     return Commands.classify(Commands.decode(command).request());
   }
 
-  /** Returns {@link #view}, in constant time. */
+  /** Captures {@link #view}, in constant time. */
   @Override
-  public StoreView freeze() {
-    return view;
+  public FrozenState freeze() {
+    return tables.freeze();
+  }
+
+  @Override
+  public FileState fileState() {
+    return tables;
+  }
+
+  /** Starts a round of cleaning in the background, even if little space is wasted. */
+  public void requestCleaning() {
+    tables.requestCleaning();
+  }
+
+  /** Looks up the individual keys of a command. Ranges could need unlimited time and memory. */
+  @Override
+  public void prefetch(Bytes command) {
+    try {
+      prefetch(Commands.decode(command).request());
+    } catch (MalformedBytesException | CorruptFileException | DeletedFileException ignored) {
+      // The applier will handle the same problem, or use newer tables.
+    }
+  }
+
+  private void prefetch(Request request) {
+    switch (request) {
+      case PutRequest put -> view.tree().find(put.key());
+      case AddRequest add -> view.tree().find(add.key());
+      case DeleteRangeRequest delete -> view.tree().find(delete.key());
+      case RangeRequest range -> view.tree().find(range.key());
+      case TxnRequest txn -> {
+        txn.compare().forEach(compare -> view.tree().find(compare.key()));
+        txn.success().forEach(this::prefetch);
+      }
+      default -> {}
+    }
   }
 
   /**
-   * Replaces the contents with a snapshot written by {@link StoreView#writeTo}. Readers see the old
+   * Replaces the contents with a snapshot that {@link #freeze} wrote. Readers see the old
    * state until the entire snapshot has been read and verified, and both states are in memory
    * during that time.
    *
@@ -142,13 +194,17 @@ public final class Store implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    view = Snapshot.read(snapshot).replacing(view);
+    tables.restore(snapshot);
+  }
+
+  private void publish(StoreView changed) {
+    view = changed;
     notifyListeners();
   }
 
   /**
-   * Adds a listener that is called with each new view, after every command and restore. It runs on
-   * the applier thread and must not block. If it throws an exception, the member stops.
+   * Adds a listener that is called with each new view, after every command, restore and change of
+   * tables. It runs on the applier thread and must not block. If it throws an exception, the member stops.
    */
   public void addListener(Consumer<StoreView> listener) {
     listeners.add(listener);

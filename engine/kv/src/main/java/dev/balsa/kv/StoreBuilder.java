@@ -6,6 +6,7 @@ import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.history.Change;
 import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
@@ -138,6 +139,6 @@ public final class StoreBuilder {
       }
     }
     return new StoreView(
-        tree, revision, appliedIndex, bytes, hash, history, control.withLeases(leases));
+        KeyIndex.of(tree), revision, appliedIndex, bytes, hash, history, control.withLeases(leases));
   }
 }

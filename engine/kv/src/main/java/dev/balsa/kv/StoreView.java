@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -16,37 +17,43 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.tree.ImmutableTreeMap;
-import dev.balsa.kv.tree.Tree;
+import dev.balsa.log.files.StateFiles;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the store after one command. Retaining a view costs only the memory of the
  * pairs that have since been replaced. Thread-safe.
+ *
+ * <p>If the view {@linkplain #hasTables has tables}, methods that read pairs or changes may block,
+ * and throw the exceptions of {@link dev.balsa.kv.table.Table}.
  */
 public final class StoreView implements FrozenState {
   /** The store before its first command. Revisions start at 1, as in etcd. */
   static final StoreView EMPTY =
-      new StoreView(Tree.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
+      new StoreView(KeyIndex.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
 
   /** A change copies one leaf and its ancestors, most of which the next change copies again. */
   static final int NODE_BYTES_PER_CHANGE = 2048;
 
   private static final int NODE_BYTES_PER_KEY = 32;
 
-  private final Tree tree;
+  private final KeyIndex tree;
   private final long revision;
   private final long appliedIndex;
   private final long pairBytes;
   private final long hash;
   private final History history;
   private final ControlState control;
+  private final TableSet tables;
   private final Discarded discarded;
 
   /**
@@ -73,25 +80,27 @@ public final class StoreView implements FrozenState {
   }
 
   StoreView(
-      Tree tree,
+      KeyIndex tree,
       long revision,
       long appliedIndex,
       long pairBytes,
       long hash,
       History history,
       ControlState control) {
-    this(tree, revision, appliedIndex, pairBytes, hash, history, control, Discarded.NONE);
+    this(tree, revision, appliedIndex, pairBytes, hash, history, control, TableSet.NONE, Discarded.NONE);
   }
 
   StoreView(
-      Tree tree,
+      KeyIndex tree,
       long revision,
       long appliedIndex,
       long pairBytes,
       long hash,
       History history,
       ControlState control,
+      TableSet tables,
       Discarded discarded) {
+    this.tables = tables;
     this.discarded = discarded;
     this.tree = tree;
     this.revision = revision;
@@ -104,12 +113,21 @@ public final class StoreView implements FrozenState {
 
   /** Returns the view after a command that changed nothing. */
   StoreView unchangedAt(long index) {
-    return new StoreView(tree, revision, index, pairBytes, hash, history, control, discarded);
+    return new StoreView(tree, revision, index, pairBytes, hash, history, control, tables, discarded);
   }
 
   StoreView withControl(ControlState changed) {
     return new StoreView(
-        tree, revision, appliedIndex, pairBytes, hash, history, changed, discarded);
+        tree, revision, appliedIndex, pairBytes, hash, history, changed, tables, discarded);
+  }
+
+  /** Returns the same state in other tables, which has released the given memory. */
+  StoreView withTables(
+      TableSet newTables, KeyIndex keys, KeyIndex attachments, History changes, long freedBytes) {
+    ControlState same = control.withLeases(leases().withAttachments(attachments));
+    Discarded all = discarded.plus(freedBytes, 0);
+    return new StoreView(
+        keys, revision, appliedIndex, pairBytes, hash, changes, same, newTables, all);
   }
 
   /** Returns this view as the successor of one with which it shares no memory. */
@@ -119,7 +137,7 @@ public final class StoreView implements FrozenState {
             old.discarded.dataBytes + old.sizeBytes(),
             old.discarded.nodeBytes + old.nodeBytes(),
             old.discarded.restores + 1);
-    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, control, all);
+    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, control, tables, all);
   }
 
   /** Returns the memory that the store had discarded when it published this view. */
@@ -129,7 +147,7 @@ public final class StoreView implements FrozenState {
 
   /** Returns an upper bound for the memory of this view's tree nodes, in bytes. */
   public long nodeBytes() {
-    return keyCount() * NODE_BYTES_PER_KEY + control.sizeBytes();
+    return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY + control.sizeBytes();
   }
 
   /**
@@ -251,10 +269,26 @@ public final class StoreView implements FrozenState {
 
   /** Returns the current pair for a key, or null if the key is absent. */
   public @Nullable KeyValue get(Bytes key) {
-    return tree.find(key);
+    KeyValue pair = tree.find(key);
+    return pair == null ? null : load(pair);
   }
 
-  /** Visits the current pairs of a range in order, until the visitor returns false. */
+  /** Returns a current or replaced pair of this view with its value. */
+  public KeyValue load(KeyValue pair) {
+    return history.load(pair);
+  }
+
+  /** Returns whether some of the state is stored in tables rather than in memory. */
+  public boolean hasTables() {
+    return !tables.isNone();
+  }
+
+  /** Keeps this view's tables readable, as specified by {@link StateFiles#pin}. */
+  public StateFiles.Pin pin() {
+    return tables.pin();
+  }
+
+  /** Visits the current pairs of a range in order, until the visitor returns false. See {@link #load}. */
   public void scan(KeyRange keys, Predicate<KeyValue> visitor) {
     tree.scan(keys, visitor);
   }
@@ -270,7 +304,8 @@ public final class StoreView implements FrozenState {
   public RevisionView at(long oldRevision, KeyRange keys, RequestBudget budget) {
     long wanted = oldRevision > 0 ? oldRevision : revision;
     OldRevisions.check(this, wanted);
-    return new RevisionView(OldRevisions.undo(tree, history, wanted, keys, budget), wanted);
+    UnaryOperator<KeyValue> loader = hasTables() ? history::load : UnaryOperator.identity();
+    return new RevisionView(OldRevisions.undo(tree, history, wanted, keys, budget), loader, wanted);
   }
 
   /** Returns the number of keys. */
@@ -357,8 +392,12 @@ public final class StoreView implements FrozenState {
     Snapshot.write(this, out);
   }
 
-  Tree tree() {
+  KeyIndex tree() {
     return tree;
+  }
+
+  TableSet tables() {
+    return tables;
   }
 
   long hash() {

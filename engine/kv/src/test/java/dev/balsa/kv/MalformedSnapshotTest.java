@@ -78,7 +78,7 @@ class MalformedSnapshotTest {
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, outside the range 0 to 67108880",
-        "at byte 29");
+        "at byte 30");
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
         "is truncated in a key, 67108875 bytes short");
@@ -183,9 +183,9 @@ class MalformedSnapshotTest {
     }
     out.varint(appliedIndex);
     out.varint(revision);
-    // No log time, leases, alarms, members, quotas, restore, users, compaction or changes.
+    // No log time, leases, alarms, members, quotas, restore, users, tables, compaction or changes.
     out.varint(0).varint(0).bytes(Bytes.wrap(new byte[4]));
-    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).varint(0).varint(0);
+    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).octet(0).varint(0).varint(0);
     out.varint(pairs);
     return out;
   }

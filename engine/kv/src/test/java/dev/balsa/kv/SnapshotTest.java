@@ -20,6 +20,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.tree.TreeTest;
+import dev.balsa.node.FrozenState;
 import dev.balsa.testing.Effort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -83,7 +84,7 @@ class SnapshotTest {
       assertThat(restored.apply(entry)).isEqualTo(log.store.apply(entry));
       assertThat(restored.stateHash()).isEqualTo(log.store.stateHash());
       if (i % 200 == 0) {
-        TreeTest.checkShape(restored.view().tree());
+        TreeTest.checkShape(restored.view().tree().inMemory());
         RangeRequest last = Fixtures.range(key, "key%05d".formatted(random.nextInt(3_500)));
         assertThat(restored.range(last)).isEqualTo(log.store.range(last));
       }
@@ -134,7 +135,7 @@ class SnapshotTest {
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.freeze())))
-        .matches("62616c73616b7605" + "0304" + control + history + pairs + hashAndChecksum);
+        .matches("62616c73616b7605" + "0304" + control + "00" + history + pairs + hashAndChecksum);
   }
 
   @Test
@@ -151,7 +152,7 @@ class SnapshotTest {
   void frozenStateIsUnaffectedByConcurrentWrites() throws IOException {
     Fixtures.Log log = new Fixtures.Log();
     fill(log, 5_000);
-    StoreView frozen = log.store.freeze();
+    StoreView frozen = log.store.view();
     byte[] before = written(frozen);
     List<KeyValue> contents = frozen.range(EVERYTHING).kvs();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -253,7 +254,7 @@ class SnapshotTest {
     Store restored = restored(written(log.store.freeze()));
     assertThat(restored.keyCount()).isEqualTo(keys);
     assertThat(restored.stateHash()).isEqualTo(log.store.stateHash());
-    TreeTest.checkShape(restored.view().tree());
+    TreeTest.checkShape(restored.view().tree().inMemory());
   }
 
   private static void fill(Fixtures.Log log, int keys) {
@@ -264,7 +265,7 @@ class SnapshotTest {
     }
   }
 
-  static byte[] written(StoreView view) throws IOException {
+  static byte[] written(FrozenState view) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     view.writeTo(bytes);
     return bytes.toByteArray();
@@ -284,6 +285,6 @@ class SnapshotTest {
     assertThat(restored.sizeBytes()).isEqualTo(original.sizeBytes());
     assertThat(restored.keyCount()).isEqualTo(original.keyCount());
     assertThat(restored.range(EVERYTHING)).isEqualTo(original.range(EVERYTHING));
-    TreeTest.checkShape(restored.view().tree());
+    TreeTest.checkShape(restored.view().tree().inMemory());
   }
 }

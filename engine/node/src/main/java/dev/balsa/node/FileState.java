@@ -15,6 +15,8 @@ public interface FileState {
   /** What the state needs from the member. */
   enum Need {
     NOTHING,
+    /** A snapshot within about 10 s, after which maintenance can free disk space. */
+    EVENTUAL_SNAPSHOT,
     /** A snapshot, which moves recent changes from memory to files. */
     SNAPSHOT,
     /** A snapshot, and no further commands until jobs have caught up. */

@@ -43,7 +43,7 @@ public final class HistorySnapshot {
   private int size;
   private int unlinked;
 
-  /** Writes a history that has no tables. */
+  /** Writes a history with all of its values. */
   public static void write(History history, SnapshotOutput out) throws IOException {
     out.buffer().varint(history.compactRevision()).varint(history.size());
     long revision = history.compactRevision();
@@ -53,7 +53,7 @@ public final class HistorySnapshot {
       out.buffer().varint(change.revision() - revision).varint(change.sub());
       out.buffer().varint((before != null ? REPLACES : 0) | (change.after() != null ? PUTS : 0));
       if (before != null) {
-        PairCodec.write(before, out);
+        PairCodec.write(history.load(before), out);
       } else if (change.after() == null) {
         out.buffer().bytes(change.key());
       }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * The pairs of a response. It refers to the store's pairs, so it costs one reference per pair
@@ -97,8 +98,12 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
      *
      * @param keysOnly whether to hide the values, which the list still retains
      * @param reversed whether the last pair that was added comes first
+     * @param loader returns a pair with its value
      */
-    public PairList build(boolean keysOnly, boolean reversed) {
+    public PairList build(boolean keysOnly, boolean reversed, UnaryOperator<KeyValue> loader) {
+      if (!keysOnly) {
+        chunks.forEach(chunk -> chunk.replaceAll(loader));
+      }
       return new PairList(this, keysOnly, reversed);
     }
   }

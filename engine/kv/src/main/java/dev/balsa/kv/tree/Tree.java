@@ -3,6 +3,9 @@ package dev.balsa.kv.tree;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +57,45 @@ public final class Tree {
     return (to == null ? root.size() : root.rank(to)) - root.rank(range.from());
   }
 
+  /** Returns the number of keys that are less than a key. */
+  public int rank(Bytes key) {
+    return root.rank(key);
+  }
+
+  /** Returns the pair at a zero-based rank below {@link #size}. */
+  public KeyValue at(int rank) {
+    return root.at(rank);
+  }
+
   /**
-   * Returns the subrange that contains the last {@code wanted} keys of a range, which must have at
-   * least that many.
+   * Visits each key for which two trees do not hold the same object, with its pair in each or null.
+   * Takes linear time.
    */
-  public KeyRange lastOf(KeyRange range, int wanted) {
-    Bytes to = range.to();
-    int end = to == null ? root.size() : root.rank(to);
-    return new KeyRange(root.at(end - wanted).key(), to);
+  @SuppressWarnings("ReferenceEquality") // an equal pair that was written again is a difference
+  public static void diff(
+      Tree one, Tree other, BiConsumer<@Nullable KeyValue, @Nullable KeyValue> visitor) {
+    List<KeyValue> left = one.toList();
+    List<KeyValue> right = other.toList();
+    int l = 0;
+    int r = 0;
+    while (l < left.size() && r < right.size()) {
+      if (left.get(l) == right.get(r)) {
+        l++;
+        r++;
+      } else {
+        int order = left.get(l).key().compareTo(right.get(r).key());
+        visitor.accept(order <= 0 ? left.get(l++) : null, order >= 0 ? right.get(r++) : null);
+      }
+    }
+    left.subList(l, left.size()).forEach(pair -> visitor.accept(pair, null));
+    right.subList(r, right.size()).forEach(pair -> visitor.accept(null, pair));
+  }
+
+  /** Returns a new list of all pairs in order. */
+  public List<KeyValue> toList() {
+    List<KeyValue> pairs = new ArrayList<>(size());
+    scan(KeyRange.ALL, pairs::add);
+    return pairs;
   }
 
   /** Visits the pairs of a range in order, until the visitor returns false. */

@@ -1,4 +1,4 @@
-/** Tests of the persistent trees. */
+/** Tests of tables, and state files in memory. */
 @NullMarked
 package dev.balsa.kv.table;
 

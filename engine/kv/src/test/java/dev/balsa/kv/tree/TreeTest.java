@@ -119,8 +119,7 @@ public class TreeTest {
     assertThat(tree.find(from)).isEqualTo(model.get(from));
     if (!expected.isEmpty()) {
       int wanted = 1 + random.nextInt(expected.size());
-      assertThat(tree.lastOf(range, wanted).from())
-          .isEqualTo(expected.get(expected.size() - wanted).key());
+      assertThat(tree.at(tree.rank(from) + wanted - 1)).isEqualTo(expected.get(wanted - 1));
       List<KeyValue> first = new ArrayList<>();
       tree.scan(
           range,

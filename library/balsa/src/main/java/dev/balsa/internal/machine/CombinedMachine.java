@@ -7,7 +7,6 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.machine.RunningMachine.SavedState;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.kv.Store;
-import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.CommandClass;
@@ -178,7 +177,7 @@ public final class CombinedMachine implements StateMachine {
    */
   @Override
   public @Nullable FrozenState freeze() {
-    StoreView view = store.freeze();
+    FrozenState view = store.freeze();
     Map<String, SavedState> saved = new TreeMap<>();
     for (Map.Entry<String, RunningMachine<?, ?, ?>> each : machines.entrySet()) {
       if (each.getValue().isUsed()) {

@@ -1,0 +1,220 @@
+package dev.balsa.kv;
+
+import dev.balsa.kv.history.Cleaner;
+import dev.balsa.kv.history.ChangeTables;
+import dev.balsa.kv.keys.KeyIndex;
+import dev.balsa.kv.keys.KeyMerge;
+import dev.balsa.kv.table.TableName.Kind;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.files.NewFiles;
+import dev.balsa.log.files.StateFiles;
+import dev.balsa.node.FileJob;
+import dev.balsa.node.FileState;
+import dev.balsa.node.FrozenState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the state of a {@link Store} into tables, and maintains them. A store gets tables when it
+ * outgrows {@link TableSettings#memoryBytes}, or with another member's snapshot.
+ */
+final class StoreTables implements FileState {
+  /** Commands wait for a spill when memory holds this many times the usual distance. */
+  private static final int PAUSE_DISTANCES = 3;
+
+  /** The approximate size of a lease in a snapshot's stream. */
+  private static final int STREAM_BYTES_PER_LEASE = 40;
+
+  private final TableSettings settings;
+  private final Supplier<StoreView> current;
+  private final Consumer<StoreView> publisher;
+  private volatile Cleaner cleaner;
+
+  /** The files for the next restore. */
+  private @Nullable StateFiles opened;
+
+  /**
+   * The state of the newest durable snapshot, if that has tables. Maintenance must not use the
+   * current state: recovery replays commands that may read what a later compaction has dropped.
+   */
+  private StoreView durable = StoreView.EMPTY;
+
+  /** The applied index of the last restore. The member cannot take another snapshot there. */
+  private long restoredIndex;
+
+  StoreTables(TableSettings settings, Supplier<StoreView> current, Consumer<StoreView> publisher) {
+    this.settings = settings;
+    this.current = current;
+    this.publisher = publisher;
+    this.cleaner = new Cleaner(settings);
+  }
+
+  void requestCleaning() {
+    cleaner.requestRound(current.get().compactRevision());
+  }
+
+  FrozenState freeze() {
+    StoreView view = current.get();
+    return needsTables(view) ? out -> Snapshot.writeWithoutTables(view, out) : view;
+  }
+
+  private boolean needsTables(StoreView view) {
+    return view.hasTables() || view.sizeBytes() > settings.memoryBytes();
+  }
+
+  @Override
+  public void open(StateFiles files) {
+    opened = files;
+  }
+
+  void restore(InputStream snapshot) throws IOException {
+    StoreView view = Snapshot.read(snapshot, opened, settings);
+    opened = null;
+    cleaner = new Cleaner(settings);
+    durable = view.hasTables() ? view : StoreView.EMPTY;
+    restoredIndex = view.appliedIndex();
+    publisher.accept(view.replacing(current.get()));
+  }
+
+  @Override
+  public void use(StateFiles files, FileJob job) {
+    StoreView view = current.get();
+    TableSet tables = view.tables().with(files, settings.cache());
+    StoreView changed;
+    if (job instanceof Spill spill) {
+      changed = afterSpill(view, spill.frozen, tables);
+      durable = afterSpill(spill.frozen, spill.frozen, tables);
+    } else {
+      changed = afterMaintenance(view, tables);
+      durable = afterMaintenance(durable, tables);
+    }
+    publisher.accept(changed);
+  }
+
+  private static StoreView afterSpill(StoreView view, StoreView spilled, TableSet tables) {
+    KeyIndex attachments = view.leases().attachments();
+    return view.withTables(
+        tables,
+        view.tree().afterSpill(spilled.tree(), tables.of(Kind.KEYS)),
+        attachments.afterSpill(spilled.leases().attachments(), tables.of(Kind.LEASED)),
+        view.history().spilled(spilled.history(), spilled.revision(), tables),
+        spilled.hasTables() ? unspilledBytes(spilled) : spilled.sizeBytes());
+  }
+
+  private static StoreView afterMaintenance(StoreView view, TableSet tables) {
+    return view.withTables(
+        tables,
+        view.tree().withTables(tables.of(Kind.KEYS)),
+        view.leases().attachments().withTables(tables.of(Kind.LEASED)),
+        view.history().withTables(tables),
+        0);
+  }
+
+  private static long unspilledBytes(StoreView view) {
+    return view.tree().writtenBytes() + view.leases().attachments().writtenBytes();
+  }
+
+  @Override
+  public Need need() {
+    StoreView view = current.get();
+    if (!needsTables(view)) {
+      return Need.NOTHING;
+    }
+    int keyTables = Math.max(view.tree().tableCount(), view.leases().attachments().tableCount());
+    if (keyTables >= KeyMerge.TABLES_MAX) {
+      return Need.PAUSE;
+    }
+    if (view.appliedIndex() == restoredIndex) {
+      return Need.NOTHING;
+    }
+    if (!view.hasTables()) {
+      long excessBytes = view.sizeBytes() - settings.memoryBytes();
+      return excessBytes > PAUSE_DISTANCES * settings.spillBytes() ? Need.PAUSE : Need.SNAPSHOT;
+    }
+    long distances = distances(view);
+    if (distances > 0) {
+      return distances >= PAUSE_DISTANCES ? Need.PAUSE : Need.SNAPSHOT;
+    }
+    return view.compactRevision() > durable.compactRevision()
+        ? Need.EVENTUAL_SNAPSHOT
+        : Need.NOTHING;
+  }
+
+  /**
+   * Returns how many times memory holds the changes that are worth a snapshot. Each snapshot writes
+   * all leases again, so the changes must at least be as large as those.
+   */
+  private long distances(StoreView view) {
+    long bytes = unspilledBytes(view);
+    long streamBytes = 1 + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
+    return Math.min(
+        Math.max(view.tree().writes() / settings.spillChanges(), bytes / settings.spillBytes()),
+        bytes / streamBytes);
+  }
+
+  @Override
+  public @Nullable FileJob spill() {
+    StoreView view = current.get();
+    return needsTables(view) ? new Spill(view) : null;
+  }
+
+  @Override
+  public @Nullable FileJob maintenance(List<FileJob> running) {
+    if (!durable.hasTables()) {
+      return null;
+    }
+    FileJob job = KeyMerge.next(durable.tree(), running, settings);
+    if (job == null) {
+      job = KeyMerge.next(durable.leases().attachments(), running, settings);
+    }
+    return job != null
+        ? job
+        : cleaner.next(durable.history(), durable.pairBytes(), durable.tree(), running);
+  }
+
+  @Override
+  public List<String> choose(List<String> own, List<String> offered) {
+    return ChangeTables.choose(own, offered);
+  }
+
+  /** Writes everything that a view holds only in memory. */
+  private final class Spill implements FileJob {
+    final StoreView frozen;
+    private final Deque<FileJob> parts = new ArrayDeque<>();
+
+    Spill(StoreView frozen) {
+      this.frozen = frozen;
+      long after = frozen.history().tablesRevision();
+      long through = frozen.revision();
+      KeyIndex attachments = frozen.leases().attachments();
+      parts.add(frozen.history().spill(through, KeyIndex.of(frozen.tree().inMemory()), settings));
+      parts.add(frozen.tree().spill(settings.newName(Kind.KEYS, after + 1, through), settings));
+      parts.add(attachments.spill(settings.newName(Kind.LEASED, after + 1, through), settings));
+    }
+
+    @Override
+    public boolean step(NewFiles out) throws IOException {
+      if (!parts.getFirst().step(out)) {
+        parts.removeFirst();
+      }
+      return !parts.isEmpty();
+    }
+
+    @Override
+    public List<String> replaced() {
+      return List.of();
+    }
+
+    @Override
+    public long remainingBytes() {
+      return parts.stream().mapToLong(FileJob::remainingBytes).sum();
+    }
+  }
+}

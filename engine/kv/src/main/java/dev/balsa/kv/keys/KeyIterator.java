@@ -1,0 +1,96 @@
+package dev.balsa.kv.keys;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.tree.Tree;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/** Iterates over a range of a {@link KeyIndex}, merging its memory and tables. Not thread-safe. */
+final class KeyIterator implements Iterator<KeyValue> {
+  /**
+   * The length of a run of deleted keys after which the next key is found by its rank. Otherwise
+   * every take from a queue would read all elements that were consumed since the last merge.
+   */
+  private static final int SKIPPED_KEYS_MAX = 32;
+
+  private final KeyIndex index;
+  private final KeyRange range;
+  private final Tree written;
+  private final int writtenEnd;
+  private int writtenRank;
+
+  /** Null after the end of the range. */
+  private @Nullable MergingCursor cursor;
+
+  /** The entry that was read from the cursor but not yet returned or skipped. */
+  private MergingCursor.@Nullable Entry pending;
+
+  private @Nullable KeyValue next;
+
+  KeyIterator(KeyIndex index, KeyRange range) {
+    this.index = index;
+    this.range = range;
+    this.written = index.inMemory();
+    this.writtenRank = written.rank(range.from());
+    this.writtenEnd = writtenRank + written.count(range);
+    this.cursor = range.isEmpty() ? null : cursorFrom(range.from());
+  }
+
+  @Override
+  public boolean hasNext() {
+    if (next == null) {
+      next = advance();
+    }
+    return next != null;
+  }
+
+  @Override
+  public KeyValue next() {
+    KeyValue pair = next != null ? next : advance();
+    if (pair == null) {
+      throw new NoSuchElementException();
+    }
+    next = null;
+    return pair;
+  }
+
+  private @Nullable KeyValue advance() {
+    KeyValue recent = writtenRank < writtenEnd ? written.at(writtenRank) : null;
+    for (int skipped = 1; ; skipped++) {
+      MergingCursor.Entry entry = peek();
+      if (entry == null || (recent != null && recent.key().compareTo(entry.key()) <= 0)) {
+        writtenRank += recent == null ? 0 : 1;
+        return recent;
+      }
+      pending = null;
+      if (!entry.isDeletion() && !index.isHidden(entry.key())) {
+        return KeyTables.decode(entry.key(), entry.payload());
+      }
+      if (skipped == SKIPPED_KEYS_MAX) {
+        long rank = index.rank(entry.key());
+        KeyRange rest = new KeyRange(entry.key(), range.to());
+        cursor = rank == index.rank(range.to()) ? null : cursorFrom(index.keyAt(rank, rest));
+      }
+    }
+  }
+
+  private MergingCursor.@Nullable Entry peek() {
+    if (pending == null && cursor != null) {
+      MergingCursor.Entry entry = cursor.next();
+      Bytes to = range.to();
+      if (entry == null || (to != null && entry.key().compareTo(to) >= 0)) {
+        cursor = null;
+      } else {
+        pending = entry;
+      }
+    }
+    return pending;
+  }
+
+  private MergingCursor cursorFrom(Bytes key) {
+    return new MergingCursor(index.tables().newestFirst(), key);
+  }
+}

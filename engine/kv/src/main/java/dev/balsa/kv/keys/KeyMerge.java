@@ -1,0 +1,100 @@
+package dev.balsa.kv.keys;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.table.Table;
+import dev.balsa.kv.table.TableName;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.kv.table.TableWriter;
+import dev.balsa.log.files.NewFiles;
+import dev.balsa.node.FileJob;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Merges adjacent tables of a {@link KeyIndex} into one, so that a lookup reads few tables. */
+public final class KeyMerge implements FileJob {
+  /** The number of tables in an index at which commands wait for merges. */
+  public static final int TABLES_MAX = 12;
+
+  /** A table joins a merge unless it is this many times larger than the newer ones together. */
+  private static final int SIZE_RATIO = 4;
+
+  private final List<Table> newestFirst;
+  private final TableName name;
+  private final TableSettings settings;
+  private @Nullable MergingCursor cursor;
+  private @Nullable TableWriter writer;
+  private long remainingBytes;
+
+  private KeyMerge(List<Table> newestFirst, TableSettings settings) {
+    TableName oldest = newestFirst.getLast().name();
+    this.newestFirst = newestFirst;
+    this.name = settings.newName(oldest.kind(), oldest.first(), newestFirst.getFirst().name().last());
+    this.settings = settings;
+    this.remainingBytes = newestFirst.stream().mapToLong(Table::sizeBytes).sum();
+  }
+
+  /** Returns a merge that is due and shares no table with a running job, or null. */
+  public static @Nullable KeyMerge next(
+      KeyIndex index, List<FileJob> running, TableSettings settings) {
+    List<Table> tables = index.tables().newestFirst();
+    List<String> busy = new ArrayList<>();
+    for (FileJob job : running) {
+      if (job instanceof KeyMerge merge) {
+        busy.addAll(merge.replaced());
+      }
+    }
+    for (int first = 0; first < tables.size(); first++) {
+      int end = first;
+      long bytes = 0;
+      while (end < tables.size()
+          && !busy.contains(tables.get(end).fileName())
+          && (end == first || tables.get(end).sizeBytes() < SIZE_RATIO * bytes)) {
+        bytes += tables.get(end++).sizeBytes();
+      }
+      if (end - first > 1) {
+        return new KeyMerge(tables.subList(first, end), settings);
+      }
+    }
+    boolean stuck = tables.size() >= TABLES_MAX && busy.isEmpty();
+    return stuck ? new KeyMerge(tables.subList(0, 2), settings) : null;
+  }
+
+  @Override
+  public boolean step(NewFiles out) throws IOException {
+    if (cursor == null) {
+      cursor = new MergingCursor(newestFirst, Bytes.EMPTY);
+    }
+    for (long left = settings.stepBytes(); left > 0; ) {
+      MergingCursor.Entry entry = cursor.next();
+      if (entry == null) {
+        if (writer != null) {
+          writer.finish();
+        }
+        return false;
+      }
+      // A deletion with weight 0 deletes a key that no older table has.
+      if (!entry.isDeletion() || entry.weight() != 0) {
+        if (writer == null) {
+          writer = new TableWriter(out, name, settings);
+        }
+        writer.add(entry.key(), entry.weight(), entry.payload(), Bytes.EMPTY);
+      }
+      int bytes = entry.key().length() + entry.payload().length();
+      left -= bytes;
+      remainingBytes = Math.max(0, remainingBytes - bytes);
+    }
+    return true;
+  }
+
+  @Override
+  public List<String> replaced() {
+    return newestFirst.stream().map(Table::fileName).toList();
+  }
+
+  @Override
+  public long remainingBytes() {
+    return remainingBytes;
+  }
+}

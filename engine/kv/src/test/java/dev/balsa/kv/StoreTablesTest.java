@@ -1,0 +1,235 @@
+package dev.balsa.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.kv.requests.CompactionRequest;
+import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.kv.requests.Request;
+import dev.balsa.kv.requests.TakeRequest;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.MemoryFiles;
+import dev.balsa.kv.table.TableReads;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.node.FileState.Need;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StoreTablesTest {
+  private static final RangeRequest EVERYTHING =
+      RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
+
+  private final List<Entry> log = new ArrayList<>();
+  private final Store inMemory = new Store();
+  private final List<Bytes> responses = new ArrayList<>();
+  private TableMember member =
+      new TableMember(TableSettings.of(0, new BlockCache(1 << 20)).withSpill(10, 1 << 20));
+
+  private Entry append(Request request, StoreLimits limits) {
+    Bytes command = Commands.encode(Fixtures.command(request, limits));
+    log.add(new Entry(log.size() + 1, 1, EntryKind.COMMAND, command));
+    responses.add(inMemory.apply(log.getLast()));
+    return log.getLast();
+  }
+
+  private void apply(Request request) {
+    member.store.apply(append(request, StoreLimits.DEFAULT));
+  }
+
+  private void put(int count, int valueBytes) {
+    for (int i = 0; i < count; i++) {
+      apply(Fixtures.put("k" + log.size(), "v".repeat(valueBytes)));
+    }
+  }
+
+  private void snapshot() {
+    member.freeze();
+    member.spill();
+  }
+
+  private Need need() {
+    return member.store.fileState().need();
+  }
+
+  private void catchUp(TableMember lagging) {
+    for (int i = (int) lagging.store.appliedIndex(); i < log.size(); i++) {
+      assertThat(Commands.decodeResponse(lagging.store.apply(log.get(i))))
+          .as("%s", Commands.decode(log.get(i).payload()).request())
+          .isEqualTo(Commands.decodeResponse(responses.get(i)));
+    }
+    assertThat(lagging.store.stateHash()).isEqualTo(inMemory.stateHash());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void responsesDoNotDependOnTables(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    Fixtures.Requests requests = new Fixtures.Requests(seed);
+    member = new TableMember(MemoryFiles.tinySettings(seed));
+    TableMember other = new TableMember(MemoryFiles.tinySettings(-seed));
+    for (int step = 0; step < 1200; step++) {
+      append(request(random, requests), Fixtures.limits(1 << 20, 5 + random.nextInt(100)));
+      catchUp(member);
+      switch (random.nextInt(20)) {
+        case 0, 1, 2 -> member.freeze();
+        case 3, 4, 5 -> member.spill();
+        case 6, 7 -> member.maintain();
+        case 8 -> {
+          if (member.store.view().hasTables()) {
+            member.restore(member);
+          }
+        }
+        case 9 -> {
+          snapshot();
+          if (member.store.view().hasTables()) {
+            other.restore(member);
+            TableMember former = member;
+            member = other;
+            other = former;
+          }
+        }
+        default -> {}
+      }
+      member.files.deleteUnlisted();
+      catchUp(member);
+      if (step % 20 == 0) {
+        assertSameContents();
+      }
+    }
+    assertThat(member.store.view().hasTables()).isTrue();
+  }
+
+  private Request request(SplittableRandom random, Fixtures.Requests requests) {
+    long oldest = Math.max(1, inMemory.view().compactRevision());
+    long retained = random.nextLong(oldest, inMemory.revision() + 1);
+    return switch (random.nextInt(30)) {
+      case 0 -> new CompactionRequest(retained);
+      case 1, 2, 3 -> Fixtures.txn(Fixtures.put("t", ""), requests.range().at(retained));
+      case 4 -> new TakeRequest(Fixtures.bytes("k"), Fixtures.bytes("m"), 0, Bytes.EMPTY);
+      default -> requests.any();
+    };
+  }
+
+  private void assertSameContents() throws IOException {
+    StoreView view = member.store.view();
+    assertThat(SnapshotTest.written(view)).isEqualTo(SnapshotTest.written(inMemory.view()));
+    for (Lease lease : inMemory.view().leases().all()) {
+      assertThat(view.leases().keys(lease.id()))
+          .isEqualTo(inMemory.view().leases().keys(lease.id()));
+    }
+  }
+
+  @Test
+  void smallStoreStaysInMemory() {
+    member = new TableMember(TableSettings.of(100_000, new BlockCache(0)).withSpill(1, 10_000));
+    put(9, 10_000);
+    snapshot();
+    assertThat(need()).isEqualTo(Need.NOTHING);
+    assertThat(member.store.view().hasTables()).isFalse();
+
+    put(1, 10_000);
+    assertThat(need()).isEqualTo(Need.SNAPSHOT);
+    put(3, 10_000);
+    assertThat(need()).isEqualTo(Need.PAUSE);
+    snapshot();
+
+    assertThat(need()).isEqualTo(Need.NOTHING);
+    assertThat(member.store.view().tree().inMemory().size()).isZero();
+    assertThat(member.store.range(EVERYTHING)).isEqualTo(inMemory.range(EVERYTHING));
+  }
+
+  @Test
+  void changesAndCompactionsNeedSnapshots() {
+    put(1, 1);
+    snapshot();
+    put(9, 1);
+    assertThat(need()).isEqualTo(Need.NOTHING);
+    apply(new CompactionRequest(5));
+    assertThat(need()).isEqualTo(Need.EVENTUAL_SNAPSHOT);
+    put(1, 1);
+    assertThat(need()).isEqualTo(Need.SNAPSHOT);
+    member.freeze();
+    put(20, 1);
+    assertThat(need()).isEqualTo(Need.PAUSE);
+    member.spill();
+    assertThat(need()).isEqualTo(Need.SNAPSHOT);
+    snapshot();
+
+    apply(Fixtures.delete("k", "l"));
+    assertThat(need()).as("one short command with many changes").isEqualTo(Need.PAUSE);
+  }
+
+  @Test
+  void manyLeasesLengthenTheDistanceBetweenSnapshots() {
+    for (int id = 1; id <= 200; id++) {
+      apply(new LeaseGrantRequest(id, 60));
+    }
+    snapshot();
+    put(30, 1);
+    assertThat(need()).isEqualTo(Need.NOTHING);
+    put(30, 1);
+    assertThat(need()).isEqualTo(Need.SNAPSHOT);
+  }
+
+  @Test
+  void commandsWaitForMerges() {
+    for (int i = 0; i < 12; i++) {
+      assertThat(need()).isEqualTo(Need.NOTHING);
+      put(1, 1);
+      snapshot();
+    }
+    assertThat(need()).isEqualTo(Need.PAUSE);
+    member.maintain();
+    assertThat(need()).isEqualTo(Need.NOTHING);
+  }
+
+  @Test
+  void restoreReadsOnlyTheFootersOfKeyTables() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      put(100, 2000);
+      snapshot();
+    }
+    TableMember restarted = new TableMember(TableSettings.IN_MEMORY);
+
+    restarted.restore(member);
+
+    assertThat(restarted.files.reads()).isEqualTo(3);
+    assertThat(restarted.store.range(EVERYTHING)).isEqualTo(inMemory.range(EVERYTHING));
+  }
+
+  @Test
+  void streamIsRejectedWithoutItsTables() throws IOException {
+    put(1, 1);
+    byte[] stream = SnapshotTest.written(member.store.freeze());
+    Store other = new Store();
+
+    assertThatThrownBy(() -> other.restore(new ByteArrayInputStream(stream)))
+        .hasMessageContaining("without its tables");
+    other.fileState().open(new MemoryFiles().list());
+    assertThatThrownBy(() -> other.restore(new ByteArrayInputStream(stream)))
+        .hasMessageContaining("has 1 keys, but its tables have 0");
+  }
+
+  @Test
+  void prefetchedPutNeedsNoDisk() {
+    put(500, 1);
+    snapshot();
+    Entry entry = append(Fixtures.put("k250", "new"), StoreLimits.DEFAULT);
+
+    member.store.prefetch(entry.payload());
+
+    assertThat(TableReads.cachedOnly(() -> member.store.apply(entry)))
+        .isEqualTo(responses.getLast());
+  }
+}

@@ -1,0 +1,75 @@
+package dev.balsa.kv;
+
+import dev.balsa.kv.table.MemoryFiles;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.files.StateFiles;
+import dev.balsa.node.FileJob;
+import dev.balsa.node.FileState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A store with tables, whose snapshots and jobs a test runs in place of a node. */
+public final class TableMember {
+  public final MemoryFiles files = new MemoryFiles();
+  public final Store store;
+  private byte[] durableStream = {};
+  private byte[] frozenStream = {};
+  private @Nullable FileJob spill;
+
+  public TableMember(TableSettings settings) {
+    store = new Store(settings);
+  }
+
+  /** Begins a snapshot, and abandons an unfinished one. */
+  public void freeze() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      store.freeze().writeTo(out);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    frozenStream = out.toByteArray();
+    spill = store.fileState().spill();
+  }
+
+  /** Completes the unfinished snapshot, if there is one with tables. */
+  public void spill() {
+    if (spill != null) {
+      store.fileState().use(files.run(spill), spill);
+      durableStream = frozenStream;
+      spill = null;
+    }
+  }
+
+  /** Runs jobs until none is due. */
+  public void maintain() {
+    FileState state = store.fileState();
+    for (FileJob job; (job = state.maintenance(List.of())) != null; ) {
+      state.use(files.run(job), job);
+    }
+  }
+
+  /** Completes the unfinished snapshot and begins the next one if the store needs it. */
+  public void step() {
+    spill();
+    maintain();
+    if (store.fileState().need() != FileState.Need.NOTHING) {
+      freeze();
+    }
+  }
+
+  /** Restores the newest durable snapshot of a member, which may be this one. */
+  public void restore(TableMember source) throws IOException {
+    FileState state = store.fileState();
+    List<String> chosen = state.choose(files.list().names(), source.files.list().names());
+    StateFiles installed = files.install(chosen, source.files);
+    state.open(installed);
+    store.restore(new ByteArrayInputStream(source.durableStream));
+    durableStream = source.durableStream;
+    spill = null;
+  }
+}
