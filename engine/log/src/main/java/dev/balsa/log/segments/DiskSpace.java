@@ -2,6 +2,7 @@ package dev.balsa.log.segments;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.disk.SpaceClaim;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
 
@@ -10,11 +11,12 @@ import java.io.IOException;
  * (decision 0075). {@link #isFull} and {@link #release} are thread-safe; the other methods are
  * confined to the appending thread.
  */
-final class DiskSpace implements Snapshots.SpareSpace {
+final class DiskSpace implements SpaceClaim.SpareSpace {
   /*
    * Only a snapshot frees space, so the disk counts as full as soon as the next snapshot might not
    * fit. That snapshot is at most about as large as the latest one and the log after it. A log
    * without a snapshot keeps no space free, because its state machine may not support snapshots.
+   * A state with files also needs room to rewrite some of them.
    *
    * The monitor keeps a failing allocation, which briefly takes all free space, from defeating a
    * snapshot that has just released some.
@@ -84,7 +86,11 @@ final class DiskSpace implements Snapshots.SpareSpace {
     if (newest == null || snapshots.recentBytes() == 0) {
       return;
     }
-    long neededBytes = snapshots.recentBytes() + durable.bytesAfter(newest.index()) + segmentBytes;
+    long neededBytes =
+        snapshots.recentBytes()
+            + durable.bytesAfter(newest.index())
+            + segmentBytes
+            + snapshots.files().missingWorkingBytes();
     long obsoleteBytes = (durable.neededSegmentId() - writer.old().firstId()) * segmentBytes;
     long heldBytes =
         obsoleteBytes + spares.bytes() + writer.next().allocatedBytes() + snapshots.draftBytes();

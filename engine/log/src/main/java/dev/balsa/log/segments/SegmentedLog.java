@@ -343,6 +343,7 @@ public final class SegmentedLog implements AutoCloseable {
       failure = new IOException("the log was closed");
     }
     try {
+      snapshots.files().directory().close();
       writer.close();
     } finally {
       closed = true;

@@ -5,9 +5,12 @@ import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.disk.SpaceClaim;
+import dev.balsa.log.files.FileList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot file under construction. It has a temporary name until it is complete, durable, and
@@ -20,9 +23,9 @@ public final class SnapshotDraft {
   private final String name;
   private final SnapshotMeta meta;
   private final Disk.File file;
-  private final boolean mayUseReserve;
+  private final SpaceClaim space;
   private final AtomicLong writtenBytes = new AtomicLong();
-  private volatile boolean usingReserve;
+  private @Nullable FileList files;
   private boolean closed;
 
   /**
@@ -36,41 +39,24 @@ public final class SnapshotDraft {
       LogSettings settings,
       String name,
       SnapshotMeta meta,
-      boolean mayUseReserve)
+      SpaceClaim space)
       throws IOException {
     this.snapshots = snapshots;
     this.disk = disk;
     this.settings = settings;
     this.name = name;
     this.meta = meta;
-    this.mayUseReserve = mayUseReserve;
+    this.space = space;
     try {
-      this.file = reclaimingSpace(() -> disk.create(name));
+      this.file = space.allocate(() -> disk.create(name));
     } catch (DiskFullException full) {
       throw noSpace(full);
     }
   }
 
-  private interface Allocation<T> {
-    T run() throws IOException;
-  }
-
-  private <T> T reclaimingSpace(Allocation<T> allocation) throws IOException {
-    try {
-      return allocation.run();
-    } catch (DiskFullException full) {
-      snapshots.releaseSpareSpace(false);
-    }
-    try {
-      return allocation.run();
-    } catch (DiskFullException full) {
-      if (!mayUseReserve) {
-        throw full;
-      }
-    }
-    usingReserve = true;
-    snapshots.releaseSpareSpace(true);
-    return allocation.run();
+  /** Sets the snapshot's files, which must be durable and pinned until it is committed. */
+  void setFiles(@Nullable FileList list) {
+    files = list;
   }
 
   /** May be called from any thread. */
@@ -80,7 +66,7 @@ public final class SnapshotDraft {
 
   /** May be called from any thread. */
   boolean isUsingReserve() {
-    return usingReserve;
+    return space.isUsingReserve();
   }
 
   /**
@@ -91,7 +77,7 @@ public final class SnapshotDraft {
   void write(long position, ByteBuffer bytes) throws IOException {
     int start = bytes.position();
     try {
-      reclaimingSpace(() -> {
+      space.allocate(() -> {
         file.write(position, bytes.position(start));
         return bytes;
       });
@@ -114,11 +100,14 @@ public final class SnapshotDraft {
     if (!scan.header().meta().equals(meta)) {
       throw new DamagedSnapshotException(name, 0, "its metadata does not match " + meta);
     }
+    if (scan.header().hasFiles() != (files != null)) {
+      throw new DamagedSnapshotException(name, 0, "its header does not match its list of files");
+    }
     scan.checkAll();
     closed = true;
     try {
       file.close();
-      snapshots.install(name, meta, scan.sizeBytes());
+      snapshots.install(name, meta, scan.sizeBytes(), files, space);
     } finally {
       snapshots.closed(this);
     }

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param group the Raft group
  * @param chunkBytes the maximum chunk size, including the chunk header
  * @param meta the snapshot's last entry and the configuration at that entry
+ * @param hasFiles whether a {@link dev.balsa.log.files.FileList} belongs to the snapshot
  */
-public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta meta) {
+public record SnapshotHeader(
+    long owner, int group, int chunkBytes, SnapshotMeta meta, boolean hasFiles) {
   /*
    * A file consists of this header, the chunks, and a trailer (see SnapshotScan).
    * Layout, big-endian: 0 "BALSASNP", 8 checksum of the rest of the header, 12 version, 16 owner,
-   * 24 group, 28 chunkBytes, 32 index, 40 term, 48 configuration length, 52 configuration (see
-   * ConfigurationCodec), then zero padding to a sector boundary. The checksum covers the padding.
+   * 24 group, 28 chunkBytes, 32 index, 40 term, 48 configuration length, 52 hasFiles (0 or 1), 56
+   * configuration (see ConfigurationCodec), then zero padding to a sector boundary. The checksum
+   * covers the padding.
    */
   public static final int BYTES_MIN = Sectors.SECTOR_BYTES;
 
@@ -34,7 +37,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
   public static final int VERSION = 4;
 
   /** The offset of the configuration in the header. */
-  public static final int CONFIGURATION = 52;
+  public static final int CONFIGURATION = 56;
 
   private static final String PREFIX = "snapshot-";
   private static final String SUFFIX = ".snap";
@@ -91,7 +94,7 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
     sectors.putLong(MAGIC).putInt(0).putInt(VERSION);
     sectors.putLong(owner).putInt(group).putInt(chunkBytes);
     sectors.putLong(meta.index()).putLong(meta.term());
-    sectors.putInt(configuration.length()).put(configuration.toArray());
+    sectors.putInt(configuration.length()).putInt(hasFiles ? 1 : 0).put(configuration.toArray());
     sectors.clear();
     return sectors.putInt(8, new Checksum(0, 0).of(sectors, 12, bytes));
   }
@@ -138,11 +141,12 @@ public record SnapshotHeader(long owner, int group, int chunkBytes, SnapshotMeta
             sectors.getLong(32),
             sectors.getLong(40),
             ConfigurationCodec.decode(Bytes.wrap(configuration)));
-    return new SnapshotHeader(sectors.getLong(16), sectors.getInt(24), sectors.getInt(28), meta);
+    return new SnapshotHeader(
+        sectors.getLong(16), sectors.getInt(24), sectors.getInt(28), meta, sectors.getInt(52) != 0);
   }
 
   /** Returns a copy with the given owner. */
   SnapshotHeader withOwner(long newOwner) {
-    return new SnapshotHeader(newOwner, group, chunkBytes, meta);
+    return new SnapshotHeader(newOwner, group, chunkBytes, meta, hasFiles);
   }
 }

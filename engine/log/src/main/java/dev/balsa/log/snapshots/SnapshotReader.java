@@ -3,6 +3,7 @@ package dev.balsa.log.snapshots;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.files.PinnedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,12 +19,24 @@ public final class SnapshotReader implements Closeable {
   private final Snapshots snapshots;
   private final SnapshotScan scan;
   private final Disk.File file;
+  private final PinnedFiles files;
   private boolean closed;
 
-  public SnapshotReader(Snapshots snapshots, SnapshotScan scan, Disk.File file) {
+  SnapshotReader(Snapshots snapshots, SnapshotScan scan, Disk.File file, PinnedFiles files) {
     this.snapshots = snapshots;
     this.scan = scan;
     this.file = file;
+    this.files = files;
+  }
+
+  /** Returns whether the snapshot has a list of state files, which may be empty. */
+  public boolean hasFiles() {
+    return scan.header().hasFiles();
+  }
+
+  /** Returns the state files, which are pinned until this reader is closed. */
+  public PinnedFiles files() {
+    return files;
   }
 
   /** Returns the snapshot's last entry and the configuration at that entry. */
@@ -81,6 +94,7 @@ public final class SnapshotReader implements Closeable {
   public void close() throws IOException {
     if (!closed) {
       closed = true;
+      files.close();
       file.close();
       snapshots.release(meta());
     }

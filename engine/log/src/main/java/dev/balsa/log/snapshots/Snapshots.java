@@ -5,7 +5,11 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.disk.SpaceClaim;
+import dev.balsa.log.disk.SpaceClaim.SpareSpace;
+import dev.balsa.log.files.FileList;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ public final class Snapshots {
   private final Disk disk;
   private final LogSettings settings;
   private final SpareSpace spares;
+  private final SnapshotFiles files;
 
   /** Minimum size of a snapshot file, in bytes. */
   public static final long SIZE_BYTES_MIN = SnapshotHeader.BYTES_MIN + SnapshotTrailer.BYTES;
@@ -43,13 +48,8 @@ public final class Snapshots {
   private final Set<SnapshotDraft> open = ConcurrentHashMap.newKeySet();
   private @Nullable SnapshotMeta newest;
   private long drafts;
+  private volatile long installs;
   private volatile long recentBytes;
-
-  /** Disk space that the log has preallocated and can release for a snapshot. */
-  public interface SpareSpace {
-    /** Deletes the spare segments and, if requested, the reserve file. */
-    void release(boolean includingReserve) throws IOException;
-  }
 
   /** Creates the snapshot store of a recovered log. */
   public Snapshots(
@@ -58,6 +58,12 @@ public final class Snapshots {
     this.settings = settings;
     this.spares = spares;
     this.newest = newest;
+    this.files = new SnapshotFiles(disk, settings.owner(), spares, committing);
+  }
+
+  /** Returns the state files of the latest snapshot. */
+  public SnapshotFiles files() {
+    return files;
   }
 
   /** Returns the latest durable snapshot, or null if there is none. */
@@ -91,11 +97,7 @@ public final class Snapshots {
 
   /** Returns whether an unfinished snapshot is using the space of the reserve file. */
   public boolean isUsingReserve() {
-    return open.stream().anyMatch(SnapshotDraft::isUsingReserve);
-  }
-
-  void releaseSpareSpace(boolean includingReserve) throws IOException {
-    spares.release(includingReserve);
+    return open.stream().anyMatch(SnapshotDraft::isUsingReserve) || files.isUsingReserve();
   }
 
   /** Called when a draft has been installed or deleted. */
@@ -115,13 +117,26 @@ public final class Snapshots {
    * @param mayUseReserve whether to delete the reserve file if the snapshot does not fit otherwise.
    *     Another process may then take the space, so this is for a snapshot that is expected to free
    *     more
-   * @throws dev.balsa.log.DiskFullException if the disk is full
+   * @throws DiskFullException if the disk is full
    * @throws IOException if an I/O error occurs
    */
   public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve) throws IOException {
+    return create(meta, mayUseReserve, null);
+  }
+
+  /**
+   * Like {@link #create(SnapshotMeta, boolean)}, but for a snapshot that may have state files.
+   *
+   * @param list the files, which must be durable and stay pinned until the writer is closed
+   */
+  public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve, @Nullable FileList list)
+      throws IOException {
     SnapshotHeader header =
-        new SnapshotHeader(settings.owner(), settings.group(), settings.snapshotChunkBytes(), meta);
-    return new SnapshotWriter(draft(meta, mayUseReserve), header);
+        new SnapshotHeader(
+            settings.owner(), settings.group(), settings.snapshotChunkBytes(), meta, list != null);
+    SnapshotDraft draft = draft(meta, mayUseReserve);
+    draft.setFiles(list);
+    return new SnapshotWriter(draft, header);
   }
 
   /**
@@ -129,7 +144,7 @@ public final class Snapshots {
    *
    * @param sizeBytes the sender's {@link SnapshotReader#sizeBytes}
    * @throws IllegalArgumentException if the size is less than {@link #SIZE_BYTES_MIN}
-   * @throws dev.balsa.log.DiskFullException if the disk is full
+   * @throws DiskFullException if the disk is full
    * @throws IOException if an I/O error occurs
    */
   public SnapshotReceiver receive(SnapshotMeta meta, long sizeBytes) throws IOException {
@@ -162,7 +177,8 @@ public final class Snapshots {
     SnapshotReader reader = null;
     try {
       file = disk.open(name);
-      reader = new SnapshotReader(this, SnapshotScan.of(name, file, settings), file);
+      SnapshotScan scan = SnapshotScan.of(name, file, settings);
+      reader = new SnapshotReader(this, scan, file, files.pin(scan.header()));
       recentBytes = reader.sizeBytes();
       return reader;
     } finally {
@@ -182,6 +198,7 @@ public final class Snapshots {
    */
   public SnapshotReader openNewest() throws IOException {
     while (true) {
+      long installsBefore = installs;
       SnapshotMeta meta = newest();
       if (meta == null) {
         throw new NoSuchFileException("a snapshot");
@@ -189,7 +206,7 @@ public final class Snapshots {
       try {
         return open(meta);
       } catch (NoSuchFileException replacedMeanwhile) {
-        if (meta.equals(newest())) {
+        if (installs == installsBefore) {
           throw replacedMeanwhile;
         }
       }
@@ -198,18 +215,33 @@ public final class Snapshots {
 
   /**
    * Renames a verified, durable file to its final name, or deletes it if a newer snapshot exists.
+   * The list of its files, if any, becomes durable first (rule F2).
    */
-  public void install(String draftName, SnapshotMeta meta, long sizeBytes) throws IOException {
+  void install(
+      String draftName,
+      SnapshotMeta meta,
+      long sizeBytes,
+      @Nullable FileList list,
+      SpaceClaim space)
+      throws IOException {
     synchronized (committing) {
       SnapshotMeta before = newest();
       if (before != null && before.index() > meta.index()) {
         disk.delete(draftName);
         return;
       }
+      try {
+        files.prepare(meta, list, space);
+      } catch (DiskFullException full) {
+        disk.delete(draftName);
+        throw full;
+      }
       disk.rename(draftName, SnapshotHeader.fileName(meta));
       disk.sync();
       recentBytes = sizeBytes;
-      if (replace(meta)) {
+      boolean isUnused = replace(meta);
+      files.installed(meta, list);
+      if (isUnused) {
         disk.delete(SnapshotHeader.fileName(Objects.requireNonNull(before)));
       }
     }
@@ -240,6 +272,7 @@ public final class Snapshots {
         disk.delete(name);
       }
     }
+    files.recover(kept);
   }
 
   /** Makes a snapshot the latest, and returns whether the previous file can be deleted now. */
@@ -247,6 +280,7 @@ public final class Snapshots {
     synchronized (lock) {
       SnapshotMeta before = newest;
       newest = meta;
+      installs = installs + 1;
       if (before == null || SnapshotHeader.fileName(before).equals(SnapshotHeader.fileName(meta))) {
         return false;
       }
@@ -264,7 +298,8 @@ public final class Snapshots {
       ordinal = ++drafts;
     }
     String name = SnapshotHeader.newFileName(meta, ordinal);
-    SnapshotDraft draft = new SnapshotDraft(this, disk, settings, name, meta, mayUseReserve);
+    SpaceClaim space = new SpaceClaim(spares, mayUseReserve);
+    SnapshotDraft draft = new SnapshotDraft(this, disk, settings, name, meta, space);
     open.add(draft);
     return draft;
   }
@@ -334,6 +369,9 @@ public final class Snapshots {
           throw new DamagedSnapshotException(name, 0, "the file contains " + meta);
         }
         scan.checkAll();
+        if (scan.header().hasFiles()) {
+          FileList.read(disk, meta, scan.header().owner());
+        }
         return new Found(meta, scan.sizeBytes(), unusable);
       } catch (DamagedSnapshotException e) {
         unusable.add(e);
