@@ -52,6 +52,12 @@ final class Chromium implements AutoCloseable {
    * @param directory an empty directory for its profile
    */
   Chromium(Path program, Path directory) throws IOException, InterruptedException {
+    this(program, directory, "");
+  }
+
+  /** Starts a browser with the given flags for its JavaScript engine. */
+  Chromium(Path program, Path directory, String engineFlags)
+      throws IOException, InterruptedException {
     List<String> command =
         List.of(
             program.toString(),
@@ -60,6 +66,7 @@ final class Chromium implements AutoCloseable {
             // The sandbox works neither for root nor where user namespaces are restricted.
             "--no-sandbox",
             "--no-first-run",
+            "--js-flags=" + engineFlags,
             "--disable-background-networking",
             "--remote-debugging-port=0",
             "--user-data-dir=" + directory,
@@ -201,7 +208,10 @@ final class Chromium implements AutoCloseable {
   public void close() {
     socket.abort();
     http.close();
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly().onExit().join();
+    // The browser would replace a killed child, which could write while the profile is deleted.
+    List<ProcessHandle> children = process.descendants().toList();
+    process.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+    process.onExit().join();
   }
 }
