@@ -66,6 +66,9 @@ class LabPageTest {
                 new PageServer.Source.Live(seen.events(), new LabActions(cluster)))) {
       page = server.address();
       assertThat(post("{\"what\":\"start\",\"one\":1},{\"what\":\"start\",\"one\":2}")).isEmpty();
+      // A node reports replication only while it is observed, so this line proves that it is. An
+      // earlier write would appear only in the log that the node reports to a new observer.
+      awaitLine(recording, "\"AppendEntriesResponse\"", "\"success\":true");
       // A write fails, or has an unknown outcome, whenever an election is in progress.
       Await.until(
           "a write succeeds",
