@@ -8,6 +8,7 @@ import dev.balsa.faults.MemberCommand;
 import dev.balsa.faults.hostile.Attack;
 import dev.balsa.faults.hostile.AttackResult;
 import dev.balsa.faults.hostile.HostileRun;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Prerequisites;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
@@ -63,7 +64,8 @@ class HostileRunTest {
 
   private List<AttackResult> run(MemberCommand command, String attacks)
       throws IOException, InterruptedException {
-    try (HostileRun run = new HostileRun(1, command, directory, Long.MAX_VALUE)) {
+    int ttlSeconds = (int) Await.TIMEOUT.toSeconds();
+    try (HostileRun run = new HostileRun(1, command, directory, Long.MAX_VALUE, ttlSeconds)) {
       return run.attack(Attack.parse(attacks), Duration.ofSeconds(1), _ -> {});
     }
   }

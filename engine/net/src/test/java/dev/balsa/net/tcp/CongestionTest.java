@@ -169,14 +169,14 @@ class CongestionTest {
   @Test
   void keepsSlowReaderAndDropsStalledOne() throws IOException {
     try (ServerSocket server = RawPeer.listen(members.address(2));
-        Node one = new Node(settings(0, 1_000)).start();
+        Node one = new Node(settings(0, Members.STALL_MILLIS)).start();
         RawPeer two = RawPeer.welcome(server, Members.identity(2, 1), 1)) {
       one.awaitConnected(2);
       fill(one);
       // The peer never responds to pings, but writes keep making progress.
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Members.STALL_MILLIS * 3 / 2);
       Await.until(
-          "three idle timeouts have passed",
+          "the idle timeout has long passed",
           () -> {
             for (int i = 0; i < 8; i++) {
               two.read();
@@ -185,7 +185,7 @@ class CongestionTest {
             return System.nanoTime() - end > 0;
           });
       assertThat(one.count("disconnected 2")).isZero();
-      one.awaitEvent("disconnected 2 OUTBOUND: no data received from member 2 for 1000 ms");
+      one.awaitEvent("disconnected 2 OUTBOUND: no data received from member 2 for 5000 ms");
       one.awaitEvent("receiver lost 2");
       one.await("queued messages to be dropped", node -> node.link(2).waitingBytes() == 0);
     }

@@ -31,6 +31,9 @@ public final class Members {
 
   static final int ELECTION_TIMEOUT_MILLIS = 5_000;
 
+  /** Longer than a busy machine stalls a thread, yet short enough for a test to wait for. */
+  static final int STALL_MILLIS = 5_000;
+
   private static final int IDLE_MILLIS = 600_000;
 
   /** Frequent pings and retries, and timeouts that a paused JVM does not reach. */

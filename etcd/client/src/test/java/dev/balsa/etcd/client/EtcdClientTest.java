@@ -150,8 +150,8 @@ class EtcdClientTest {
     ScriptedServer stuck = server(OK, SILENCE);
     EtcdClient writer = client(stuck.address());
     writer.call(Rpc.PUT, PUT);
-    var put = writer.callAsync(Rpc.PUT, PUT, Duration.ofSeconds(3));
-    client(stuck.address(), server(OK).address()).call(Rpc.RANGE, RANGE, Duration.ofSeconds(6));
+    var put = writer.callAsync(Rpc.PUT, PUT, Duration.ofSeconds(5));
+    client(stuck.address(), server(OK).address()).call(Rpc.RANGE, RANGE, Duration.ofSeconds(12));
     assertThatThrownBy(put::join)
         .hasCauseInstanceOf(Unknown.class)
         .hasMessageContaining("may have been applied");

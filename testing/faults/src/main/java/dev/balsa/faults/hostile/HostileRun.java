@@ -41,6 +41,7 @@ public final class HostileRun implements AutoCloseable {
   /** How much longer an attack may run to reach its goal. */
   private static final Duration EXTENSION = Duration.ofSeconds(20);
 
+  private static final int TTL_SECONDS = 3;
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final InetAddress SHARED_ADDRESS = InetAddress.ofLiteral("127.0.0.1");
@@ -52,6 +53,7 @@ public final class HostileRun implements AutoCloseable {
   private final MemberCommand command;
   private final Path directory;
   private final long residentBytesMax;
+  private final int ttlSeconds;
   private final InetAddress attackerAddress = hasOwnAddress() ? OWN_ADDRESS : SHARED_ADDRESS;
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private @Nullable LocalCluster current;
@@ -66,10 +68,20 @@ public final class HostileRun implements AutoCloseable {
    *     works only on Linux
    */
   public HostileRun(int size, MemberCommand command, Path directory, long residentBytesMax) {
+    this(size, command, directory, residentBytesMax, TTL_SECONDS);
+  }
+
+  /**
+   * Prepares a run in which the second client's lease has a TTL other than 3 seconds. A machine
+   * that stalls for longer than the TTL fails the run.
+   */
+  public HostileRun(
+      int size, MemberCommand command, Path directory, long residentBytesMax, int ttlSeconds) {
     this.size = size;
     this.command = command;
     this.directory = directory;
     this.residentBytesMax = residentBytesMax;
+    this.ttlSeconds = ttlSeconds;
   }
 
   /**
@@ -138,7 +150,7 @@ public final class HostileRun implements AutoCloseable {
       Duration duration;
       Map<Operation, Service> operations;
       Map<Count, Long> counts;
-      try (SecondClient second = new SecondClient(leader, attack, acknowledged);
+      try (SecondClient second = new SecondClient(leader, attack, acknowledged, ttlSeconds);
           Attacker attacker = new Attacker(leader.clientAddress(), source, operator)) {
         second.start();
         long start = System.nanoTime();

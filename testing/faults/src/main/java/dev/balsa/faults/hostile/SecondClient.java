@@ -39,12 +39,12 @@ final class SecondClient implements AutoCloseable {
   static final String PREFIX = "second/";
 
   private static final String WATCHED = PREFIX + "watched/";
-  private static final int TTL_SECONDS = 3;
   private static final int PAUSE_MILLIS = 200;
 
   private final LocalMember member;
   private final Attack attack;
   private final Set<String> acknowledged;
+  private final int ttlSeconds;
   private final EtcdClient client;
 
   /** Platform threads, which the attacker's virtual threads cannot delay. */
@@ -60,11 +60,13 @@ final class SecondClient implements AutoCloseable {
    * Creates a client.
    *
    * @param acknowledged a thread-safe set that receives the key of each acknowledged write
+   * @param ttlSeconds the TTL of the lease that it keeps alive
    */
-  SecondClient(LocalMember member, Attack attack, Set<String> acknowledged) {
+  SecondClient(LocalMember member, Attack attack, Set<String> acknowledged, int ttlSeconds) {
     this.member = member;
     this.attack = attack;
     this.acknowledged = acknowledged;
+    this.ttlSeconds = ttlSeconds;
     this.client = new EtcdClient(member.clientAddress(), Operator.SETTINGS);
   }
 
@@ -202,7 +204,7 @@ final class SecondClient implements AutoCloseable {
 
   private void keepAlive() throws IOException {
     if (lease == 0) {
-      lease = client.call(Rpc.LEASE_GRANT, Messages.lease(0, TTL_SECONDS)).getID();
+      lease = client.call(Rpc.LEASE_GRANT, Messages.lease(0, ttlSeconds)).getID();
     }
     var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     if (client.call(Rpc.LEASE_KEEP_ALIVE, request).getTTL() <= 0) {
