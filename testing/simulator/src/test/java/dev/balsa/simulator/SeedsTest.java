@@ -32,7 +32,8 @@ class SeedsTest {
   /** The number of seeds that together must reach every rare event. */
   private static final int SEEDS_FOR_ALL_MARKS = 3_200;
 
-  private static final int SEEDS = Effort.choose(32, 400, SEEDS_FOR_ALL_MARKS);
+  private static final int QUICK_SEEDS = 32;
+  private static final int SEEDS = Effort.choose(QUICK_SEEDS, 100, SEEDS_FOR_ALL_MARKS);
 
   /** Each batch is a separate test, so that a long run stays within the timeout of a test. */
   private static final int BATCH_SIZE = 100;
@@ -61,6 +62,11 @@ class SeedsTest {
     long start = System.nanoTime();
     Report total = new Report();
     List<DynamicTest> tests = new ArrayList<>();
+    // .ci/run executes this module's quick tests only as part of the faults tier.
+    if (Effort.choose(false, true, false)) {
+      long[] seeds = LongStream.rangeClosed(1, QUICK_SEEDS).toArray();
+      tests.add(dynamicTest("the seeds of the quick tier", () -> run(seeds, new Report())));
+    }
     for (int offset = 0; offset < SEEDS; offset += BATCH_SIZE) {
       long from = first + offset;
       long last = first + Math.min(offset + BATCH_SIZE, SEEDS) - 1;

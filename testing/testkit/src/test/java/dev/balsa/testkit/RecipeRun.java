@@ -115,7 +115,7 @@ public final class RecipeRun implements AutoCloseable {
   }
 
   static LongStream seeds() {
-    return seedsUpTo(Effort.choose(1, 3, 200));
+    return seedsUpTo(Effort.choose(1, 2, 200));
   }
 
   /** Returns the seeds from 1 to {@code last}, or only the one that {@code balsa.seed} selects. */

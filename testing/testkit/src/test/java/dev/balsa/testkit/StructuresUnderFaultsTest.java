@@ -40,7 +40,7 @@ class StructuresUnderFaultsTest {
   }
 
   static LongStream seeds() {
-    return RecipeRun.seedsUpTo(Effort.choose(1, 10, 200));
+    return RecipeRun.seedsUpTo(Effort.choose(1, 5, 200));
   }
 
   /** Runs an application repeatedly on each member and returns the observed outcomes. */

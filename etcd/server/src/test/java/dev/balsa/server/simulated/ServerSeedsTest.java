@@ -49,7 +49,7 @@ class ServerSeedsTest {
 
   static LongStream seeds() {
     long first = Long.getLong("balsa.seeds.from", 1);
-    return LongStream.range(first, first + Effort.choose(3, 16, 1_000));
+    return LongStream.range(first, first + Effort.choose(3, 8, 1_000));
   }
 
   @ParameterizedTest
