@@ -81,7 +81,7 @@ class MalformedSnapshotTest {
         "at byte 30");
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
-        "is truncated in a key, 67108875 bytes short");
+        "is truncated in a key, 67108877 bytes short");
     expectRejected(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 
