@@ -39,7 +39,7 @@ final class MemberHost {
     List<String> flags = in.lines().takeWhile(line -> !line.isEmpty()).toList();
     PrintStream out =
         new PrintStream(Channels.newOutputStream(client), true, StandardCharsets.UTF_8);
-    try (Server server = Server.start(ServerFlags.config(Flags.of(flags, Map.of())))) {
+    try (Server server = Server.start(ServerFlags.config(Flags.of(flags, System.getenv())))) {
       if (server.awaitReady()) {
         out.println("ready to serve client requests");
         in.readLine();

@@ -163,6 +163,39 @@ public interface MemberBuilder {
   MemberBuilder quotaBytes(long bytes);
 
   /**
+   * Sets the memory quota, which limits what every member must keep on its heap however large the
+   * store is: the changes of one write, the keys of one lease, and the number of leases. A change
+   * counts as 400 bytes, three times its key, and its new value. The cluster uses the smallest
+   * memory quota of any member.
+   *
+   * @param bytes at least 1 KiB; the default is a quarter of the heap, up to 256 MiB. The member
+   *     needs up to 1.5 times as much heap
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  MemberBuilder memoryQuotaBytes(long bytes);
+
+  /**
+   * Sets the size up to which the store is kept on the heap. A larger store moves to files in the
+   * data directory, and reads of it are slower. Members may have different values.
+   *
+   * @param bytes at least 0; the default is an eighth of the heap, up to 256 MiB. The member needs
+   *     up to twice as much heap
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  MemberBuilder storeMemoryBytes(long bytes);
+
+  /**
+   * Sets the size of the cache for a store that has moved to files; see {@link #storeMemoryBytes}.
+   *
+   * @param bytes at least 0; the default is 1/32 of the heap, up to 32 MiB
+   * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
+   */
+  MemberBuilder storeCacheBytes(long bytes);
+
+  /**
    * Sets the maximum size of an encoded write or state machine command.
    *
    * @param bytes 1 KiB to 32 MiB, the same on all members; the default is 1.5 MiB

@@ -3,9 +3,11 @@ package dev.balsa;
 import dev.balsa.internal.member.EmbeddedMemberBuilder;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.testing.Ports;
+import dev.balsa.testing.TinyTables;
 import java.util.List;
 
 /**
@@ -34,6 +36,10 @@ public final class Clusters {
             60_000);
     return base.with(new NodeLimits(node.queues(), node.applyBytesMax(), timeouts))
         .with(new NetLimits(net.sizes(), times, net.retries(), net.handshakes()))
+        .with(
+            TinyTables.ENABLED
+                ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
+                : base.memory())
         .withLeaseSeconds(600);
   }
 

@@ -208,6 +208,17 @@ enum Flag {
       "0",
       "Maximum memory for the changes of one write; also limits leases, users and roles. 0 for a "
           + "quarter of the heap, at most 256MiB. The cluster uses the smallest of any member."),
+  STORE_MEMORY_BYTES(
+      TUNING,
+      "BYTES",
+      "",
+      "Size up to which the store stays on the heap; a larger one moves to tables on disk "
+          + "(default: 1/32 of the heap, at most 32MiB)."),
+  STORE_CACHE_BYTES(
+      TUNING,
+      "BYTES",
+      "",
+      "Size of the cache for the store's tables (default: 1/32 of the heap, at most 32MiB)."),
   MEMORY_BUDGET_BYTES(
       TUNING,
       "BYTES",

@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.KeyValue;
@@ -50,6 +51,7 @@ final class FlagSettings {
         .with(unlimitedHistory ? autoCompaction(flags) : base.compaction())
         .with(snapshots(flags, base.snapshots()))
         .with(scrub(flags))
+        .with(storeMemory(flags, Runtime.getRuntime().maxMemory()))
         .with(
             new StoreLimits(
                 FormDefault.KEY_BYTES_MAX.of(flags),
@@ -62,6 +64,24 @@ final class FlagSettings {
                 scannedKeys(flags, quotaBytes),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax(),
                 memoryQuotaBytes(flags, store.memoryQuotaBytes())));
+  }
+
+  static StoreMemory storeMemory(Flags flags, long heapBytes) {
+    StoreMemory memory = StoreMemory.ofServer(heapBytes);
+    if (flags.isLab()) {
+      if (flags.has(Flag.STORE_MEMORY_BYTES)) {
+        throw new IllegalArgumentException(
+            Flag.STORE_MEMORY_BYTES + " cannot be combined with --node");
+      }
+      // The lab's mirrors read the whole store from the stream of a snapshot.
+      return memory.withMemoryBytes(StoreMemory.UNLIMITED);
+    }
+    if (flags.has(Flag.STORE_MEMORY_BYTES)) {
+      memory = memory.withMemoryBytes(size(flags, Flag.STORE_MEMORY_BYTES));
+    }
+    return flags.has(Flag.STORE_CACHE_BYTES)
+        ? memory.withCacheBytes(flags.number(Flag.STORE_CACHE_BYTES, 0, heapBytes))
+        : memory;
   }
 
   private static long memoryQuotaBytes(Flags flags, long defaultBytes) {

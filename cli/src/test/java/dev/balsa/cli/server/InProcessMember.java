@@ -1,10 +1,12 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TinyTables;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,10 @@ public final class InProcessMember {
 
   public static final MemberSettings SETTINGS =
       MemberSettings.DEFAULT
+          .with(
+              TinyTables.ENABLED
+                  ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
+                  : MemberSettings.DEFAULT.memory())
           .with(MemberSettings.DEFAULT.consensus().withTimes(ELECTION_MILLIS, 80))
           .with(
               new NodeLimits(

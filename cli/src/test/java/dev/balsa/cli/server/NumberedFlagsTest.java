@@ -97,6 +97,7 @@ class NumberedFlagsTest {
     String line =
         "--witness --rejoin --election-timeout 900 --client-rate 50 --client-bytes 1MiB"
             + " --scrub-rate 8MiB --scrub-every 90.5 --quota-backend-bytes 16MiB"
+            + " --store-memory-bytes 0 --store-cache-bytes 1MiB --quota-memory-bytes 2MiB"
             + " --auto-compaction-retention 1h --balsa-keep-history --balsa-enable-events";
     for (ServerConfig config : List.of(numbered(line), named(line))) {
       MemberSettings member = config.cluster().memberSettings();
@@ -105,6 +106,9 @@ class NumberedFlagsTest {
       assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
       assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
       assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);
+      assertThat(member.store().memoryQuotaBytes()).isEqualTo(2 << 20);
+      assertThat(member.memory().memoryBytes()).isZero();
+      assertThat(member.memory().cacheBytes()).isEqualTo(1 << 20);
       assertThat(member.store().historyBytesMax()).isEqualTo(StoreLimits.HISTORY_UNLIMITED);
       assertThat(member.compaction())
           .isEqualTo(AutoCompaction.periodic(Duration.ofHours(1)).keepingHistoryAtQuota());
@@ -135,6 +139,9 @@ class NumberedFlagsTest {
     assertThat(limits.space().freeBytesMin()).isEqualTo(2L << 30);
     assertThat(limits.sending().sendBytesPerSecond()).isEqualTo(8 << 20);
     assertThat(limits.writeBytesPerSecond()).isEqualTo(16 << 20);
+      assertThat(member.store().memoryQuotaBytes()).isEqualTo(2 << 20);
+      assertThat(member.memory().memoryBytes()).isZero();
+      assertThat(member.memory().cacheBytes()).isEqualTo(1 << 20);
   }
 
   @Test

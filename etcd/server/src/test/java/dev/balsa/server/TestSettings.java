@@ -2,10 +2,12 @@ package dev.balsa.server;
 
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TinyTables;
 
 /** Settings whose timeouts do not expire during a test, unless the test is about them. */
 public final class TestSettings {
@@ -35,6 +37,10 @@ public final class TestSettings {
    */
   static final MemberSettings MEMBER =
       MemberSettings.DEFAULT
+          .with(
+              TinyTables.ENABLED
+                  ? new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES)
+                  : MemberSettings.DEFAULT.memory())
           .with(MemberSettings.DEFAULT.consensus().withTimes(60_000, 80))
           .with(MemberSettings.DEFAULT.node().withTimeouts(LONG_MILLIS, LONG_MILLIS));
 

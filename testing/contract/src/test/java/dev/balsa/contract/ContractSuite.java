@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.Balsa;
 import dev.balsa.BalsaMember;
 import dev.balsa.ClientBuilder;
+import dev.balsa.MemberBuilder;
 import dev.balsa.etcd.client.ClientSettings;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
@@ -12,9 +13,14 @@ import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.MemberCommand;
+import dev.balsa.internal.member.EmbeddedMemberBuilder;
+import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.server.ClientPort;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
+import dev.balsa.testing.TinyTables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -95,7 +101,7 @@ abstract class ContractSuite
     for (int id = 1; id <= size; id++) {
       members.add(
           closeLater(
-              Balsa.builder()
+              builder()
                   .members(addresses)
                   .id(id)
                   .directory(directory.resolve(UUID.randomUUID().toString()))
@@ -109,6 +115,15 @@ abstract class ContractSuite
   final InetSocketAddress openPort(BalsaMember member) {
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     return closeLater(ClientPort.open(member, anyPort)).address();
+  }
+
+  private static MemberBuilder builder() {
+    if (!TinyTables.ENABLED) {
+      return Balsa.builder();
+    }
+    var memory = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
+    return new EmbeddedMemberBuilder(
+        MemberConfig.at("localhost:1").settings(MemberSettings.DEFAULT.with(memory)));
   }
 
   /** Starts a cluster of servers in child processes. */

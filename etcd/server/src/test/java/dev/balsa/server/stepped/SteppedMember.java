@@ -5,12 +5,14 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
@@ -25,6 +27,7 @@ import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TinyTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -59,7 +62,11 @@ public final class SteppedMember {
   }
 
   private final SteppedCluster cluster;
-  private final Store store = new Store();
+  private final Store store =
+      TinyTables.ENABLED
+          ? new Store(
+              new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES).tableSettings())
+          : new Store();
   private final Sessions sessions = new Sessions(new ObservedStore());
   private final List<Runner> runners = new ArrayList<>();
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
@@ -290,6 +297,11 @@ public final class SteppedMember {
     @Override
     public FrozenState freeze() {
       return store.freeze();
+    }
+
+    @Override
+    public @Nullable FileState fileState() {
+      return store.fileState();
     }
   }
 }

@@ -158,6 +158,24 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
+  public MemberBuilder memoryQuotaBytes(long bytes) {
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.with(settings.store().withMemoryQuotaBytes(bytes))));
+  }
+
+  @Override
+  public MemberBuilder storeMemoryBytes(long bytes) {
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.with(settings.memory().withMemoryBytes(bytes))));
+  }
+
+  @Override
+  public MemberBuilder storeCacheBytes(long bytes) {
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.with(settings.memory().withCacheBytes(bytes))));
+  }
+
+  @Override
   public MemberBuilder maxRequestBytes(int bytes) {
     Check.range("maxRequestBytes", bytes, 1 << 10, 32 << 20);
     return set(config.settings(config.memberSettings().withCommandBytes(bytes)));

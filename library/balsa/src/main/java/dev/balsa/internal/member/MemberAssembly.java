@@ -91,7 +91,7 @@ public record MemberAssembly(
       for (MemberConfig.Observing observing : cluster.observers()) {
         through = observing.between(through);
       }
-      Store store = new Store();
+      Store store = new Store(cluster.memberSettings().memory().tableSettings());
       for (NodeObserver each : observers) {
         if (each instanceof CommandObserver commands) {
           store.observer(commands);

@@ -24,6 +24,7 @@ public record MemberSettings(
     NetLimits net,
     SnapshotLimits snapshots,
     StoreLimits store,
+    StoreMemory memory,
     AutoCompaction compaction,
     ScrubLimits scrub,
     SessionLimits sessions,
@@ -109,6 +110,7 @@ public record MemberSettings(
             .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes))
             .withMemoryQuotaBytes(
                 Math.min(StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / STORE_HEAP_DIVISOR)),
+        StoreMemory.ofLibrary(heapBytes),
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
         sessions.withBytes(Math.min(sessions.bytesMax(), 2 * waitingBytes)),
@@ -149,47 +151,152 @@ public record MemberSettings(
 
   public MemberSettings with(Settings newConsensus) {
     return new MemberSettings(
-        newConsensus, node, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+        newConsensus,
+        node,
+        log,
+        net,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(NodeLimits newNode) {
     return new MemberSettings(
-        consensus, newNode, log, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+        consensus,
+        newNode,
+        log,
+        net,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(LogSettings newLog) {
     return new MemberSettings(
-        consensus, node, newLog, net, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        newLog,
+        net,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(NetLimits newNet) {
     return new MemberSettings(
-        consensus, node, log, newNet, snapshots, store, compaction, scrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        newNet,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(SnapshotLimits newSnapshots) {
     return new MemberSettings(
-        consensus, node, log, net, newSnapshots, store, compaction, scrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        net,
+        newSnapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(StoreLimits newStore) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, newStore, compaction, scrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        net,
+        snapshots,
+        newStore,
+        memory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
+  }
+
+  public MemberSettings with(StoreMemory newMemory) {
+    return new MemberSettings(
+        consensus,
+        node,
+        log,
+        net,
+        snapshots,
+        store,
+        newMemory,
+        compaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(AutoCompaction newCompaction) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, newCompaction, scrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        net,
+        snapshots,
+        store,
+        memory,
+        newCompaction,
+        scrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(ScrubLimits newScrub) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, compaction, newScrub, sessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        net,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        newScrub,
+        sessions,
+        leaseSeconds);
   }
 
   public MemberSettings with(SessionLimits newSessions) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, compaction, scrub, newSessions, leaseSeconds);
+        consensus,
+        node,
+        log,
+        net,
+        snapshots,
+        store,
+        memory,
+        compaction,
+        scrub,
+        newSessions,
+        leaseSeconds);
   }
 
   /**
@@ -217,6 +324,7 @@ public record MemberSettings(
             Math.max(sizes.messageBytesMax(), 2 * room), Math.max(sizes.bulkBytesMax(), 4L * room)),
         snapshots,
         store.withCommandBytes(bytes),
+        memory,
         compaction,
         scrub,
         sessions,
@@ -225,7 +333,7 @@ public record MemberSettings(
 
   public MemberSettings withLeaseSeconds(int seconds) {
     return new MemberSettings(
-        consensus, node, log, net, snapshots, store, compaction, scrub, sessions, seconds);
+        consensus, node, log, net, snapshots, store, memory, compaction, scrub, sessions, seconds);
   }
 
   private static void atMost(String name, int value, String bound, int boundValue) {

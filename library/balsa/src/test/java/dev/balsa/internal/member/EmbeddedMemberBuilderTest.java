@@ -26,6 +26,9 @@ class EmbeddedMemberBuilderTest {
         .requestTimeout(ofSeconds(7))
         .leaseTtl(ofSeconds(30))
         .quotaBytes(1 << 20)
+        .memoryQuotaBytes(2 << 20)
+        .storeMemoryBytes(0)
+        .storeCacheBytes(3 << 20)
         .maxRequestBytes(4 << 20)
         .join()
         .rejoin()
@@ -43,6 +46,9 @@ class EmbeddedMemberBuilderTest {
     assertThat(settings.node().timeouts().requestTimeoutMillis()).isEqualTo(7000);
     assertThat(settings.leaseSeconds()).isEqualTo(30);
     assertThat(settings.store().storeBytesMax()).isEqualTo(1 << 20);
+    assertThat(settings.store().memoryQuotaBytes()).isEqualTo(2 << 20);
+    assertThat(settings.memory().tableSettings().memoryBytes()).isZero();
+    assertThat(settings.memory().tableSettings().cache().capacityBytes()).isEqualTo(3 << 20);
     assertThat(settings.store().commandBytesMax()).isEqualTo(4 << 20);
   }
 
@@ -76,6 +82,7 @@ class EmbeddedMemberBuilderTest {
     assertInvalid(() -> builder.requestTimeout(ofSeconds(Long.MAX_VALUE)), "requestTimeout");
     assertInvalid(() -> builder.leaseTtl(ofMillis(2500)), "whole number of seconds");
     assertInvalid(() -> builder.quotaBytes(Long.MAX_VALUE), "-Xmx");
+    assertInvalid(() -> builder.storeMemoryBytes(-1), "storeMemoryBytes");
     assertInvalid(() -> builder.maxRequestBytes(10), "maxRequestBytes");
     assertInvalid(() -> builder.statefulSet("orders:2380", 2380, 3), "not a service domain");
     assertInvalid(() -> builder.statefulSet("orders", 2380, 0), "initialMembers");

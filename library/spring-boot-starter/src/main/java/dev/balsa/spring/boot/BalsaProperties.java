@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The {@code balsa.*} properties. The descriptions below become the configuration metadata, so they
@@ -33,6 +34,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param insecurePlaintext Whether this member accepts connections from other machines without TLS.
  * @param electionTimeout Minimum time without a heartbeat before this member starts an election.
  * @param heartbeatInterval Time between the leader's heartbeats.
+ * @param quota Maximum size of the stored data.
+ * @param memoryQuota Maximum memory for the changes of one write. Also limits the leases.
+ * @param storeMemory Size up to which this member keeps the store on the heap instead of in files.
+ * @param storeCache Size of this member's cache for a store in files.
  * @param tls PEM files of the member or the client.
  * @param requestTimeout Time after which a request fails.
  * @param leaseTtl Time for which the locks of a failed instance remain held.
@@ -58,6 +63,10 @@ record BalsaProperties(
     boolean insecurePlaintext,
     @Nullable Duration electionTimeout,
     @Nullable Duration heartbeatInterval,
+    @Nullable DataSize quota,
+    @Nullable DataSize memoryQuota,
+    @Nullable DataSize storeMemory,
+    @Nullable DataSize storeCache,
     @Nullable Tls tls,
     @Nullable Duration requestTimeout,
     @Nullable Duration leaseTtl,
@@ -184,6 +193,10 @@ record BalsaProperties(
     ifSet(listen, builder::listen);
     ifSet(electionTimeout, builder::electionTimeout);
     ifSet(heartbeatInterval, builder::heartbeatInterval);
+    ifSet(quota, size -> builder.quotaBytes(size.toBytes()));
+    ifSet(memoryQuota, size -> builder.memoryQuotaBytes(size.toBytes()));
+    ifSet(storeMemory, size -> builder.storeMemoryBytes(size.toBytes()));
+    ifSet(storeCache, size -> builder.storeCacheBytes(size.toBytes()));
     ifSet(requestTimeout, builder::requestTimeout);
     ifSet(leaseTtl, builder::leaseTtl);
   }
