@@ -33,11 +33,12 @@ class CommandsTest {
     Command put = Fixtures.command(300, Fixtures.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
         .isEqualTo(
-            "04"
+            "05"
                 + "ac02"
                 + "80808002"
                 + "c0843d"
                 + "80808020"
+                + "8080808001"
                 + "00"
                 + "00"
                 + "01"
@@ -47,7 +48,7 @@ class CommandsTest {
                 + "00");
     Response response = new PutResponse(2, null);
     assertThat(HexFormat.of().formatHex(Commands.encodeResponse(response).toArray()))
-        .isEqualTo("04" + "01" + "02" + "00");
+        .isEqualTo("05" + "01" + "02" + "00");
   }
 
   @Test
@@ -115,7 +116,7 @@ class CommandsTest {
   void rejectsDeepNestingWithoutStackOverflow() {
     byte[] deep = new byte[300_000];
     deep[0] = Commands.FORMAT;
-    for (int i = 7; i < deep.length; i += 3) {
+    for (int i = 8; i < deep.length; i += 3) {
       deep[i] = 4;
       if (i + 2 < deep.length) {
         deep[i + 2] = 1;
@@ -129,7 +130,7 @@ class CommandsTest {
   @Test
   void checksDeclaredLengthBeforeAllocating() {
     Bytes huge =
-        Bytes.wrap(HexFormat.of().parseHex("04" + "0000000000" + "00" + "01" + "ffffffff07"));
+        Bytes.wrap(HexFormat.of().parseHex("05" + "000000000000" + "00" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("declares 2147483647");

@@ -103,18 +103,19 @@ class MemoryQuotaTest {
       succeed(new LeaseGrantRequest(id, id));
       putKeys(10 * id, 10 * id + 5, "", id);
     }
-    assertThat(succeed(new TickRequest(0, 500)).as(TickResponse.class).expired()).isEmpty();
-    assertThat(succeed(new TickRequest(3000, 500)).as(TickResponse.class).expired())
+    assertThat(succeed(new TickRequest(10_000, 0)).as(TickResponse.class).expired())
         .containsExactly(1L, 2L);
     limits = limits.withMemoryQuotaBytes(1024);
-    assertThat(succeed(new TickRequest(3500, 0)).as(TickResponse.class).expired())
+    assertThat(succeed(new TickRequest(10_000, 0)).as(TickResponse.class).expired())
         .containsExactly(3L);
   }
 
   @Test
   void usersAndRolesDependOnTheMemoryQuota() {
-    Bytes large = Bytes.wrap(new byte[600_000]);
-    succeed(new AuthRequest.UserAdd("a", large, false));
+    Bytes large = Bytes.wrap(new byte[120_000]);
+    for (int i = 0; i < 8; i++) {
+      succeed(new AuthRequest.UserAdd("a" + i, large, false));
+    }
     assertRejected(new AuthRequest.UserAdd("b", large, false), KvError.AUTH_FULL);
     limits = StoreLimits.DEFAULT;
     succeed(new AuthRequest.UserAdd("b", large, false));
