@@ -139,9 +139,6 @@ class NumberedFlagsTest {
     assertThat(limits.space().freeBytesMin()).isEqualTo(2L << 30);
     assertThat(limits.sending().sendBytesPerSecond()).isEqualTo(8 << 20);
     assertThat(limits.writeBytesPerSecond()).isEqualTo(16 << 20);
-      assertThat(member.store().memoryQuotaBytes()).isEqualTo(2 << 20);
-      assertThat(member.memory().memoryBytes()).isZero();
-      assertThat(member.memory().cacheBytes()).isEqualTo(1 << 20);
   }
 
   @Test

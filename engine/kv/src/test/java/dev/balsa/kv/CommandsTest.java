@@ -134,7 +134,7 @@ class CommandsTest {
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("declares 2147483647");
-    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("04" + "ffffffffffffffffffff01"));
+    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("05" + "ffffffffffffffffffff01"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(endless))
         .withMessageContaining("more than 64 bits");
