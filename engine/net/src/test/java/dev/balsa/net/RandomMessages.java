@@ -68,7 +68,7 @@ public final class RandomMessages {
                   new StateHash(count(), random.nextLong())));
       case 14 -> stateDiffers();
       case 15 -> new PeerMessage.Quiesce(count(), count());
-      case 16 -> new PeerMessage.SnapshotRequest(count());
+      case 16 -> new PeerMessage.SnapshotRequest(count(), bool());
       case 17 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),
@@ -107,7 +107,10 @@ public final class RandomMessages {
     Bytes piece = Bytes.wrap(new byte[1 + random.nextInt(600)]);
     long position = random.nextLong(1L << 40);
     long size = position + piece.length() + random.nextInt(2) * random.nextLong(1L << 40);
-    return new PeerMessage.SnapshotChunk(count(), meta, size, position, piece);
+    int listBytes = random.nextInt(2) * random.nextInt(1 << 20);
+    PeerMessage.SnapshotSizes sizes =
+        new PeerMessage.SnapshotSizes(size, listBytes, listBytes * random.nextLong(1 << 20));
+    return new PeerMessage.SnapshotChunk(count(), meta, sizes, position, piece);
   }
 
   private List<ByteRange> ranges() {

@@ -30,7 +30,7 @@ public enum Counter {
   SNAPSHOTS_RESTORED,
   /** Snapshot bytes received from other members. */
   SNAPSHOT_BYTES_RECEIVED,
-  /** Bytes of incoming snapshots that were copied from a local snapshot instead of transferred. */
+  /** Bytes of the state files of incoming snapshots that did not have to be transferred. */
   SNAPSHOT_BYTES_REUSED,
   /** Times the disk became full. */
   DISK_FULL;
@@ -52,7 +52,7 @@ public enum Counter {
       case SNAPSHOTS_TAKEN -> "Number of snapshots taken.";
       case SNAPSHOTS_RESTORED -> "Number of snapshots restored.";
       case SNAPSHOT_BYTES_RECEIVED -> "Snapshot bytes received from other members.";
-      case SNAPSHOT_BYTES_REUSED -> "Bytes of incoming snapshots reused from a local snapshot.";
+      case SNAPSHOT_BYTES_REUSED -> "Bytes of incoming snapshots that were already on disk.";
       case DISK_FULL -> "Number of times the disk became full.";
     };
   }

@@ -62,7 +62,8 @@ public interface FileState {
   /**
    * Selects the files with which this member restores another member's newer snapshot. Thread-safe.
    *
-   * @param own the intact files of this member's newest snapshot
+   * @param own the intact files of this member's newest snapshot and of interrupted transfers, none
+   *     of which is from a later snapshot than the offered one
    * @param offered the files of the other member's snapshot
    * @return names from both lists; the member fetches those that it does not have
    */

@@ -64,7 +64,7 @@ public sealed interface NodeEvent {
    * that transfers snapshots.
    *
    * @param sentBytes the number of bytes received over the network
-   * @param reusedBytes the number of bytes copied from this member's older snapshot
+   * @param reusedBytes the number of bytes of state files that this member already had
    * @param valid whether the checksum matched; if not, the snapshot was deleted and will be resent
    */
   record SnapshotArrived(SnapshotMeta meta, long sentBytes, long reusedBytes, boolean valid)

@@ -1,11 +1,13 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Message;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
+import dev.balsa.log.files.FileList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -152,15 +154,46 @@ public sealed interface PeerMessage {
   }
 
   /**
+   * The sizes of a snapshot's parts. A transfer addresses them as one sequence of bytes: the
+   * stream, the list of files, and each file in the order of the list.
+   *
+   * @param streamBytes the size of the snapshot file
+   * @param listBytes the size of the list, or 0 if the snapshot has none
+   * @param filesBytes the total size of the state files
+   */
+  record SnapshotSizes(long streamBytes, int listBytes, long filesBytes) {
+    /**
+     * Validates the sizes.
+     *
+     * @throws IllegalArgumentException if one is out of range
+     */
+    public SnapshotSizes {
+      Check.range("streamBytes", streamBytes, 0, Long.MAX_VALUE / 4);
+      Check.range("listBytes", listBytes, 0, FileList.BYTES_MAX);
+      Check.range("filesBytes", filesBytes, 0, listBytes == 0 ? 0 : Long.MAX_VALUE / 4);
+    }
+
+    /** Returns the position of the first file. */
+    public long filesPosition() {
+      return streamBytes + listBytes;
+    }
+
+    /** Returns the size of all parts. */
+    public long totalBytes() {
+      return filesPosition() + filesBytes;
+    }
+  }
+
+  /**
    * A chunk of a snapshot, sent to a follower that needs entries that the sender has compacted
-   * (§7). Chunks may be lost or duplicated.
+   * (§7), or that requested it. Chunks may be lost or duplicated.
    *
    * @param term the sender's durable term, in or before which the snapshot's entries were committed
-   * @param sizeBytes the size of the snapshot
-   * @param position the offset of this chunk in the snapshot, in transfer order
+   * @param position the offset of this chunk; see {@link SnapshotSizes}
    * @param bytes the data; never empty
    */
-  record SnapshotChunk(long term, SnapshotMeta meta, long sizeBytes, long position, Bytes bytes)
+  record SnapshotChunk(
+      long term, SnapshotMeta meta, SnapshotSizes sizes, long position, Bytes bytes)
       implements PeerMessage {
     /**
      * Validates the chunk.
@@ -168,25 +201,26 @@ public sealed interface PeerMessage {
      * @throws IllegalArgumentException if the chunk is empty or extends outside the snapshot
      */
     public SnapshotChunk {
-      if (bytes.length() < 1 || position < 0 || position > sizeBytes - bytes.length()) {
+      if (bytes.length() < 1 || position < 0 || position > sizes.totalBytes() - bytes.length()) {
         throw new IllegalArgumentException(
             bytes.length()
                 + " bytes at "
                 + position
                 + " are not a valid chunk of a snapshot of "
-                + sizeBytes
+                + sizes.totalBytes()
                 + " bytes");
       }
     }
   }
 
   /**
-   * A request from a {@link Witness} for the receiver's latest snapshot. The receiver does not
-   * respond unless it has a newer one.
+   * A request for the receiver's latest snapshot, from a {@link Witness} or a member that has a
+   * corrupt state file. The receiver does not respond unless it has a newer one.
    *
-   * @param afterIndex the last index of the sender's snapshot, or 0 if it has none
+   * @param afterIndex the index that the snapshot must exceed
+   * @param force whether the receiver should take a snapshot if it has none that is new enough
    */
-  record SnapshotRequest(long afterIndex) implements PeerMessage {}
+  record SnapshotRequest(long afterIndex, boolean force) implements PeerMessage {}
 
   /** The sender's state hashes in ascending index order, for the leader to compare. */
   record StateHashes(List<StateHash> hashes) implements PeerMessage {
@@ -211,10 +245,8 @@ public sealed interface PeerMessage {
    *
    * @param index the lastIncludedIndex of the snapshot
    * @param chunkEnd the end offset of the acknowledged chunk, or 0 if no chunk is acknowledged
-   * @param presentBytes the number of bytes that the receiver has, whether received or reused from
-   *     an older snapshot
-   * @param wanted the ranges to send next, in order; at most {@value #WANTED_MAX}, and empty while
-   *     the receiver scans its older snapshot
+   * @param presentBytes the number of bytes that the receiver has received or does not need
+   * @param wanted the ranges to send next, in order; at most {@value #WANTED_MAX}
    * @param durable whether the entire snapshot, or a newer one, is durable
    */
   record SnapshotChunkResponse(

@@ -210,6 +210,13 @@ public final class StateDirectory implements AutoCloseable {
     }
   }
 
+  /** Returns whether the newest snapshot lists a file. */
+  public boolean isListed(String name) {
+    synchronized (lock) {
+      return listed.contains(name);
+    }
+  }
+
   /** Returns whether there are files that the newest snapshot does not list. */
   public boolean hasUnlisted() {
     synchronized (lock) {

@@ -6,6 +6,8 @@ import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.SpaceClaim;
 import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.FileScrub;
+import dev.balsa.log.files.IncomingFiles;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.PinnedFiles;
 import dev.balsa.log.files.StateDirectory;
@@ -24,6 +26,7 @@ public final class SnapshotFiles {
   private final SpaceClaim.SpareSpace spares;
   private final Object committing;
   private final StateDirectory directory;
+  private final IncomingFiles incoming;
   private volatile @Nullable Listed listed;
   private volatile SpaceClaim spillSpace = SpaceClaim.none();
 
@@ -36,6 +39,29 @@ public final class SnapshotFiles {
     this.spares = spares;
     this.committing = committing;
     this.directory = new StateDirectory(disk);
+    this.incoming = new IncomingFiles(disk, directory, owner, new SpaceClaim(spares, false));
+  }
+
+  /** Returns the files that are being fetched from other members, for use by one thread. */
+  public IncomingFiles incoming() {
+    return incoming;
+  }
+
+  /** Returns a scrub of the listed files. */
+  public FileScrub scrub() {
+    return new FileScrub(disk, directory);
+  }
+
+  /** Pins the files of the latest snapshot. */
+  public PinnedFiles pinListed() {
+    synchronized (committing) {
+      return PinnedFiles.pin(directory, list());
+    }
+  }
+
+  /** Returns whether a file of the latest snapshot is known to be corrupt. */
+  public boolean isCorrupt() {
+    return directory.corruptFiles().stream().anyMatch(file -> directory.isListed(file.name()));
   }
 
   /** Returns the directory of all state files, listed or not. */
@@ -163,6 +189,7 @@ public final class SnapshotFiles {
         disk.delete(name);
       }
     }
+    incoming.recover(newest == null ? 0 : newest.index(), list());
     directory.sweep(list());
   }
 

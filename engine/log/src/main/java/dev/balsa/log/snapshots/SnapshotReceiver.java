@@ -4,9 +4,11 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.files.FileList;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives a snapshot file from another member, in order. The snapshot takes effect on {@link
@@ -125,11 +127,21 @@ public final class SnapshotReceiver implements Closeable {
    *     restart
    */
   public void commit() throws IOException {
+    commit(null);
+  }
+
+  /**
+   * Like {@link #commit()}, but for a snapshot that may have state files.
+   *
+   * @param list the files, which must be durable and pinned
+   */
+  public void commit(@Nullable FileList list) throws IOException {
     draft.rejectIfClosed();
     if (!isComplete()) {
       throw new IllegalStateException(
           "only " + position + " of " + sizeBytes + " bytes of the snapshot are present");
     }
+    draft.setFiles(list);
     draft.commit();
   }
 

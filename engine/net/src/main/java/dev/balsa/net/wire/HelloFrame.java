@@ -23,7 +23,7 @@ import java.util.List;
  */
 public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   /** The version of the message protocol, which is independent of the frame version. */
-  public static final int VERSION = 8;
+  public static final int VERSION = 9;
 
   /** Maximum body size until the handshake completes. */
   public static final int BODY_BYTES_MAX = 2048;

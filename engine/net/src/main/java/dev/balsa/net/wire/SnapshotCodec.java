@@ -7,6 +7,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
+import dev.balsa.node.PeerMessage.SnapshotSizes;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
@@ -17,7 +18,7 @@ final class SnapshotCodec {
   private SnapshotCodec() {}
 
   static long measure(SnapshotChunk chunk) {
-    return 3L * 8 + 4 + configuration(chunk).length() + 2 * 8 + 4 + chunk.bytes().length();
+    return 3L * 8 + 4 + configuration(chunk).length() + 3 * 8 + 2 * 4 + chunk.bytes().length();
   }
 
   static long measure(SnapshotChunkResponse response) {
@@ -29,7 +30,9 @@ final class SnapshotCodec {
     out.writeLong(chunk.meta().index());
     out.writeLong(chunk.meta().term());
     encode(configuration(chunk), out);
-    out.writeLong(chunk.sizeBytes());
+    out.writeLong(chunk.sizes().streamBytes());
+    out.writeInt(chunk.sizes().listBytes());
+    out.writeLong(chunk.sizes().filesBytes());
     out.writeLong(chunk.position());
     encode(chunk.bytes(), out);
   }
@@ -58,7 +61,7 @@ final class SnapshotCodec {
     return new SnapshotChunk(
         senderTerm,
         meta,
-        in.count("sizeBytes"),
+        new SnapshotSizes(in.count("streamBytes"), in.size("listBytes"), in.count("filesBytes")),
         in.count("position"),
         in.bytes("piece", in.size("piece")));
   }

@@ -154,6 +154,11 @@ final class Applier implements Agent {
       case ApplierMessage.Committed committed ->
           commitIndex = Math.max(commitIndex, committed.index());
       case ApplierMessage.Restore restore -> restore(restore.meta());
+      case ApplierMessage.SnapshotRequested by -> {
+        if (appliedIndex.get() > by.afterIndex() && !configuration.isNone()) {
+          snapshot(List.of());
+        }
+      }
       case ApplierMessage.Ready ready -> {
         if (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm) {
           ready.queries().forEach(this::confirmed);

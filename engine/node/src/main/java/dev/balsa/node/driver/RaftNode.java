@@ -132,8 +132,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             HashedMachine.of(settings, stateMachine, hashes),
             context);
     Snapshotter snapshotter =
-        new Snapshotter(
-            log, settings.snapshots(), settings.scrub(), context, scheduler.snapshotWriter());
+        Snapshotter.of(log, settings, stateMachine, context, scheduler.snapshotWriter());
     AgentRunner segmentMaker =
         runner(scheduler, Scheduler.Duty.SEGMENTS, new SegmentPreallocator(log));
     log.delegate(segmentMaker::wake);

@@ -1,54 +1,59 @@
 package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedSnapshotException;
-import dev.balsa.log.disk.ByteRange;
+import dev.balsa.log.DiskFullException;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.log.snapshots.SnapshotReceiver;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeEvent;
-import dev.balsa.node.PeerMessage;
+import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
+import dev.balsa.node.PeerMessage.SnapshotSizes;
 import dev.balsa.node.turns.Observers;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Receives snapshots from other members (§7), one at a time, preferring the newest. If the
  * connection breaks, the received chunks are retained for a while so that the transfer can resume.
  */
-public final class IncomingSnapshots {
+final class IncomingSnapshots {
   /*
    * A snapshot is made durable only after the sender's term is. Otherwise a crash could leave it
    * alongside an older term, whose deposed leader has different entries at the same indexes.
    */
+  private static final System.Logger LOGGER = AsyncLogger.of(IncomingSnapshots.class);
 
-  /** A response to the sender of a snapshot. */
-  record Reply(long to, SnapshotMeta meta, PeerMessage.SnapshotChunkResponse response) {}
-
-  private record Source(long from, SnapshotMeta meta, long sizeBytes) {}
+  private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
 
   private final SegmentedLog log;
   private final Snapshots snapshots;
+  private final BinaryOperator<List<String>> choose;
   private final Observers observers;
   private final long silenceNanos;
   private @Nullable Source source;
-  private @Nullable SnapshotReceiver receiver;
+  private @Nullable IncomingTransfer transfer;
   private long lastChunkNanos;
-  private long senderTerm;
 
   /**
    * Creates an idle receiver.
    *
+   * @param choose see {@link dev.balsa.node.FileState#choose}
    * @param observers notified of completed snapshots
-   * @param silenceNanos the time without a chunk after which another member may send a snapshot
-   *     that is not newer. The sender may have lost leadership, and the new leader may have no
-   *     newer snapshot
+   * @param silenceNanos the time without a chunk after which any other offer replaces the current
+   *     one. The sender may have lost leadership, and the new leader may have no newer snapshot
    */
-  IncomingSnapshots(SegmentedLog log, Observers observers, long silenceNanos) {
+  IncomingSnapshots(
+      SegmentedLog log,
+      BinaryOperator<List<String>> choose,
+      Observers observers,
+      long silenceNanos) {
     this.log = log;
     this.snapshots = log.snapshots();
+    this.choose = choose;
     this.observers = observers;
     this.silenceNanos = silenceNanos;
   }
@@ -59,129 +64,132 @@ public final class IncomingSnapshots {
    * @return the response to the sender, or null if the chunk is ignored
    * @throws IOException if the disk fails
    */
-  @Nullable Reply handle(long from, PeerMessage.SnapshotChunk chunk, long nowNanos)
+  @Nullable SnapshotChunkResponse handle(long from, SnapshotChunk chunk, long nowNanos)
       throws IOException {
-    SnapshotMeta meta = chunk.meta();
-    SnapshotMeta newest = snapshots.newest();
-    if (newest != null && newest.index() >= meta.index()) {
-      return durable(new Source(from, meta, chunk.sizeBytes()));
+    Source offered = new Source(from, chunk.meta(), chunk.sizes());
+    if (!isNeeded(chunk.meta())) {
+      return durable(offered);
     }
-    Source offered = new Source(from, meta, chunk.sizeBytes());
-    Source current = source;
-    SnapshotReceiver into = receiver;
-    if (into == null || !offered.equals(current)) {
-      if (current != null
-          && nowNanos - lastChunkNanos < silenceNanos
-          && !supersedes(offered, current)) {
-        return null;
+    try {
+      IncomingTransfer into = transfer;
+      if (into == null || !offered.equals(source)) {
+        if (!accepts(offered, nowNanos)) {
+          return null;
+        }
+        abort();
+        into = new IncomingTransfer(snapshots, chunk.meta(), chunk.sizes(), choose);
+        source = offered;
+        transfer = into;
       }
-      if (chunk.sizeBytes() < Snapshots.SIZE_BYTES_MIN) {
-        return null;
-      }
+      lastChunkNanos = nowNanos;
+      return write(offered, into, chunk);
+    } catch (DiskFullException full) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
       abort();
-      into = snapshots.receive(meta, chunk.sizeBytes());
-      source = offered;
-      receiver = into;
+      snapshots.files().incoming().clear();
+      return null;
     }
-    lastChunkNanos = nowNanos;
-    senderTerm = chunk.term();
-    // The chunk's constructor has verified that it lies within the snapshot.
-    if (!into.isComplete() && chunk.position() == into.position() && !write(into, chunk)) {
-      return restart(offered);
-    }
-    return reply(offered, into, chunk.position() + chunk.bytes().length());
+  }
+
+  /** A snapshot of the same entry is needed only to replace a corrupt file. */
+  private boolean isNeeded(SnapshotMeta offered) {
+    SnapshotMeta newest = snapshots.newest();
+    return newest == null
+        || newest.index() < offered.index()
+        || (newest.index() == offered.index() && snapshots.files().isCorrupt());
   }
 
   /**
-   * Returns whether an offered snapshot supersedes the one being received. After a leader change,
-   * two members may send the same snapshot and would otherwise keep restarting each other's
-   * transfer.
+   * Returns whether an offer replaces the current one. After a leader change, two members may send
+   * the same snapshot and would otherwise keep restarting each other's transfer. The same is true
+   * of newer snapshots with files, which are taken far more often than they can be sent.
    */
-  private static boolean supersedes(Source offered, Source current) {
-    long index = offered.meta().index();
-    return index > current.meta().index()
-        || (index == current.meta().index() && offered.from() == current.from());
-  }
-
-  private Reply reply(Source current, SnapshotReceiver into, long chunkEnd) throws IOException {
-    if (into.isComplete() && log.durableTerm() >= senderTerm) {
-      return commit(into) ? durable(current) : restart(current);
-    }
-    return new Reply(
-        current.from(),
-        current.meta(),
-        new PeerMessage.SnapshotChunkResponse(
-            current.meta().index(),
-            chunkEnd,
-            into.position(),
-            into.isComplete()
-                ? List.of()
-                : List.of(new ByteRange(into.position(), into.sizeBytes())),
-            false));
-  }
-
-  private static Reply durable(Source current) {
-    return new Reply(
-        current.from(),
-        current.meta(),
-        new PeerMessage.SnapshotChunkResponse(
-            current.meta().index(), 0, current.sizeBytes(), List.of(), true));
-  }
-
-  /** Returns a response that makes the sender start over, because the chunks were deleted. */
-  private static Reply restart(Source current) {
-    return new Reply(
-        current.from(),
-        current.meta(),
-        new PeerMessage.SnapshotChunkResponse(current.meta().index(), 0, 0, List.of(), false));
-  }
-
-  private boolean write(SnapshotReceiver into, PeerMessage.SnapshotChunk chunk) throws IOException {
-    try {
-      into.write(chunk.position(), ByteBuffer.wrap(chunk.bytes().toArray()));
-      return true;
-    } catch (DamagedSnapshotException damaged) {
-      abort();
+  private boolean accepts(Source offered, long nowNanos) {
+    Source current = source;
+    if (offered.sizes().streamBytes() < Snapshots.SIZE_BYTES_MIN) {
       return false;
     }
+    if (current == null || nowNanos - lastChunkNanos >= silenceNanos) {
+      return true;
+    }
+    long index = offered.meta().index();
+    return offered.from() == current.from()
+        ? index >= current.meta().index()
+        : index > current.meta().index() && current.sizes().listBytes() == 0;
   }
 
-  /**
-   * Commits the snapshot and returns true, or deletes it and returns false if its checksum is
-   * wrong.
-   */
-  private boolean commit(SnapshotReceiver complete) throws IOException {
-    boolean valid = true;
+  private SnapshotChunkResponse write(Source current, IncomingTransfer into, SnapshotChunk chunk)
+      throws IOException {
+    long index = current.meta().index();
     try {
-      complete.commit();
-      source = null;
-      receiver = null;
+      into.write(chunk.position(), chunk.bytes());
+      if (!into.isComplete() || log.durableTerm() < chunk.term()) {
+        long chunkEnd = chunk.position() + chunk.bytes().length();
+        return new SnapshotChunkResponse(
+            index, chunkEnd, into.presentBytes(), into.wanted(), false);
+      }
+      into.commit();
+      ended(current, into, true);
+      return durable(current);
     } catch (DamagedSnapshotException damaged) {
-      valid = false;
-      abort();
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "discarded the snapshot of entry %d from member %d: %s: %s"
+              .formatted(index, current.from(), damaged.file(), damaged.why()));
+      ended(current, into, false);
+      // This makes the sender start over.
+      return new SnapshotChunkResponse(index, 0, 0, List.of(), false);
     }
-    observers.snapshotArrived(
-        new NodeEvent.SnapshotArrived(complete.meta(), complete.sizeBytes(), 0, valid));
-    return valid;
+  }
+
+  private void ended(Source current, IncomingTransfer into, boolean valid) throws IOException {
+    abort();
+    if (into.isComplete()) {
+      observers.snapshotArrived(
+          new NodeEvent.SnapshotArrived(
+              current.meta(), into.receivedBytes(), into.reusedBytes(), valid));
+    }
+  }
+
+  private static SnapshotChunkResponse durable(Source current) {
+    return new SnapshotChunkResponse(
+        current.meta().index(), 0, current.sizes().totalBytes(), List.of(), true);
+  }
+
+  /** Returns whether a transfer has received a chunk recently. */
+  boolean isActive(long nowNanos) {
+    return transfer != null && nowNanos - lastChunkNanos < silenceNanos;
   }
 
   /** Returns the time at which to abort a stalled transfer. */
   long deadlineNanos(long stallNanos) {
-    return receiver == null ? Long.MAX_VALUE : lastChunkNanos + stallNanos;
+    return transfer == null ? Long.MAX_VALUE : lastChunkNanos + stallNanos;
   }
 
-  /** Returns whether the transfer has received no chunk within the stall timeout. */
-  boolean hasStalled(long nowNanos, long stallNanos) {
-    return receiver != null && nowNanos - lastChunkNanos >= stallNanos;
+  /** Aborts a stalled transfer, and releases the files that no transfer can use anymore. */
+  void expire(long nowNanos, long stallNanos) throws IOException {
+    if (nowNanos >= deadlineNanos(stallNanos)) {
+      abort();
+    }
+    SnapshotMeta newest = snapshots.newest();
+    if (transfer == null && newest != null) {
+      snapshots.files().incoming().clearIfBefore(newest.index());
+    }
   }
 
-  /** Deletes the unfinished snapshot. */
-  void abort() throws IOException {
-    SnapshotReceiver partial = receiver;
+  private void abort() throws IOException {
+    IncomingTransfer partial = transfer;
     source = null;
-    receiver = null;
+    transfer = null;
     if (partial != null) {
       partial.close();
     }
+  }
+
+  /** Deletes everything except the state files that have arrived completely. */
+  void close() throws IOException {
+    abort();
+    snapshots.files().incoming().deletePartials();
   }
 }

@@ -3,7 +3,6 @@ package dev.balsa.node.snapshots;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
-import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
@@ -27,7 +26,7 @@ final class OutgoingSnapshot {
 
   private final long to;
   private final long term;
-  private final SnapshotReader reader;
+  private final OfferedSnapshot snapshot;
   private final SnapshotMeta meta;
   private final long sizeBytes;
   private final SnapshotLimits.Sending limits;
@@ -45,17 +44,16 @@ final class OutgoingSnapshot {
   OutgoingSnapshot(
       long to,
       long term,
-      SnapshotReader reader,
+      OfferedSnapshot snapshot,
       SnapshotLimits.Sending limits,
       Transport transport,
-      long nowNanos)
-      throws IOException {
+      long nowNanos) {
     this.to = to;
     this.term = term;
-    this.reader = reader;
-    this.meta = reader.meta();
-    this.sizeBytes = reader.sizeBytes();
-    this.wanted = List.of(new ByteRange(0, sizeBytes));
+    this.snapshot = snapshot;
+    this.meta = snapshot.meta();
+    this.sizeBytes = snapshot.sizes().totalBytes();
+    this.wanted = List.of(new ByteRange(0, snapshot.sizes().filesPosition()));
     this.limits = limits;
     this.transport = transport;
     this.progressNanos = nowNanos;
@@ -71,8 +69,7 @@ final class OutgoingSnapshot {
   }
 
   /**
-   * Handles the follower's response. Chunks that the follower has from an earlier attempt are
-   * skipped.
+   * Handles the follower's response. Chunks that the follower has or does not need are skipped.
    */
   void handleResponse(PeerMessage.SnapshotChunkResponse response, long nowNanos) {
     List<ByteRange> ranges = response.wanted();
@@ -148,19 +145,18 @@ final class OutgoingSnapshot {
    *
    * @return the length of the chunk in bytes
    * @throws IOException if the snapshot cannot be read or is corrupt
+   * @throws dev.balsa.log.files.CorruptFileException if one of its files is corrupt
    */
   int send(long nowNanos) throws IOException {
     ByteRange range =
         probeDue ? new ByteRange(next - 1, next) : Objects.requireNonNull(nextRange());
     probeDue = false;
     ByteBuffer chunk = ByteBuffer.allocate((int) (range.to() - range.from()));
-    if (reader.read(range.from(), chunk) < chunk.capacity()) {
-      throw new IOException("the snapshot of entry " + meta.index() + " has been truncated");
-    }
+    snapshot.read(range.from(), chunk);
     transport.send(
         to,
         new PeerMessage.SnapshotChunk(
-            term, meta, sizeBytes, range.from(), Bytes.wrap(chunk.array())));
+            term, meta, snapshot.sizes(), range.from(), Bytes.wrap(chunk.array())));
     next = range.to();
     awaiting = true;
     sentNanos = nowNanos;
@@ -200,6 +196,6 @@ final class OutgoingSnapshot {
   }
 
   void close() throws IOException {
-    reader.close();
+    snapshot.close();
   }
 }

@@ -3,25 +3,34 @@ package dev.balsa.node.snapshots;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.files.FileScrub;
 import dev.balsa.log.segments.Scrub;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.node.ScrubLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 
 /**
- * Rereads durable data at a limited rate to detect corruption. Runs on the snapshotter, so it never
- * delays requests.
+ * Rereads durable data at a limited rate to detect corruption: the log, the snapshot, and then its
+ * state files. Runs on the snapshotter, so it never delays requests.
  */
 public final class Scrubber {
   private static final System.Logger LOGGER = AsyncLogger.of(Scrubber.class);
 
   private final Scrub scrub;
+  private final SnapshotFiles files;
+  private final FileScrub fileScrub;
   private final ScrubLimits limits;
+  private boolean readingFiles;
   private long roundNanos;
   private long nextNanos;
 
-  public Scrubber(Scrub scrub, ScrubLimits limits, long nowNanos) {
-    this.scrub = scrub;
+  public Scrubber(SegmentedLog log, ScrubLimits limits, long nowNanos) {
+    this.scrub = log.scrub();
+    this.files = log.snapshots().files();
+    this.fileScrub = files.scrub();
     this.limits = limits;
     this.nextNanos =
         limits.bytesPerSecond() == 0
@@ -39,9 +48,28 @@ public final class Scrubber {
     if (nowNanos < nextNanos) {
       return 0;
     }
-    if (scrub.isBetweenRounds()) {
+    if (isBetweenRounds()) {
       roundNanos = nowNanos + limits.roundMillis() * 1_000_000L;
     }
+    int read = readingFiles ? readFiles() : readLog();
+    nextNanos = nowNanos + (long) (read * 1e9 / limits.bytesPerSecond());
+    if (isBetweenRounds()) {
+      nextNanos = Math.max(nextNanos, roundNanos);
+    }
+    return 1;
+  }
+
+  private boolean isBetweenRounds() {
+    return scrub.isBetweenRounds() && !readingFiles;
+  }
+
+  private int readFiles() {
+    int read = fileScrub.step(files.list(), ByteBuffer.allocate(Scrub.BUFFER_BYTES));
+    readingFiles = read >= 0;
+    return Math.max(read, 0);
+  }
+
+  private int readLog() throws IOException {
     int read = 0;
     try {
       read = scrub.step(Scrub.BUFFER_BYTES);
@@ -55,11 +83,8 @@ public final class Scrubber {
               + "snapshot will replace it: "
               + unneeded.getMessage());
     }
-    nextNanos = nowNanos + (long) (read * 1e9 / limits.bytesPerSecond());
-    if (scrub.isBetweenRounds()) {
-      nextNanos = Math.max(nextNanos, roundNanos);
-    }
-    return 1;
+    readingFiles = scrub.isBetweenRounds() && !files.list().files().isEmpty();
+    return read;
   }
 
   /** Returns the time at which the next read is due. */

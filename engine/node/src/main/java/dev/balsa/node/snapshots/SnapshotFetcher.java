@@ -1,13 +1,13 @@
 package dev.balsa.node.snapshots;
 
-import dev.balsa.core.HardState;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.NodeSettings;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Witness;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.SnapshotterMessage;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,18 +17,18 @@ import java.util.List;
  */
 public final class SnapshotFetcher {
   /*
-   * The witness requests a newer snapshot from each member in turn. A member that has none does not
-   * respond, and the next member is tried after a timeout. The snapshot is transferred and checked
-   * like one that a leader sends to a lagging follower. The log is not compacted until the snapshot
-   * is durable.
+   * The witness repeats its request until a snapshot arrives; SnapshotSource selects the member. A
+   * member that has no newer snapshot does not respond. If the state has files, that member is
+   * asked to take one, because another member would have to send all of its files. The snapshot is
+   * transferred and checked like one that a leader sends to a lagging follower. The log is not
+   * compacted until the snapshot is durable.
    */
   private final long self;
   private final Snapshots snapshots;
   private final SnapshotPolicy policy;
   private final Mailbox<SnapshotterMessage> snapshotter;
-  private final long timeoutNanos;
+  private final SnapshotLimits.Sending limits;
   private long compactedIndex;
-  private long lastRequested = HardState.NONE;
   private long nextRequestNanos;
 
   /**
@@ -46,7 +46,7 @@ public final class SnapshotFetcher {
     this.snapshots = snapshots;
     this.policy = policy;
     this.snapshotter = snapshotter;
-    this.timeoutNanos = settings.snapshots().sending().stallMillis() * 1_000_000L;
+    this.limits = settings.snapshots().sending();
     this.nextRequestNanos = nowNanos;
   }
 
@@ -67,24 +67,23 @@ public final class SnapshotFetcher {
       policy.begin();
       snapshotter.add(new SnapshotterMessage.Discard(appliedIndex));
     } else if (policy.isDue() && nowNanos >= nextRequestNanos) {
-      nextRequestNanos = nowNanos + timeoutNanos;
-      requestFromNext(members);
+      request(members, nowNanos);
     }
   }
 
-  private void requestFromNext(List<Long> members) {
-    List<Long> others = new ArrayList<>(members);
-    others.remove(self);
-    if (others.isEmpty()) {
-      return;
+  private void request(List<Long> members, long nowNanos) {
+    boolean force = !snapshots.files().list().files().isEmpty();
+    nextRequestNanos =
+        nowNanos + (force ? limits.resendMillis() : limits.stallMillis()) * 1_000_000L;
+    List<Long> others = members.stream().filter(member -> member != self).toList();
+    if (!others.isEmpty()) {
+      snapshotter.add(
+          new SnapshotterMessage.Fetch(
+              others, new PeerMessage.SnapshotRequest(compactedIndex, force)));
     }
-    long after = lastRequested;
-    lastRequested =
-        others.stream().filter(each -> each > after).findFirst().orElse(others.getFirst());
-    snapshotter.add(new SnapshotterMessage.Fetch(lastRequested, compactedIndex));
   }
 
-  /** Returns the time at which to try the next member. */
+  /** Returns the time at which to repeat the request. */
   public long deadlineNanos() {
     return policy.isDue() ? nextRequestNanos : Long.MAX_VALUE;
   }

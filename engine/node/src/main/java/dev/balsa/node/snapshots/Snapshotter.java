@@ -5,14 +5,17 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.node.FileState;
 import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.ApplierMessage;
@@ -63,6 +66,7 @@ public final class Snapshotter implements Agent {
   private final NanoClock clock;
   private final @Nullable Executor writer;
   private final IncomingSnapshots receiving;
+  private final SnapshotSource source;
   private final Scrubber scrubber;
   private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
   private final List<SnapshotterMessage> messages = new ArrayList<>();
@@ -74,6 +78,7 @@ public final class Snapshotter implements Agent {
   /**
    * Creates a snapshotter that starts from the latest durable snapshot.
    *
+   * @param fileState the state machine's, or null if it has none
    * @param writer runs throttled writes of this member's snapshots, or null to write them within a
    *     turn
    */
@@ -81,6 +86,7 @@ public final class Snapshotter implements Agent {
       SegmentedLog log,
       SnapshotLimits limits,
       ScrubLimits scrub,
+      @Nullable FileState fileState,
       NodeContext context,
       @Nullable Executor writer) {
     this.log = log;
@@ -96,8 +102,23 @@ public final class Snapshotter implements Agent {
     this.rate = new SendRate(limits.sending().sendBytesPerSecond());
     this.receiving =
         new IncomingSnapshots(
-            log, context.observers(), limits.sending().resendMillis() * 1_000_000L);
-    this.scrubber = new Scrubber(log.scrub(), scrub, clock.nanos());
+            log,
+            fileState == null ? (own, offered) -> offered : fileState::choose,
+            context.observers(),
+            limits.sending().resendMillis() * 1_000_000L);
+    this.source = new SnapshotSource(transport, stallNanos());
+    this.scrubber = new Scrubber(log, scrub, clock.nanos());
+  }
+
+  /** Creates the snapshotter of a node. */
+  public static Snapshotter of(
+      SegmentedLog log,
+      NodeSettings settings,
+      StateMachine machine,
+      NodeContext context,
+      @Nullable Executor writer) {
+    return new Snapshotter(
+        log, settings.snapshots(), settings.scrub(), machine.fileState(), context, writer);
   }
 
   /**
@@ -126,9 +147,8 @@ public final class Snapshotter implements Agent {
           wanted = wanted == null ? newest : newest.replacing(wanted);
       case SnapshotterMessage.Written over -> {}
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
-      case SnapshotterMessage.Fetch request ->
-          transport.send(request.from(), new PeerMessage.SnapshotRequest(request.afterIndex()));
-      case SnapshotterMessage.Requested by -> offer(by.from(), by.request().afterIndex());
+      case SnapshotterMessage.Fetch request -> fetch(request);
+      case SnapshotterMessage.Requested by -> offer(by.from(), by.request());
       case SnapshotterMessage.Send send -> begin(send.to());
       case SnapshotterMessage.Deposed over -> {
         for (long to : List.copyOf(transfers.keySet())) {
@@ -221,17 +241,30 @@ public final class Snapshotter implements Agent {
     if (before != null) {
       before.close();
     }
-    SnapshotReader reader = snapshots.openNewest();
+    OfferedSnapshot offered = new OfferedSnapshot(snapshots.openNewest());
     transfers.put(
         to,
         new OutgoingSnapshot(
-            to, log.durableTerm(), reader, limits.sending(), transport, clock.nanos()));
+            to, log.durableTerm(), offered, limits.sending(), transport, clock.nanos()));
   }
 
-  private void offer(long to, long afterIndex) throws IOException {
+  private void fetch(SnapshotterMessage.Fetch fetch) {
+    long nowNanos = clock.nanos();
+    if (!receiving.isActive(nowNanos)) {
+      transport.send(source.select(fetch.others(), nowNanos), fetch.request());
+    }
+  }
+
+  /** Responds to a request, which is repeated if it had to wait for a new snapshot. */
+  private void offer(long to, PeerMessage.SnapshotRequest request) throws IOException {
+    if (transfers.containsKey(to) || snapshots.files().isCorrupt()) {
+      return;
+    }
     SnapshotMeta newest = snapshots.newest();
-    if (newest != null && newest.index() > afterIndex && !transfers.containsKey(to)) {
+    if (newest != null && newest.index() > request.afterIndex()) {
       begin(to);
+    } else if (request.force() && wanted == null && writing == null) {
+      applier.add(new ApplierMessage.SnapshotRequested(request.afterIndex()));
     }
   }
 
@@ -258,27 +291,15 @@ public final class Snapshotter implements Agent {
   }
 
   private void receive(long from, PeerMessage.SnapshotChunk chunk) throws IOException {
-    try {
-      reply(receiving.handle(from, chunk, clock.nanos()));
-    } catch (DiskFullException full) {
-      abortForDiskFull(full);
-    }
-  }
-
-  private void reply(IncomingSnapshots.@Nullable Reply response) {
+    PeerMessage.SnapshotChunkResponse response = receiving.handle(from, chunk, clock.nanos());
     if (response == null) {
       return;
     }
-    if (response.response().durable()) {
-      consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(response.meta())));
+    source.sent(from);
+    if (response.durable()) {
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(chunk.meta())));
     }
-    transport.send(response.to(), response.response());
-  }
-
-  private void abortForDiskFull(DiskFullException full) throws IOException {
-    LOGGER.log(
-        System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
-    receiving.abort();
+    transport.send(from, response);
   }
 
   private int advanceTransfers() throws IOException {
@@ -298,9 +319,7 @@ public final class Snapshotter implements Agent {
     while (sendOne(nowNanos)) {
       sent++;
     }
-    if (receiving.hasStalled(nowNanos, stallNanos())) {
-      receiving.abort();
-    }
+    receiving.expire(nowNanos, stallNanos());
     return sent;
   }
 
@@ -323,6 +342,8 @@ public final class Snapshotter implements Agent {
     servedLast = next.to();
     try {
       rate.sent(next.send(nowNanos), nowNanos);
+    } catch (CorruptFileException reportedForRepair) {
+      end(next.to(), false);
     } catch (DamagedSnapshotException damaged) {
       if (next.meta().equals(snapshots.newest())) {
         throw damaged;
@@ -381,7 +402,7 @@ public final class Snapshotter implements Agent {
     }
     try {
       scrubber.close();
-      receiving.abort();
+      receiving.close();
       for (Iterator<OutgoingSnapshot> all = transfers.values().iterator(); all.hasNext(); ) {
         all.next().close();
         all.remove();

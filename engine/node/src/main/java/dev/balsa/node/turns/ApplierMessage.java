@@ -18,6 +18,7 @@ public sealed interface ApplierMessage
     permits ApplierMessage.Appended,
         ApplierMessage.Committed,
         ApplierMessage.Restore,
+        ApplierMessage.SnapshotRequested,
         ApplierMessage.Ready,
         ApplierMessage.Failed,
         ApplierMessage.Succeeded,
@@ -48,6 +49,12 @@ public sealed interface ApplierMessage
 
   /** A durable snapshot must replace the state before the next entry is applied. */
   record Restore(SnapshotMeta meta) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /** Another member needs a snapshot whose index exceeds the given one. */
+  record SnapshotRequested(long afterIndex) implements ApplierMessage {
     @Override
     public void drop(String reason) {}
   }

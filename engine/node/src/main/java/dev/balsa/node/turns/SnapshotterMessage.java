@@ -45,9 +45,9 @@ public sealed interface SnapshotterMessage {
   /**
    * Requests that a snapshot be fetched from another member.
    *
-   * @param afterIndex the last index of this member's snapshot
+   * @param others the other members in ascending order; at least one
    */
-  record Fetch(long from, long afterIndex) implements SnapshotterMessage {}
+  record Fetch(List<Long> others, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}
 
   /** Another member requested a snapshot. */
   record Requested(long from, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}

@@ -86,7 +86,7 @@ class ScrubTest {
       write(cluster, 100);
       long start = cluster.clock.nanos();
       Scrubber scrubber =
-          new Scrubber(cluster.member(1).log().scrub(), new ScrubLimits(4096, 60_000), start);
+          new Scrubber(cluster.member(1).log(), new ScrubLimits(4096, 60_000), start);
       assertThat(scrubber.step(start)).isZero();
       long first = start + 60_000_000_000L;
       assertThat(scrubber.deadlineNanos()).isEqualTo(first);
@@ -101,7 +101,7 @@ class ScrubTest {
       }
       assertThat(scrubber.deadlineNanos()).isEqualTo(first + 60_000_000_000L);
       scrubber.close();
-      Scrubber never = new Scrubber(cluster.member(1).log().scrub(), ScrubLimits.NEVER, start);
+      Scrubber never = new Scrubber(cluster.member(1).log(), ScrubLimits.NEVER, start);
       assertThat(never.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
   }

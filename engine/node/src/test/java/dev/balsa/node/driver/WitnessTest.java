@@ -191,10 +191,10 @@ class WitnessTest {
         sent.add(message);
         return false;
       });
-      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest));
+      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest, false));
       cluster.settle();
       assertThat(sent).noneMatch(PeerMessage.SnapshotChunk.class::isInstance);
-      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest - 1));
+      leader.node().received(WITNESS, new PeerMessage.SnapshotRequest(newest - 1, false));
       cluster.settle();
       assertThat(sent).anyMatch(PeerMessage.SnapshotChunk.class::isInstance);
     }

@@ -11,6 +11,7 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.FileState;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
@@ -82,13 +83,24 @@ public record SnapshotMember(
       TestClock clock,
       @Nullable Executor writer)
       throws IOException {
+    return open(home, limits, observers, clock, writer, null);
+  }
+
+  static SnapshotMember open(
+      Path home,
+      SnapshotLimits limits,
+      Observers observers,
+      TestClock clock,
+      @Nullable Executor writer,
+      @Nullable FileState fileState)
+      throws IOException {
     SegmentedLog log =
         SegmentedLog.open(
             FileDisk.at(Files.createDirectories(home)),
             LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12).withSnapshotChunkBytes(2048));
     log.append(
         new HardState(1, 1),
-        LongStream.rangeClosed(1, 9)
+        LongStream.rangeClosed(log.lastIndex() + 1, 9)
             .mapToObj(index -> new Entry(index, 1, EntryKind.COMMAND, Bytes.utf8("a")))
             .toList());
     log.sync();
@@ -100,6 +112,7 @@ public record SnapshotMember(
             log,
             limits,
             ScrubLimits.NEVER,
+            fileState,
             new NodeContext(mailboxes, transport, observers, clock, new Lifecycle(1, observers)),
             writer);
     return new SnapshotMember(log, mailboxes, transport, snapshotter);

@@ -235,7 +235,7 @@ class SnapshotTransferTest {
         message -> {
           boolean last =
               message instanceof PeerMessage.SnapshotChunk chunk
-                  && chunk.position() + chunk.bytes().length() == chunk.sizeBytes();
+                  && chunk.position() + chunk.bytes().length() == chunk.sizes().totalBytes();
           return last ? bent((PeerMessage.SnapshotChunk) message) : message;
         };
     assertThat(send()).isFalse();
@@ -252,6 +252,6 @@ class SnapshotTransferTest {
     byte[] bytes = chunk.bytes().toArray().clone();
     bytes[bytes.length - 1] ^= 1;
     return new PeerMessage.SnapshotChunk(
-        chunk.term(), chunk.meta(), chunk.sizeBytes(), chunk.position(), Bytes.wrap(bytes));
+        chunk.term(), chunk.meta(), chunk.sizes(), chunk.position(), Bytes.wrap(bytes));
   }
 }

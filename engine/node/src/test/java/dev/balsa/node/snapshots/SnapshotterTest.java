@@ -79,6 +79,7 @@ class SnapshotterTest {
             log,
             limits,
             ScrubLimits.NEVER,
+            null,
             new NodeContext(
                 mailboxes, transport, Observers.of(), clock, new Lifecycle(1, Observers.of())),
             null);
@@ -130,9 +131,10 @@ class SnapshotterTest {
     SnapshotMeta meta = new SnapshotMeta(index, 1, META.configuration());
     // One byte is too little to verify the chunk.
     Bytes bytes = Bytes.wrap(new byte[1]);
+    PeerMessage.SnapshotSizes sizes = new PeerMessage.SnapshotSizes(CONTENT, 0, 0);
     hand(
         new SnapshotterMessage.Chunk(
-            from, new PeerMessage.SnapshotChunk(1, meta, CONTENT, position, bytes)));
+            from, new PeerMessage.SnapshotChunk(1, meta, sizes, position, bytes)));
   }
 
   /** Returns the snapshot index of the last acknowledged chunk, or 0. */
@@ -178,7 +180,7 @@ class SnapshotterTest {
           if (sent instanceof RecordingTransport.Sent(long to, PeerMessage.SnapshotChunk chunk)) {
             bytes.merge(to, (long) chunk.bytes().length(), Long::sum);
             long end = chunk.position() + chunk.bytes().length();
-            answer(to, end, end == chunk.sizeBytes());
+            answer(to, end, end == chunk.sizes().totalBytes());
             more = true;
           }
         }

@@ -6,6 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.PeerMessage.SnapshotSizes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,7 @@ class SnapshotResendCheckTest {
 
   private static SnapshotChunk chunk(long index, long position, int length) {
     SnapshotMeta meta = new SnapshotMeta(index, 1, new Configuration(List.of(1L, 2L)));
-    return new SnapshotChunk(1, meta, 100, position, Bytes.wrap(new byte[length]));
+    SnapshotSizes sizes = new SnapshotSizes(100, 0, 0);
+    return new SnapshotChunk(1, meta, sizes, position, Bytes.wrap(new byte[length]));
   }
 }

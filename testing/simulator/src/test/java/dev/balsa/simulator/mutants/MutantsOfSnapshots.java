@@ -68,7 +68,7 @@ final class MutantsOfSnapshots {
               "M32",
               "chunks of two snapshots mixed",
               NODE + "snapshots/IncomingSnapshots.java",
-              "if (into == null || !offered.equals(current)) {",
+              "if (into == null || !offered.equals(source)) {",
               "if (into == null) {"),
           usual(
                   "M33",
