@@ -82,7 +82,7 @@ final class MutantsOfSnapshots {
                         }
                         disk.rename(draftName, SnapshotHeader.fileName(meta));\
                   """)
-              .and("if (replace(meta)) {", "if (replace(meta) && before == null) {"),
+              .and("if (isUnused) {", "if (isUnused && before == null) {"),
           usual(
               "S2",
               "snapshot not restored at startup",
