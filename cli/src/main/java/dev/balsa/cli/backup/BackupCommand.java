@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Backs up a member's data directory. The member can keep running.",
       "Works with 'balsa node', 'balsa etcd' and applications that embed Balsa. "
-          + "Hard-links the latest snapshot (or copies it to a different volume), copies the "
-          + "log, and verifies the result."
+          + "Hard-links the latest snapshot and its state files (or copies them to a different "
+          + "volume), copies the log, and verifies the result. Of state files, it verifies only "
+          + "the sizes; 'balsa log verify' reads them."
     },
     footer = {
       "",
@@ -71,11 +72,20 @@ public final class BackupCommand implements Callable<Integer> {
               .text("time", backup.time().toString())
               .number("snapshotIndex", backup.snapshotIndex())
               .number("lastIndex", backup.lastIndex())
+              .number("stateFileBytes", backup.stateFileBytes())
               .end());
     } else {
       out.printf(
-          "Saved and verified %s. It can restore the state at any entry from %s to %s.%n",
-          folder, backup.snapshotIndex(), backup.lastIndex());
+          "%s %s. It can restore the state at any entry from %s to %s.%n",
+          backup.stateFileBytes() == 0 ? "Saved and verified" : "Saved",
+          folder,
+          backup.snapshotIndex(),
+          backup.lastIndex());
+      if (backup.stateFileBytes() > 0) {
+        out.printf(
+            "To verify its %s bytes of state files, run 'balsa log verify %s'.%n",
+            backup.stateFileBytes(), folder);
+      }
     }
     return ExitCode.DONE.number();
   }

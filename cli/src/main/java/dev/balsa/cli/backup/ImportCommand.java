@@ -6,7 +6,7 @@ import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Check;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.client.ClientException;
-import dev.balsa.internal.backup.NewCluster;
+import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.server.migration.EtcdImport;
@@ -50,11 +50,6 @@ import picocli.CommandLine.Spec;
       "Exit codes: 5 corrupt file, 7 source cluster unreachable. See " + "docs/server/migration.md."
     })
 public final class ImportCommand implements Callable<Integer> {
-  /** Reads a store into memory. */
-  interface StoreReader {
-    EtcdImport.Result read() throws IOException;
-  }
-
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -127,10 +122,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Check.range("--idle", idleSeconds, 1, 3600);
     NewMember member = target.member();
-    EtcdImport.Result result = withinMemory(this::read);
-    StoreView view = result.view();
-    report("Writing " + member.directory() + ".");
-    target.create(new NewCluster.Imported(view, keepsRevisions), /* force= */ false);
+    EtcdImport.Result result = target.importStore(this::read, keepsRevisions);
+    StoreView view = result.store().view();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
@@ -158,14 +151,14 @@ public final class ImportCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private EtcdImport.Result read() throws IOException {
+  private EtcdImport.Result read(Path scratch, StoreBuilder store) throws IOException {
     if (file != null) {
       report("Reading a snapshot of " + Files.size(file) + " bytes.");
-      return EtcdImport.read(file, !skipsDigest).finish();
+      return EtcdImport.read(file, !skipsDigest, store).finish();
     }
     try (SourceCluster source =
         new SourceCluster(Endpoints.addresses(endpoints), tls.tls(), user, this::report)) {
-      EtcdImport copy = EtcdMirror.fetch(source);
+      EtcdImport copy = EtcdMirror.fetch(source, scratch, store);
       return follows
           ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))
           : copy.finish();
@@ -187,17 +180,5 @@ public final class ImportCommand implements Callable<Integer> {
 
   private void report(String line) {
     spec.commandLine().getErr().println(line);
-  }
-
-  static EtcdImport.Result withinMemory(StoreReader reading) throws IOException {
-    try {
-      return reading.read();
-    } catch (OutOfMemoryError e) {
-      throw new Failure(
-          ExitCode.OUT_OF_MEMORY,
-          ("The data does not fit in a heap of %s MiB, and a member also keeps all data "
-                  + "in memory. Compact the history first, or increase the heap size.")
-              .formatted(Runtime.getRuntime().maxMemory() >> 20));
-    }
   }
 }

@@ -4,7 +4,12 @@ import dev.balsa.Member;
 import dev.balsa.cli.server.InitialCluster;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.server.migration.EtcdImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +74,22 @@ final class NewMemberArguments {
   /** Creates the member's directory; see {@link NewCluster#createMember}. */
   void create(NewCluster.Source source, boolean force) throws IOException {
     NewCluster.createMember(source, cluster(), number(), force);
+  }
+
+  /** Reads etcd's data. */
+  interface Importer {
+    EtcdImport.Result read(Path scratch, StoreBuilder store) throws IOException;
+  }
+
+  /** Creates the member's directory from etcd's data. The result's tables cannot be read. */
+  EtcdImport.Result importStore(Importer importer, boolean keepsRevisions) throws IOException {
+    TableSettings tables = StoreMemory.ofServer(Runtime.getRuntime().maxMemory()).tableSettings();
+    try (ImportDirectory target = new ImportDirectory(directory)) {
+      EtcdImport.Result result =
+          importer.read(target.scratch(), new StoreBuilder(tables, target.files()));
+      create(new NewCluster.Imported(target, result.store(), keepsRevisions), /* force= */ false);
+      return result;
+    }
   }
 
   private MemberConfig cluster() {

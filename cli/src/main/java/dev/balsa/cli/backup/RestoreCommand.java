@@ -84,9 +84,8 @@ public final class RestoreCommand implements Callable<Integer> {
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;
     } else if (toIndex == null) {
-      StoreView view =
-          ImportCommand.withinMemory(() -> EtcdImport.read(source, true).finish()).view();
-      target.create(new NewCluster.Imported(view, /* keepsRevisions= */ false), force);
+      NewMemberArguments.Importer file = (_, store) -> EtcdImport.read(source, true, store).finish();
+      StoreView view = target.importStore(file, /* keepsRevisions= */ false).store().view();
       result.number("revision", view.revision());
       restored = view.keyCount() + " keys as of revision " + view.revision();
     } else {

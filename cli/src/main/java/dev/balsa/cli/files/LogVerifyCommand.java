@@ -1,8 +1,10 @@
 package dev.balsa.cli.files;
 
+import dev.balsa.cli.output.Failure;
 import dev.balsa.cli.output.Table;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.process.ExitCode;
@@ -23,7 +25,8 @@ import picocli.CommandLine.Spec;
     name = "verify",
     mixinStandardHelpOptions = true,
     description =
-        "Verifies every byte of a log, as at startup, and reports the status of each " + "segment.",
+        "Verifies every byte of a log, its snapshot and its state files, and reports the status "
+            + "of each segment.",
     footer = {
       "",
       "Examples:",
@@ -32,7 +35,7 @@ import picocli.CommandLine.Spec;
       "",
       "A torn tail is left by a crash, contains no acknowledged writes, and is "
           + "truncated at the next start. Exit codes: 0 a member can start with this log, 5 "
-          + "corrupt log."
+          + "corrupt log or state file."
     })
 final class LogVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -69,17 +72,29 @@ final class LogVerifyCommand implements Callable<Integer> {
     List<Segment> segments = new ArrayList<>();
     scanner.cat(item -> add(item, segments));
     LogScanner.Verdict verdict = scanner.verify();
+    List<LogItem.Damage> damagedFiles =
+        scanner.verifyFiles(verdict.files(), /* readsContents= */ true);
+    damagedFiles.forEach(damage -> add(damage, segments));
     PrintWriter out = spec.commandLine().getOut();
+    boolean isIntact = verdict.isIntact() && damagedFiles.isEmpty();
     if (json) {
-      out.println(json(verdict, segments));
+      out.println(json(verdict, isIntact, segments));
     } else {
-      print(verdict, segments, out);
+      print(verdict, isIntact, segments, out);
     }
     out.flush();
     for (LogItem finding : verdict.findings()) {
       if (finding instanceof LogItem.Damage damage) {
         throw directory.damaged(damage);
       }
+    }
+    if (!damagedFiles.isEmpty()) {
+      LogItem.Damage first = damagedFiles.getFirst();
+      throw new Failure(
+          ExitCode.DAMAGED,
+          ("The state file %s is corrupt: %s. A member repairs it from another member; if this"
+                  + " is a backup or the only member, restore another backup.")
+              .formatted(directory.directory().resolve(first.file()), first.reason()));
     }
     return ExitCode.DONE.number();
   }
@@ -129,7 +144,8 @@ final class LogVerifyCommand implements Callable<Integer> {
     return unreadable;
   }
 
-  private static void print(LogScanner.Verdict verdict, List<Segment> segments, PrintWriter out) {
+  private static void print(
+      LogScanner.Verdict verdict, boolean isIntact, List<Segment> segments, PrintWriter out) {
     Table table = new Table("SEGMENT", "FROM", "ENTRIES", "VERDICT");
     for (Segment segment : segments) {
       table.add(
@@ -147,7 +163,13 @@ final class LogVerifyCommand implements Callable<Integer> {
               + verdict.start().term()
               + "; earlier entries are covered by a snapshot.");
     }
-    if (verdict.isIntact()) {
+    FileList files = verdict.files();
+    if (!files.files().isEmpty()) {
+      out.printf(
+          "The snapshot has %s state files with %s bytes.%n",
+          files.files().size(), files.sizeBytes());
+    }
+    if (isIntact) {
       out.println(
           "Sound: last entry "
               + verdict.lastIndex()
@@ -160,9 +182,9 @@ final class LogVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static String json(LogScanner.Verdict verdict, List<Segment> segments) {
+  private static String json(LogScanner.Verdict verdict, boolean isIntact, List<Segment> segments) {
     return new JsonWriter()
-        .bool("sound", verdict.isIntact())
+        .bool("sound", isIntact)
         .number("lastIndex", verdict.lastIndex())
         .number("term", verdict.hardState().term())
         .number("votedFor", verdict.hardState().votedFor())
@@ -170,6 +192,8 @@ final class LogVerifyCommand implements Callable<Integer> {
         .number("startIndex", verdict.start().index())
         .number("startTerm", verdict.start().term())
         .number("snapshotIndex", snapshotIndex(verdict))
+        .number("stateFiles", verdict.files().files().size())
+        .number("stateFileBytes", verdict.files().sizeBytes())
         .end();
   }
 

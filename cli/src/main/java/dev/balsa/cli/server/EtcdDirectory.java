@@ -5,6 +5,9 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.kv.StoreBuilder;
+import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectoryConversion;
@@ -63,16 +66,22 @@ final class EtcdDirectory {
   private static void create(Path target, RestoredDirectory restored, Path database, Flags flags)
       throws IOException {
     ServerLog.warn("importing " + database + ", which is deleted once the import is durable");
-    EtcdImport data = EtcdImport.read(database, /* checksDigest= */ false);
     InitialCluster initial = new InitialCluster(restored.peerUrls());
-    NewCluster.createMember(
-        new NewCluster.Imported(data.finish().view(), /* keepsRevisions= */ data.wasBumped()),
-        MemberConfig.of(initial.members())
-            .name(MemberConfig.nameOf(restored.clusterId()))
-            .settings(FlagSettings.member(flags))
-            .directory(target),
-        initial.number(restored.name()),
-        /* force= */ false);
+    MemberSettings settings = FlagSettings.member(flags);
+    EtcdImport data;
+    try (ImportDirectory directory = new ImportDirectory(target)) {
+      StoreBuilder store = new StoreBuilder(settings.memory().tableSettings(), directory.files());
+      data = EtcdImport.read(database, /* checksDigest= */ false, store);
+      NewCluster.createMember(
+          new NewCluster.Imported(
+              directory, data.finish().store(), /* keepsRevisions= */ data.wasBumped()),
+          MemberConfig.of(initial.members())
+              .name(MemberConfig.nameOf(restored.clusterId()))
+              .settings(settings)
+              .directory(target),
+          initial.number(restored.name()),
+          /* force= */ false);
+    }
     if (!data.wasBumped()) {
       ServerLog.warn(
           "the snapshot was restored without --bump-revision, so the revision will be raised to"

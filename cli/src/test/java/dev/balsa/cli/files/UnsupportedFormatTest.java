@@ -15,6 +15,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Store;
 import dev.balsa.log.directory.DataDirectory;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotWriter;
@@ -56,15 +57,15 @@ class UnsupportedFormatTest {
         SegmentedLog log = directory.openLog(cluster.memberSettings().log())) {
       log.append(new HardState(1, 1), List.of(new Entry(1, 1, EntryKind.NO_OP, Bytes.EMPTY)));
       log.sync();
-      try (SnapshotWriter writer =
-          log.snapshots().create(new SnapshotMeta(1, 1, new Configuration(List.of(1L, 2L))))) {
+      SnapshotMeta meta = new SnapshotMeta(1, 1, new Configuration(List.of(1L, 2L)));
+      try (SnapshotWriter writer = log.snapshots().create(meta, false, FileList.EMPTY)) {
         writer.commit();
       }
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"identity.a", "identity.b", ".segment", ".snap"})
+  @ValueSource(strings = {"identity.a", "identity.b", ".segment", ".snap", ".files"})
   void everyCommandRejectsANewerFileAndChangesNothing(String suffix) throws IOException {
     setNewerVersion(data, suffix);
     Map<Path, Integer> before = hashes();
@@ -82,7 +83,9 @@ class UnsupportedFormatTest {
   @Test
   void rejectsSnapshotWithNewerConfiguration() throws IOException {
     Path file = data.resolve(SnapshotHeader.fileName(1, 1));
-    Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).put(52, (byte) 99).array());
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[SnapshotHeader.CONFIGURATION] = 99;
+    Files.write(file, bytes);
     assertRejected("log", "verify", data.toString());
   }
 

@@ -4,9 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Member;
+import dev.balsa.cli.Run;
+import dev.balsa.kv.StoreBuilder;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.directory.StoredMember;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.migration.EtcdImport;
+import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,10 +68,29 @@ class EtcdDirectoryTest {
     assertThat(StoredMember.at(root.resolve("bumped"))).isNotNull().isEqualTo(imported);
   }
 
+  @Test
+  void importWritesTablesThatLogVerifyAndForcedRecoveryRead() throws Exception {
+    config("plain", "--store-memory-bytes=0");
+    String directory = root.resolve("plain").toString();
+    assertThat(Run.of("log", "verify", directory).out()).contains("state files with", "Sound");
+
+    ListedFile table = LogScanner.of(root.resolve("plain")).files().files().getFirst();
+    Files.write(root.resolve("plain").resolve(table.fileName()), new byte[(int) table.sizeBytes()]);
+    Run verify = Run.of("log", "verify", "--json", directory);
+    assertThat(verify.code()).isEqualTo(ExitCode.DAMAGED.number());
+    assertThat(verify.out()).contains("\"sound\":false", table.fileName());
+    assertThat(verify.err()).contains(table.fileName(), "does not match its checksum");
+    assertThatThrownBy(() -> config("plain", "--force-new-cluster"))
+        .hasMessageContaining(table.fileName());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"bumped", "plain"})
   void detectsRevisionBump(String directory) throws IOException {
-    assertThat(EtcdImport.read(root.resolve(directory + "/member/snap/db"), false).wasBumped())
+    StoreBuilder store =
+        new StoreBuilder(TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(root)));
+    Path database = root.resolve(directory + "/member/snap/db");
+    assertThat(EtcdImport.read(database, false, store).wasBumped())
         .isEqualTo(directory.equals("bumped"));
   }
 

@@ -79,6 +79,11 @@ final class Draft {
             ? new KeyValue(key, value, nextRevision, nextRevision, 1, lease, nextSub)
             : new KeyValue(
                 key, value, old.createRevision(), nextRevision, old.version() + 1, lease, nextSub);
+    put(old, pair);
+  }
+
+  private void put(@Nullable KeyValue old, KeyValue pair) {
+    long lease = pair.lease();
     if (old != null) {
       subtract(old, lease);
     }
@@ -88,7 +93,7 @@ final class Draft {
     tree = tree.with(old, pair);
     pairBytes += pair.heapBytes();
     pairHash += ContentHash.of(pair);
-    history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
+    history = history.with(new Change(nextRevision, nextSub++, pair.key(), old, pair));
     discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
     hasPut = true;
   }
@@ -98,6 +103,22 @@ final class Draft {
     tree = tree.without(pair);
     history = history.with(new Change(nextRevision, nextSub++, pair.key(), pair, null));
     discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
+  }
+
+  /** Makes an imported change, which has its own revision and may delete an absent key. */
+  void apply(Change change) {
+    nextRevision = change.revision();
+    nextSub = change.sub();
+    KeyValue before = change.before();
+    KeyValue after = change.after();
+    if (after != null) {
+      put(before, after);
+    } else if (before != null) {
+      delete(before);
+    } else {
+      history = history.with(change);
+      nextSub++;
+    }
   }
 
   private void subtract(KeyValue old, long nextLease) {

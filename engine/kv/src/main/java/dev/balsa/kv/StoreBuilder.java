@@ -5,47 +5,65 @@ import dev.balsa.core.Check;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.history.Change;
-import dev.balsa.kv.history.History;
-import dev.balsa.kv.keys.KeyIndex;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
-import dev.balsa.kv.tree.Tree;
-import java.util.ArrayList;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.files.FileDrafts;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.StateDirectory;
+import dev.balsa.node.FileJob;
+import dev.balsa.node.FileState;
+import dev.balsa.node.FrozenState;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a store offline, for an import, from changes that already have revisions. Changes must be
- * added in order of revision and sub-revision; leases may be added at any time. Not thread-safe.
+ * added in order of revision and sub-revision; leases may be added at any time. It writes and merges
+ * tables as a member does, but in the caller's thread. Not thread-safe.
  */
 public final class StoreBuilder {
   /** The largest imported revision or version. Later writes can never make it overflow. */
   private static final long COUNTER_MAX = 1L << 62;
 
-  private Tree tree = Tree.EMPTY;
-  private History history = History.EMPTY;
-  private ControlState control = ControlState.EMPTY;
-  private long revision = StoreView.EMPTY.revision();
-  private int sub = Integer.MAX_VALUE;
-  private final Map<Long, Long> ttlSecondsById = new TreeMap<>();
+  /**
+   * A completed store.
+   *
+   * @param view the contents, with applied index 0
+   * @param snapshot the stream from which, with the files, {@link Store#restore} reads the view
+   * @param files the tables, or null if the stream contains everything
+   */
+  public record Built(StoreView view, FrozenState snapshot, @Nullable FileList files) {}
 
-  /** Creates a builder for an initially empty store. */
-  public StoreBuilder() {}
+  private final StateDirectory directory;
+  private final StoreTables tables;
+  private final Map<Long, Long> ttlSecondsById = new TreeMap<>();
+  private FileList files = FileList.EMPTY;
+  private int sub = Integer.MAX_VALUE;
+
+  /** Has applied index 1, because a store needs no snapshot before its first command. */
+  private StoreView view = StoreView.EMPTY.unchangedAt(1);
+
+  /** Creates a builder for an initially empty store, whose tables go to an empty directory. */
+  public StoreBuilder(TableSettings settings, StateDirectory directory) {
+    this.directory = directory;
+    this.tables = new StoreTables(settings, () -> view, changed -> view = changed);
+  }
 
   /**
    * Writes a pair at its {@link KeyValue#modRevision} and {@link KeyValue#sub}.
    *
    * @throws IllegalArgumentException if the pair is invalid or out of order
    */
-  public void put(KeyValue pair) {
+  public void put(KeyValue pair) throws IOException {
     Check.range("the length of a key", pair.key().length(), 1, SnapshotInput.BYTES_MAX);
     Check.range("the length of a value", pair.valueLength(), 0, SnapshotInput.BYTES_MAX);
     Check.range("createRevision", pair.createRevision(), 2, pair.modRevision());
     Check.range("version", pair.version(), 1, COUNTER_MAX);
-    add(new Change(pair.modRevision(), pair.sub(), pair.key(), tree.find(pair.key()), pair));
-    tree = tree.with(pair);
+    add(pair.modRevision(), pair.sub(), pair.key(), pair);
   }
 
   /**
@@ -53,24 +71,55 @@ public final class StoreBuilder {
    *
    * @throws IllegalArgumentException if the change is out of order
    */
-  public void delete(Bytes key, long atRevision, int atSub) {
-    KeyValue old = tree.find(key);
-    add(new Change(atRevision, atSub, key, old, null));
-    tree = old == null ? tree : tree.without(key);
+  public void delete(Bytes key, long atRevision, int atSub) throws IOException {
+    add(atRevision, atSub, key, null);
   }
 
-  private void add(Change change) {
-    Check.range("a revision", change.revision(), 1, COUNTER_MAX);
-    if (change.sub() < 0
-        || change.revision() < revision
-        || (change.revision() == revision && change.sub() <= sub)) {
+  private void add(long atRevision, int atSub, Bytes key, @Nullable KeyValue pair)
+      throws IOException {
+    Check.range("a revision", atRevision, 1, COUNTER_MAX);
+    Check.range("a sub-revision", atSub, 0, Integer.MAX_VALUE - 1);
+    if (atRevision < view.revision() || (atRevision == view.revision() && atSub <= sub)) {
       throw new IllegalArgumentException(
           "change %s of revision %s is out of order: the store is at revision %s"
-              .formatted(change.sub(), change.revision(), revision));
+              .formatted(atSub, atRevision, view.revision()));
     }
-    revision = change.revision();
-    sub = change.sub();
-    history = history.with(change);
+    // A table covers whole revisions.
+    if (atRevision > view.revision() && tables.need() != FileState.Need.NOTHING) {
+      spill();
+    }
+    KeyValue old = view.tree().find(key);
+    Draft draft = new Draft(view);
+    // Until the build, a lease exists only while it has keys.
+    if (pair != null && pair.lease() != 0 && view.leases().get(pair.lease()) == null) {
+      Lease expired = Lease.startingAt(0, pair.lease(), 1, 0);
+      draft.control(draft.control().withLeases(view.leases().with(expired)));
+    }
+    draft.apply(new Change(atRevision, atSub, key, old, pair));
+    Leases leases = draft.control().leases();
+    Lease left = old == null ? null : leases.get(old.lease());
+    if (left != null && leases.keyCount(left.id()) == 0) {
+      draft.control(draft.control().withLeases(leases.without(left)));
+    }
+    view = draft.published(view.appliedIndex());
+    sub = atSub;
+  }
+
+  private void spill() throws IOException {
+    for (FileJob job = tables.spill(); job != null; job = tables.maintenance(List.of())) {
+      try (FileDrafts out = directory.newFiles()) {
+        boolean more = true;
+        while (more) {
+          more = job.step(out);
+        }
+        files = files.replace(job.replaced(), out.finish());
+        directory.setListed(files);
+      }
+      tables.use(directory.open(files), job);
+      for (String name : job.replaced()) {
+        directory.deleteUnlessNeeded(name);
+      }
+    }
   }
 
   /**
@@ -94,7 +143,7 @@ public final class StoreBuilder {
    */
   public void auth(AuthState auth) {
     Check.range("the auth revision", auth.revision(), 1, COUNTER_MAX);
-    control = control.withAuth(auth);
+    view = view.withControl(view.control().withAuth(auth));
   }
 
   /**
@@ -104,41 +153,27 @@ public final class StoreBuilder {
    */
   public void compact(long compactRevision) {
     Check.range("the compact revision", Math.max(0, compactRevision), 0, COUNTER_MAX);
-    if (compactRevision >= revision) {
-      revision = compactRevision;
+    Draft draft = new Draft(view);
+    if (compactRevision >= view.revision()) {
+      draft.skipRevisions(compactRevision - view.revision());
       sub = Integer.MAX_VALUE;
+    } else {
+      draft.compact(compactRevision);
     }
-    if (compactRevision > history.compactRevision()) {
-      history = history.compacted(compactRevision);
-    }
+    view = draft.published(view.appliedIndex());
   }
 
   /**
-   * Builds a view of the current contents, in linear time. An unknown lease that a pair refers to
-   * has expired at the source, and is created with a time to live of one second.
-   *
-   * @param appliedIndex an index lower than that of the first entry that the store will apply
+   * Completes the store; the builder must not be used afterward. An unknown lease that a pair
+   * refers to has expired at the source, and is created with a time to live of one second.
    */
-  public StoreView build(long appliedIndex) {
-    List<KeyValue> pairs = new ArrayList<>(tree.size());
-    tree.scan(KeyRange.ALL, pairs::add);
-    Leases leases = Leases.EMPTY;
+  public Built build() throws IOException {
+    Leases leases = view.leases();
     for (Map.Entry<Long, Long> lease : ttlSecondsById.entrySet()) {
       leases = leases.with(Lease.startingAt(0, lease.getKey(), lease.getValue(), 0));
     }
-    long bytes = 0;
-    long hash = 0;
-    for (KeyValue pair : pairs) {
-      bytes += pair.heapBytes();
-      hash += ContentHash.of(pair);
-      if (pair.lease() != 0) {
-        if (leases.get(pair.lease()) == null) {
-          leases = leases.with(Lease.startingAt(0, pair.lease(), 1, 0));
-        }
-        leases = leases.attached(pair);
-      }
-    }
-    return new StoreView(
-        KeyIndex.of(tree), revision, appliedIndex, bytes, hash, history, control.withLeases(leases));
+    view = view.withControl(view.control().withLeases(leases)).unchangedAt(0);
+    spill();
+    return new Built(view, tables.freeze(), view.hasTables() ? files : null);
   }
 }

@@ -23,8 +23,10 @@ import dev.balsa.log.files.StateFiles;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -276,6 +278,11 @@ public final class StoreView implements FrozenState {
   /** Returns a current or replaced pair of this view with its value. */
   public KeyValue load(KeyValue pair) {
     return history.load(pair);
+  }
+
+  /** Returns the pairs that a compaction has retained; see {@link History#olderPairs}. */
+  public Iterator<KeyValue> olderPairs(long replacedAfter, BooleanSupplier isWanted) {
+    return history.olderPairs(tree, replacedAfter, isWanted);
   }
 
   /** Returns whether some of the state is stored in tables rather than in memory. */

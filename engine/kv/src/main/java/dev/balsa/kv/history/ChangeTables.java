@@ -1,5 +1,6 @@
 package dev.balsa.kv.history;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableCursor;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +136,37 @@ public final class ChangeTables {
   }
 
   KeyValue load(KeyValue pair) {
-    KeyValue loaded = pair.withValue(entryOf(pair).value());
+    return load(pair, entryOf(pair));
+  }
+
+  /** Returns a function that loads pairs in the order of their addresses with one scan. */
+  UnaryOperator<KeyValue> loaderInOrder() {
+    return new UnaryOperator<>() {
+      private int index;
+      private @Nullable TableCursor entry;
+
+      @Override
+      public KeyValue apply(KeyValue pair) {
+        if (pair.hasValue()) {
+          return pair;
+        }
+        int span = spanOf(pair);
+        TableCursor at = entry != null && span == index ? entry : entryOf(pair);
+        index = span;
+        entry = at;
+        Bytes address = ChangeCodec.address(pair.modRevision(), pair.sub());
+        for (; !at.isAtEnd(); at.next()) {
+          if (at.key().equals(address)) {
+            return load(pair, at);
+          }
+        }
+        throw corrupt(pair, "is missing");
+      }
+    };
+  }
+
+  private KeyValue load(KeyValue pair, TableCursor entry) {
+    KeyValue loaded = pair.withValue(entry.value());
     if (loaded.valueLength() != pair.valueLength() || loaded.valueCrc() != pair.valueCrc()) {
       throw corrupt(pair, "has the wrong value");
     }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public final class History {
   private static final int SCANNED_PER_LOOKUP = 32;
 
   /** The memory for the marks of {@link #olderPairs}, in bytes. */
-  private static final long MARK_BYTES_MAX = 32 << 20;
+  public static final long MARK_BYTES_MAX = 32 << 20;
 
   private final SpilledChanges spilled;
 
@@ -294,6 +295,14 @@ public final class History {
    */
   public KeyValue load(KeyValue pair) {
     return pair.hasValue() ? pair : tables().load(pair);
+  }
+
+  /**
+   * Returns a function like {@link #load(KeyValue)} for a long scan, which must pass the pairs in
+   * the order of revision and sub-revision. It does not flush the cache. Not thread-safe.
+   */
+  public UnaryOperator<KeyValue> loaderInOrder() {
+    return tables().loaderInOrder();
   }
 
   /** Returns a retained change with its new value and, if requested, its previous one. */

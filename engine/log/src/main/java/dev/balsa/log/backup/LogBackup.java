@@ -1,6 +1,7 @@
 package dev.balsa.log.backup;
 
 import static dev.balsa.log.directory.StagedDirectory.MANIFEST;
+import static java.util.stream.Collectors.toSet;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
@@ -10,6 +11,8 @@ import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.LogWalk;
@@ -25,8 +28,13 @@ import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A backup directory with the latest snapshot and the log of one member. It is independent of the
@@ -39,6 +47,7 @@ import java.util.Properties;
  * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
  *     that can be restored
  * @param lastIndex the index of the last entry; the last entries may be uncommitted
+ * @param stateFileBytes the size of the snapshot's state files
  * @param voterAddresses the peer addresses (host:port) of the voters at the time of the backup
  */
 public record LogBackup(
@@ -47,12 +56,14 @@ public record LogBackup(
     Instant time,
     long snapshotIndex,
     long lastIndex,
+    long stateFileBytes,
     List<String> voterAddresses) {
   /*
-   * Snapshot files are immutable, so they are hard-linked. Segment files are recycled, so they are
-   * copied. A running member modifies its files concurrently, so the copy is verified as at startup
-   * and retried if verification fails. The snapshot is linked last, so that it is at least as
-   * recent as the start of the copied log.
+   * Snapshots, lists and state files are immutable, so they are hard-linked. Segment files are
+   * recycled, so they are copied. A running member modifies its files concurrently, so the copy is
+   * verified as at startup and retried if verification fails. The snapshot is linked after the
+   * segments, so that it is at least as recent as the start of the copied log. A retry keeps the
+   * state files, whose names determine their contents, so each attempt has less to copy.
    */
   private static final int FORMAT = 1;
   private static final int ATTEMPTS_MAX = 10;
@@ -64,7 +75,8 @@ public record LogBackup(
 
   /**
    * Creates and verifies a backup of a data directory. The member may be running. The backup
-   * contains every entry that was durable on the member before the call.
+   * contains every entry that was durable on the member before the call. Of state files, only the
+   * sizes are verified.
    *
    * @param folder the target directory, which must be empty or not exist
    * @throws IllegalArgumentException if the target is not empty or the data directory has no log
@@ -78,18 +90,36 @@ public record LogBackup(
       throw new IllegalArgumentException(
           "no log found in " + directory + "; specify the data directory of a single-group member");
     }
+    try (StagedDirectory staged = new StagedDirectory(folder)) {
+      LogScanner.Verdict copied = copy(directory, staged.path());
+      List<String> voters = DirectorySummary.voterAddresses(directory, staged.path());
+      LogBackup backup = of(copied, folder, new SecureRandom().nextLong(), now, voters);
+      Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
+      sync(staged.path(), FileDisk.at(staged.path()).list());
+      staged.publish();
+      return backup;
+    }
+  }
+
+  private static LogScanner.Verdict copy(Path from, Path to) throws IOException {
+    LogScanner copy = LogScanner.of(to);
     for (int attempt = 1; ; attempt++) {
-      try (StagedDirectory staged = new StagedDirectory(folder)) {
-        copySegments(directory, staged.path());
-        linkSnapshots(directory, staged.path());
-        List<String> voters = DirectorySummary.voterAddresses(directory, staged.path());
-        LogBackup backup =
-            verified(staged.path(), folder, new SecureRandom().nextLong(), now, voters);
-        Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
-        sync(staged.path());
-        staged.publish();
-        return backup;
-      } catch (NoSuchFileException | DamagedLogException changedMeanwhile) {
+      try {
+        delete(to, name -> !ListedFile.isStateFile(name));
+        copySegments(from, to);
+        linkSnapshots(from, to);
+        LogScanner.Verdict verdict = verifyLog(copy);
+        linkStateFiles(from, to, verdict.files());
+        requireIntact(copy.verifyFiles(verdict.files(), /* readsContents= */ false));
+        return verdict;
+      } catch (NoSuchFileException deleted) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw new IOException(
+              "the member replaces its files faster than they can be copied; back up to the"
+                  + " member's volume, and copy that backup",
+              deleted);
+        }
+      } catch (DamagedLogException changedMeanwhile) {
         if (attempt == ATTEMPTS_MAX) {
           throw changedMeanwhile;
         }
@@ -120,7 +150,10 @@ public record LogBackup(
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
       Instant time = Instant.parse(manifest.getProperty("time", ""));
       List<String> voters = manifest.getProperty("voters", "").lines().toList();
-      LogBackup found = verified(directory, directory, id, time, voters);
+      LogScanner scanner = LogScanner.of(directory);
+      LogScanner.Verdict verdict = verifyLog(scanner);
+      requireIntact(scanner.verifyFiles(verdict.files(), /* readsContents= */ true));
+      LogBackup found = of(verdict, directory, id, time, voters);
       // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
@@ -140,18 +173,26 @@ public record LogBackup(
         .formatted(FORMAT, String.join("\\n", voterAddresses), id, time, lastIndex);
   }
 
-  private static LogBackup verified(
-      Path files, Path directory, long id, Instant time, List<String> voters) throws IOException {
-    LogScanner.Verdict verdict = LogScanner.of(files).verify();
-    for (LogItem finding : verdict.findings()) {
+  private static LogScanner.Verdict verifyLog(LogScanner scanner) throws IOException {
+    LogScanner.Verdict verdict = scanner.verify();
+    requireIntact(verdict.findings());
+    return verdict;
+  }
+
+  private static void requireIntact(List<? extends LogItem> findings) throws DamagedLogException {
+    for (LogItem finding : findings) {
       if (finding instanceof LogItem.Damage damage) {
-        throw new DamagedLogException(
-            damage.file(), damage.offset(), damage.index(), damage.reason());
+        throw damage.toException();
       }
     }
+  }
+
+  private static LogBackup of(
+      LogScanner.Verdict verdict, Path directory, long id, Instant time, List<String> voters) {
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
+    long lastIndex = Math.max(snapshotIndex, verdict.lastIndex());
     return new LogBackup(
-        directory, id, time, snapshotIndex, Math.max(snapshotIndex, verdict.lastIndex()), voters);
+        directory, id, time, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
   }
 
   private static List<Long> segments(Path directory) throws IOException {
@@ -178,20 +219,60 @@ public record LogBackup(
 
   private static void linkSnapshots(Path from, Path to) throws IOException {
     for (String name : FileDisk.at(from).list()) {
-      if (SnapshotHeader.isSnapshot(name)) {
-        try {
-          Files.createLink(to.resolve(name), from.resolve(name));
-        } catch (FileSystemException | UnsupportedOperationException otherVolume) {
-          Files.copy(from.resolve(name), to.resolve(name));
-        }
+      if (SnapshotHeader.isSnapshot(name) || (FileList.isList(name) && !name.endsWith(".new"))) {
+        link(from, to, name);
       }
     }
   }
 
-  private static void sync(Path directory) throws IOException {
+  /**
+   * Makes the state files of the target those of the list, except for any that the member has lost.
+   *
+   * @throws NoSuchFileException if the member has replaced one; all others have been linked
+   */
+  private static void linkStateFiles(Path from, Path to, FileList list) throws IOException {
+    Set<String> listed = list.files().stream().map(ListedFile::fileName).collect(toSet());
+    delete(to, name -> ListedFile.isStateFile(name) && !listed.contains(name));
+    Set<ListedFile> missing = new HashSet<>();
+    // Small files tend to be replaced soonest.
+    for (ListedFile file :
+        list.files().stream().sorted(Comparator.comparingLong(ListedFile::sizeBytes)).toList()) {
+      try {
+        if (!Files.exists(to.resolve(file.fileName()))) {
+          link(from, to, file.fileName());
+        }
+      } catch (NoSuchFileException deleted) {
+        missing.add(file);
+      }
+    }
+    if (!missing.isEmpty() && Collections.disjoint(missing, LogScanner.of(from).files().files())) {
+      throw new NoSuchFileException(missing.iterator().next().fileName());
+    }
+  }
+
+  /** Creates a hard link to an immutable file, or a copy if that is not possible. */
+  static void link(Path from, Path to, String name) throws IOException {
+    try {
+      Files.createLink(to.resolve(name), from.resolve(name));
+    } catch (FileSystemException | UnsupportedOperationException otherVolume) {
+      Files.copy(from.resolve(name), to.resolve(name));
+    }
+  }
+
+  private static void delete(Path directory, Predicate<String> isObsolete) throws IOException {
     Disk disk = FileDisk.at(directory);
     for (String name : disk.list()) {
-      try (Disk.File file = disk.openForWriting(name)) {
+      if (isObsolete.test(name)) {
+        disk.delete(name);
+      }
+    }
+  }
+
+  /** Syncs the contents of files, which may be links to a read-only backup. */
+  static void sync(Path directory, List<String> names) throws IOException {
+    Disk disk = FileDisk.at(directory);
+    for (String name : names) {
+      try (Disk.File file = disk.open(name)) {
         file.sync();
       }
     }

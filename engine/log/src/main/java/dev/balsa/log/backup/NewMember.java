@@ -13,6 +13,8 @@ import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An initial member of a new cluster that starts from existing data. Each member creates its own
@@ -81,43 +84,57 @@ public record NewMember(
           "the restore index must be from %s to %s for this backup, but is %s"
               .formatted(backup.snapshotIndex(), backup.lastIndex(), toIndex));
     }
-    create(
-        origin(backup, toIndex),
-        log -> {
-          LogScanner scanner = LogScanner.of(backup.directory());
-          LogScanner.Verdict found = scanner.verify();
-          SnapshotMeta snapshot = found.snapshot();
-          LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
-          long term = Math.max(found.hardState().term(), start.term()) + 1;
-          log.append(new HardState(term, HardState.NONE), List.of());
-          if (snapshot != null) {
-            String name = SnapshotHeader.fileName(snapshot);
-            try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
-              begin(
-                  log,
-                  start,
-                  SnapshotReader.content(SnapshotScan.of(name, file, null))::transferTo);
+    try (StagedDirectory staged = new StagedDirectory(directory)) {
+      create(
+          staged,
+          origin(backup, toIndex),
+          log -> {
+            LogScanner scanner = LogScanner.of(backup.directory());
+            LogScanner.Verdict found = scanner.verify();
+            SnapshotMeta snapshot = found.snapshot();
+            LogId start = snapshot == null ? LogId.ORIGIN : snapshot.logStart();
+            long term = Math.max(found.hardState().term(), start.term()) + 1;
+            log.append(new HardState(term, HardState.NONE), List.of());
+            if (snapshot != null) {
+              link(backup.directory(), staged.path(), found.files());
+              String name = SnapshotHeader.fileName(snapshot);
+              try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
+                SnapshotScan scan = SnapshotScan.of(name, file, null);
+                FileList files = scan.header().hasFiles() ? found.files() : null;
+                begin(log, start, SnapshotReader.content(scan)::transferTo, files);
+              }
             }
-          }
-          copy(scanner, start, toIndex, log);
-          append(log, term, commands);
-        });
+            copy(scanner, start, toIndex, log);
+            append(log, term, commands);
+          });
+    }
   }
 
   /**
    * Creates the directory from a state machine snapshot.
    *
+   * @param target this member's directory
+   * @param files the snapshot's files in {@link ImportDirectory#files}, or null if it has no list
    * @param stateHash a hash that is equal on all members if and only if their states are equal
    * @param commands commands to apply after the snapshot
-   * @throws IllegalArgumentException if the directory is not empty
-   * @throws IOException if an I/O error occurs; no partial directory is left behind
+   * @throws IOException if an I/O error occurs
    */
-  public void beginWith(Content snapshot, long stateHash, List<Bytes> commands) throws IOException {
+  public void beginWith(
+      ImportDirectory target,
+      Content snapshot,
+      @Nullable FileList files,
+      long stateHash,
+      List<Bytes> commands)
+      throws IOException {
     create(
+        target.staged(),
         List.of(stateHash, (long) commands.hashCode()),
         log -> {
           log.append(new HardState(1, HardState.NONE), List.of());
-          begin(log, new LogId(1, 1), snapshot);
+          if (files != null) {
+            link(target.scratch(), target.staged().path(), files);
+          }
+          begin(log, new LogId(1, 1), snapshot, files);
           append(log, 1, commands);
         });
   }
@@ -135,17 +152,25 @@ public record NewMember(
     return Bootstrap.unformed(clusterId, configuration().voters(), origin);
   }
 
-  private void create(List<Long> origin, LogInitializer filling) throws IOException {
+  private void create(StagedDirectory staged, List<Long> origin, LogInitializer filling)
+      throws IOException {
     Bootstrap bootstrap = bootstrap(origin);
-    try (StagedDirectory staged = new StagedDirectory(directory)) {
-      try (DataDirectory data = DataDirectory.open(staged.path(), clusterId, member, bootstrap);
-          SegmentedLog log = data.openLog(settings)) {
-        data.startedWith(voters);
-        filling.fill(log);
-        log.sync();
-      }
-      staged.publish();
+    try (DataDirectory data = DataDirectory.open(staged.path(), clusterId, member, bootstrap);
+        SegmentedLog log = data.openLog(settings)) {
+      data.startedWith(voters);
+      filling.fill(log);
+      log.sync();
     }
+    staged.publish();
+  }
+
+  /** Must follow the opening of the log, which deletes unlisted files. */
+  private static void link(Path from, Path to, FileList files) throws IOException {
+    List<String> names = files.files().stream().map(ListedFile::fileName).toList();
+    for (String name : names) {
+      LogBackup.link(from, to, name);
+    }
+    LogBackup.sync(to, names);
   }
 
   private Configuration configuration() {
@@ -153,9 +178,10 @@ public record NewMember(
     return new Configuration(ids, List.of(), List.of(), List.of(), voters);
   }
 
-  private void begin(SegmentedLog log, LogId start, Content content) throws IOException {
+  private void begin(SegmentedLog log, LogId start, Content content, @Nullable FileList files)
+      throws IOException {
     SnapshotMeta meta = new SnapshotMeta(start.index(), start.term(), configuration());
-    try (SnapshotWriter writer = log.snapshots().create(meta)) {
+    try (SnapshotWriter writer = log.snapshots().create(meta, /* mayUseReserve= */ false, files)) {
       content.writeTo(writer);
       writer.commit();
     }

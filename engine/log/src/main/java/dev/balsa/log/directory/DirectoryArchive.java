@@ -1,6 +1,9 @@
 package dev.balsa.log.directory;
 
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.IncomingFiles;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.IOException;
@@ -68,6 +71,9 @@ final class DirectoryArchive {
         || SegmentHeader.isNew(name)
         || SnapshotHeader.isSnapshot(name)
         || SnapshotHeader.isNew(name)
+        || FileList.isList(name)
+        || IncomingFiles.isList(name)
+        || ListedFile.isStateFile(name)
         || OTHER_DATA.matcher(name).matches();
   }
 

@@ -54,7 +54,7 @@ public record DirectorySummary(
    * @param memberId the member number
    * @throws DataDirectoryException if the directory contains no member data, or for the same
    *     reasons as {@link DataDirectory#open}
-   * @throws DamagedLogException if the log is corrupt
+   * @throws DamagedLogException if the log or a state file is corrupt
    * @throws IOException if a file cannot be read
    */
   public static DirectorySummary at(Path directory, long clusterId, long memberId)
@@ -70,7 +70,14 @@ public record DirectorySummary(
     if (slot == null || segments.isEmpty()) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
-    return read(directory, slot, segments.getLast());
+    DirectorySummary summary = read(directory, slot, segments.getLast());
+    // A recovered member has no peer from which it could repair a file.
+    LogScanner scanner = LogScanner.of(directory);
+    List<LogItem.Damage> damaged = scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
+    if (!damaged.isEmpty()) {
+      throw damaged.getFirst().toException();
+    }
+    return summary;
   }
 
   /**
@@ -100,8 +107,7 @@ public record DirectorySummary(
     LogScanner.of(directory).cat(log::add);
     LogItem.Damage damage = log.damage;
     if (damage != null) {
-      throw new DamagedLogException(
-          damage.file(), damage.offset(), damage.index(), damage.reason());
+      throw damage.toException();
     }
     Path newest = directory.resolve(SegmentHeader.fileName(lastSegment));
     return new DirectorySummary(

@@ -3,6 +3,7 @@ package dev.balsa.log.directory;
 import dev.balsa.core.ConfigurationCodec;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import java.io.IOException;
@@ -33,8 +34,8 @@ public final class FileFormats {
   private FileFormats() {}
 
   /**
-   * Checks the identity files, segments, and snapshots, including those of the journal and of all
-   * groups. Changes no file and takes no lock. Does nothing if the directory does not exist.
+   * Checks the identity files, segments, snapshots, and lists, including those of the journal and
+   * of all groups. Changes no file and takes no lock. Does nothing if the directory does not exist.
    *
    * @throws UnsupportedFormatException if this release cannot read one of the files
    */
@@ -63,6 +64,8 @@ public final class FileFormats {
         checkFile(file, SegmentHeader.MAGIC, SegmentHeader.VERSION);
       } else if (SnapshotHeader.isSnapshot(name)) {
         checkFile(file, SnapshotHeader.MAGIC, SnapshotHeader.VERSION);
+      } else if (FileList.isList(name)) {
+        checkFile(file, FileList.MAGIC, FileList.VERSION);
       }
     }
   }

@@ -22,6 +22,9 @@ public final class StagedDirectory implements AutoCloseable {
   /** The file that describes a backup. */
   public static final String MANIFEST = "backup.properties";
 
+  /** The subdirectory of {@link #path} for files that are not published. */
+  public static final String SCRATCH = "scratch";
+
   private final Path target;
   private final Path staged;
   private final boolean existed;
@@ -66,7 +69,9 @@ public final class StagedDirectory implements AutoCloseable {
   private static boolean isDisposable(Path target) throws IOException {
     List<String> names = new ArrayList<>(FileDisk.at(target).list());
     if (names.remove(DataDirectory.UNFINISHED)) {
-      names.addAll(FileDisk.at(target.resolve(DataDirectory.UNFINISHED)).list());
+      FileDisk.at(target.resolve(DataDirectory.UNFINISHED)).list().stream()
+          .filter(name -> !name.equals(SCRATCH))
+          .forEach(names::add);
       names.removeIf(StagedDirectory::isPublished);
     }
     return List.of(DirectoryLock.NAME, "lost+found").containsAll(names);

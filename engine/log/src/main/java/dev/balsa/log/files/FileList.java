@@ -43,8 +43,12 @@ public record FileList(List<ListedFile> files) {
   public static final int BYTES_MAX =
       HEAD_BYTES + FILES_MAX * (ENTRY_BYTES + ListedFile.NAME_LENGTH_MAX);
 
-  private static final long MAGIC = 0x42414c53414c5354L;
-  private static final int VERSION = 1;
+  /** The first 8 bytes of a list, in every format version. */
+  public static final long MAGIC = 0x42414c53414c5354L;
+
+  /** The format version that this release reads and writes. */
+  public static final int VERSION = 1;
+
   private static final String NEW = ".new";
   private static final Pattern NAME =
       Pattern.compile("snapshot-[0-9a-f]{16}-[0-9a-f]{16}\\.files(\\.new)?");

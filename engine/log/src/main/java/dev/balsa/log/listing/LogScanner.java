@@ -1,21 +1,30 @@
 package dev.balsa.log.listing;
 
+import static java.util.stream.Collectors.toSet;
+
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.Disk;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.LogWalk;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentImage;
 import dev.balsa.log.segments.SegmentScan;
+import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +37,8 @@ public final class LogScanner {
    * finds it at the same position.
    */
   private static final int READS_MAX = 10;
+
+  private static final int BUFFER_BYTES = 64 << 10;
 
   private final Disk disk;
 
@@ -43,6 +54,7 @@ public final class LogScanner {
    * @param lastIndex the last index, or the start index if the log is empty
    * @param hardState the term and vote
    * @param snapshot the latest complete snapshot, or null if there is none
+   * @param files the state files of that snapshot, which {@link #verifyFiles} verifies
    * @param findings torn writes, unusable snapshots, and corruption; only corruption is an error
    */
   public record Verdict(
@@ -51,6 +63,7 @@ public final class LogScanner {
       long lastIndex,
       HardState hardState,
       @Nullable SnapshotMeta snapshot,
+      FileList files,
       List<LogItem> findings) {
     /** Makes a defensive copy of the findings. */
     public Verdict {
@@ -74,7 +87,8 @@ public final class LogScanner {
   }
 
   /**
-   * Verifies the log and the snapshot that it requires, using the same checks as at startup.
+   * Verifies the log and the snapshot that it requires, using the same checks as at startup. Reads
+   * the list of state files, but not the files.
    *
    * @throws IOException if a file cannot be read
    */
@@ -108,7 +122,87 @@ public final class LogScanner {
         listing.lastIndex(),
         listing.hardState(),
         snapshots.newest(),
+        files(snapshots),
         findings);
+  }
+
+  private static FileList files(Snapshots.Found snapshots) {
+    return Objects.requireNonNullElse(snapshots.files(), FileList.EMPTY);
+  }
+
+  /**
+   * Returns the state files of the latest complete snapshot.
+   *
+   * @throws IOException if a file cannot be read
+   */
+  public FileList files() throws IOException {
+    return files(findSnapshots());
+  }
+
+  /**
+   * Verifies state files, and returns those that are missing or corrupt. Ignores the files that a
+   * running member has replaced since it listed them.
+   *
+   * @param readsContents whether to verify the checksums in addition to the sizes
+   * @throws IOException if a file cannot be read
+   */
+  public List<LogItem.Damage> verifyFiles(FileList files, boolean readsContents)
+      throws IOException {
+    List<LogItem.Damage> found = new ArrayList<>();
+    for (ListedFile file : files.files()) {
+      String problem = problem(file, readsContents);
+      if (problem != null) {
+        found.add(new LogItem.Damage(file.fileName(), 0, 1, problem));
+      }
+    }
+    if (!found.isEmpty()) {
+      Set<String> listed = files().files().stream().map(ListedFile::fileName).collect(toSet());
+      found.removeIf(damage -> !listed.contains(damage.file()));
+    }
+    return found;
+  }
+
+  private @Nullable String problem(ListedFile listed, boolean readsContents) throws IOException {
+    try (Disk.File file = disk.open(listed.fileName())) {
+      if (file.sizeBytes() != listed.sizeBytes()) {
+        return "the file has " + file.sizeBytes() + " bytes instead of " + listed.sizeBytes();
+      }
+      return !readsContents || checksum(file) == listed.checksum()
+          ? null
+          : "the file does not match its checksum";
+    } catch (NoSuchFileException missing) {
+      return "the file is missing";
+    }
+  }
+
+  private static int checksum(Disk.File file) throws IOException {
+    CRC32C checksum = new CRC32C();
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    for (long at = 0; file.read(at, buffer.clear()) > 0; at += buffer.limit()) {
+      checksum.update(buffer.flip());
+    }
+    return (int) checksum.getValue();
+  }
+
+  private Snapshots.Found findSnapshots() throws IOException {
+    for (int read = 1; ; read++) {
+      List<String> names = snapshotNames();
+      try {
+        Snapshots.Found found = Snapshots.find(disk, names, null);
+        // A running member deletes the list of a snapshot as soon as it has a newer one.
+        if (found.unusable().isEmpty() || names.equals(snapshotNames()) || read == READS_MAX) {
+          return found;
+        }
+      } catch (NoSuchFileException replaced) {
+        if (read == READS_MAX) {
+          throw replaced;
+        }
+      }
+    }
+  }
+
+  private List<String> snapshotNames() throws IOException {
+    return disk.list().stream().filter(SnapshotHeader::isSnapshot).toList();
   }
 
   /**
@@ -146,7 +240,7 @@ public final class LogScanner {
       listing.add(id, Math.max(id, ids.getLast()), file);
       id = next(ids, id);
     }
-    Snapshots.Found snapshots = Snapshots.find(disk, disk.list(), null);
+    Snapshots.Found snapshots = findSnapshots();
     listing.finish(snapshots);
     return snapshots;
   }

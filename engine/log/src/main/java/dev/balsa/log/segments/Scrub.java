@@ -209,7 +209,7 @@ public final class Scrub implements AutoCloseable {
   /** Determines, as at startup, whether the log requires the corrupt snapshot. */
   private IOException needed(DamagedSnapshotException damage) {
     DamagedLogException complaint =
-        new Snapshots.Found(null, 0, List.of(damage)).validate(durable.start());
+        new Snapshots.Found(null, 0, null, List.of(damage)).validate(durable.start());
     return complaint == null ? damage : complaint;
   }
 

@@ -309,10 +309,14 @@ public final class Snapshots {
    *
    * @param newest the latest complete snapshot, or null if there is none
    * @param sizeBytes the size of its file
+   * @param files its state files, or null if it has no list
    * @param unusable the errors of newer, corrupt snapshots
    */
   public record Found(
-      @Nullable SnapshotMeta newest, long sizeBytes, List<DamagedSnapshotException> unusable) {
+      @Nullable SnapshotMeta newest,
+      long sizeBytes,
+      @Nullable FileList files,
+      List<DamagedSnapshotException> unusable) {
     /** Returns the file name of any snapshot found, or null if there is none. */
     public @Nullable String anyName() {
       if (newest != null) {
@@ -369,14 +373,13 @@ public final class Snapshots {
           throw new DamagedSnapshotException(name, 0, "the file contains " + meta);
         }
         scan.checkAll();
-        if (scan.header().hasFiles()) {
-          FileList.read(disk, meta, scan.header().owner());
-        }
-        return new Found(meta, scan.sizeBytes(), unusable);
+        SnapshotHeader header = scan.header();
+        FileList files = header.hasFiles() ? FileList.read(disk, meta, header.owner()) : null;
+        return new Found(meta, scan.sizeBytes(), files, unusable);
       } catch (DamagedSnapshotException e) {
         unusable.add(e);
       }
     }
-    return new Found(null, 0, unusable);
+    return new Found(null, 0, null, unusable);
   }
 }

@@ -17,9 +17,10 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.directory.DirectoryConversion;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.log.files.FileDrafts;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
-import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import dev.balsa.testing.files.CrashPoints;
@@ -27,6 +28,7 @@ import dev.balsa.testing.files.CrashPoints.Result;
 import dev.balsa.testing.files.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts each command that creates, copies or replaces a directory. */
 @QuickTest
@@ -47,8 +50,8 @@ class DirectoryCrashPointsTest {
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(4096, 2048);
   private static final List<Long> VOTERS = List.of(1L);
 
-  /** The snapshot of entry 1, and the entries after it, which fill two segments. */
-  private static final List<String> STATE = List.of("snapshot", "2", "3", "4");
+  /** The snapshot of entry 1, its file, and the entries after it, which fill two segments. */
+  private static final List<String> STATE = List.of("snapshot", "file", "2", "3", "4");
 
   /** The files that a command must not harm. */
   private final Map<String, ByteBuffer> source = new TreeMap<>();
@@ -69,25 +72,22 @@ class DirectoryCrashPointsTest {
     log.sync();
   }
 
-  private static void snapshot(SegmentedLog log, long index) throws IOException {
-    try (SnapshotWriter writer =
-        log.snapshots().create(new SnapshotMeta(index, 1, new Configuration(VOTERS)))) {
-      writer.write(Bytes.utf8("snapshot").toArray());
-      writer.commit();
-    }
+  private static void snapshot(SegmentedLog log, long index, String... files) throws IOException {
+    SnapshotMeta meta = new SnapshotMeta(index, 1, new Configuration(VOTERS));
+    TestSnapshots.write(log, meta, "snapshot", files);
   }
 
   private void fill(Path directory) throws IOException {
     try (DataDirectory data = open(directory);
         SegmentedLog log = data.openLog(SMALL)) {
       append(log, 4);
-      snapshot(log, 1);
+      snapshot(log, 1, "file");
     }
     source.putAll(CrashPoints.files(directory));
     assertThat(source).containsKey("0000000002.segment");
   }
 
-  /** Starts a member and returns its snapshot and the entries after it. */
+  /** Starts a member and returns its snapshot, its files and the entries after it. */
   private static List<String> start(Path directory) throws IOException {
     try (DataDirectory data = open(directory);
         SegmentedLog log = data.openLog(SMALL)) {
@@ -96,6 +96,9 @@ class DirectoryCrashPointsTest {
       if (log.snapshots().newest() != null) {
         try (SnapshotReader reader = log.snapshots().openNewest()) {
           state.add(Bytes.wrap(reader.content().readAllBytes()).utf8());
+          for (String name : reader.files().list().names()) {
+            state.add(Files.readString(directory.resolve(ListedFile.fileName(name))));
+          }
           index += reader.meta().index();
         }
       }
@@ -129,11 +132,16 @@ class DirectoryCrashPointsTest {
   }
 
   private static void importInto(Path directory) throws IOException {
-    member(directory)
-        .beginWith(
-            out -> out.write(Bytes.utf8("snapshot").toArray()),
-            0,
-            List.of(command(2), command(3), command(4)));
+    try (ImportDirectory target = new ImportDirectory(directory);
+        FileDrafts drafts = target.files().newFiles()) {
+      member(directory)
+          .beginWith(
+              target,
+              out -> out.write(Bytes.utf8("snapshot").toArray()),
+              TestSnapshots.create(drafts, List.of("file")),
+              0,
+              List.of(command(2), command(3), command(4)));
+    }
   }
 
   /** Returns the names of the source files that are in no {@code lost-N} directory. */
@@ -198,7 +206,7 @@ class DirectoryCrashPointsTest {
         if (step.equals(copy) && !written.getAndSet(true)) {
           append(log, 12);
           if (snapshotIndex > 1) {
-            snapshot(log, snapshotIndex);
+            snapshot(log, snapshotIndex, "newer");
             log.append(null, new LogId(snapshotIndex, 1), List.of());
             log.sync();
           }
@@ -209,6 +217,42 @@ class DirectoryCrashPointsTest {
     LogBackup found = LogBackup.open(backup);
     assertThat(found.snapshotIndex()).isEqualTo(snapshotIndex);
     assertThat(found.lastIndex()).isEqualTo(12);
+  }
+
+  /** On another volume, linking fails and the files are copied. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void backupTransfersEachFileOnceWhileTheMemberReplacesOthers(boolean isOtherVolume)
+      throws IOException {
+    Volume volume = new Volume();
+    Path directory = volume.root().resolve("data");
+    Path backup = volume.root().resolve("backup");
+    fill(directory);
+    List<String> transferred = new ArrayList<>();
+    try (DataDirectory data = open(directory);
+        SegmentedLog log = data.openLog(SMALL)) {
+      snapshot(log, 2, "a", "deleted", "large-and-kept", "obsolete-later");
+      AtomicBoolean isLink = new AtomicBoolean();
+      volume.listen((step, needsSpace) -> {
+        if (step.matches("create /backup/.*\\.state")) {
+          if (isOtherVolume && !isLink.getAndSet(!isLink.get())) {
+            throw new FileSystemException(step, null, "Invalid cross-device link");
+          }
+          transferred.add(step.replaceAll(".*/|\\.state", ""));
+          if (transferred.size() == 1) {
+            snapshot(log, 3, "large-and-kept", "new", "obsolete-later");
+          } else if (transferred.size() == 3) {
+            snapshot(log, 4, "large-and-kept", "new");
+          }
+        }
+      });
+      backUp(directory, backup);
+    }
+    assertThat(transferred).containsExactly("a", "large-and-kept", "obsolete-later", "new");
+    assertThat(LogBackup.open(backup).snapshotIndex()).isEqualTo(4);
+    assertThat(CrashPoints.files(backup).keySet())
+        .filteredOn(ListedFile::isStateFile)
+        .containsExactly("large-and-kept.state", "new.state");
   }
 
   @Test

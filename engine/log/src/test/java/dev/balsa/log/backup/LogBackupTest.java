@@ -16,10 +16,12 @@ import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.listing.LogItem;
+import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReader;
-import dev.balsa.log.snapshots.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,11 +77,8 @@ class LogBackupTest {
     log.sync();
   }
 
-  private void snapshot(long index, long term) throws IOException {
-    try (SnapshotWriter writer = log.snapshots().create(new SnapshotMeta(index, term, FORMER))) {
-      writer.write(Bytes.utf8("state " + index).toArray());
-      writer.commit();
-    }
+  private void snapshot(long index, long term, String... files) throws IOException {
+    TestSnapshots.write(log, new SnapshotMeta(index, term, FORMER), "state " + index, files);
   }
 
   private LogBackup backup() throws IOException {
@@ -114,6 +113,12 @@ class LogBackupTest {
 
   private static NewMember member(Path path) {
     return new NewMember(path, 1, 1, List.of(new Configuration.Address(1, "a:1")), SMALL);
+  }
+
+  private static void beginWith(Path path, NewMember.Content content) throws IOException {
+    try (ImportDirectory target = new ImportDirectory(path)) {
+      member(path).beginWith(target, content, null, 0, List.of());
+    }
   }
 
   private Restored restore(LogBackup backup, long toIndex) throws IOException {
@@ -221,7 +226,7 @@ class LogBackupTest {
       for (long index = durable + 1; index <= durable + 35; index++) {
         append(index, 1, index + " ".repeat(4000));
         if (index % 20 == 0) {
-          snapshot(index, 1);
+          snapshot(index, 1, "kept", "at-" + index);
           log.append(null, new LogId(index, 1), List.of());
         }
       }
@@ -241,12 +246,12 @@ class LogBackupTest {
   @Test
   void rejectsBackupWithMissingOrTruncatedFile() throws IOException {
     append(1, 1, "a", "b");
-    snapshot(1, 1);
+    snapshot(1, 1, "file");
     log.append(null, new LogId(1, 1), List.of());
     log.sync();
     Path backup = backup().directory();
     List<String> names = FileDisk.at(backup).list();
-    assertThat(names).hasSize(3);
+    assertThat(names).hasSize(5);
     for (String name : names) {
       Path file = backup.resolve(name);
       byte[] whole = Files.readAllBytes(file);
@@ -261,16 +266,61 @@ class LogBackupTest {
   }
 
   @Test
+  void backupAndRestoreLinkStateFiles() throws IOException {
+    append(1, 1, "a");
+    snapshot(1, 1, "file");
+    LogBackup backup = backup();
+    Path restored = newDirectory();
+    member(restored).restore(LogBackup.open(backup.directory()), 1, List.of());
+    assertThat(backup.stateFileBytes()).isEqualTo(4);
+    for (Path other : List.of(backup.directory(), restored)) {
+      assertThat(
+              Files.isSameFile(other.resolve("file.state"), directory.path().resolve("file.state")))
+          .isTrue();
+    }
+  }
+
+  @Test
+  void backupVerifiesSizesOfStateFilesAndRestoreTheirContents() throws IOException {
+    append(1, 1, "a");
+    snapshot(1, 1, "file");
+    Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
+    Path backup = backup().directory();
+    assertThatThrownBy(() -> LogBackup.open(backup))
+        .isInstanceOf(DamagedBackupException.class)
+        .hasMessageContainingAll("file.state", "does not match its checksum");
+    Files.writeString(file, "fil");
+    assertThatThrownBy(this::backup).hasMessageContaining("has 3 bytes instead of 4");
+    Files.delete(file);
+    assertThatThrownBy(this::backup)
+        .isInstanceOf(DamagedLogException.class)
+        .hasMessageContainingAll("file.state", "missing");
+  }
+
+  @Test
+  void verificationIgnoresFilesThatTheMemberHasReplaced() throws IOException {
+    append(1, 1, "a", "b");
+    snapshot(1, 1, "lost", "replaced");
+    LogScanner scanner = LogScanner.of(directory.path());
+    FileList before = scanner.files();
+    snapshot(2, 1, "lost");
+    Files.delete(directory.path().resolve("lost.state"));
+    assertThat(scanner.verifyFiles(before, true))
+        .extracting(LogItem::file)
+        .containsExactly("lost.state");
+  }
+
+  @Test
   void runningRestoreExcludesMembersAndOtherRestores() throws IOException {
     Path path = newDirectory();
     NewMember.Content meanwhile =
         out -> {
           assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
               .hasMessageContaining("in use");
-          assertThatThrownBy(() -> member(path).beginWith(other -> {}, 0, List.of()))
+          assertThatThrownBy(() -> beginWith(path, other -> {}))
               .hasMessageContaining("in use");
         };
-    member(path).beginWith(meanwhile, 0, List.of());
+    beginWith(path, meanwhile);
     DataDirectory.open(path, 1, 1, Bootstrap.JOINING).close();
   }
 
@@ -279,7 +329,7 @@ class LogBackupTest {
   void repeatedRestoreDeletesNoFileOfOthers(String name) throws IOException {
     Files.createDirectories(folder.resolve("target/unfinished"));
     Path file = Files.createFile(folder.resolve("target").resolve(name));
-    assertThatThrownBy(() -> member(folder.resolve("target")).beginWith(out -> {}, 0, List.of()))
+    assertThatThrownBy(() -> beginWith(folder.resolve("target"), out -> {}))
         .hasMessageContaining("is not empty");
     assertThat(file).exists();
   }
@@ -291,9 +341,9 @@ class LogBackupTest {
         out -> {
           throw new IOException("full");
         };
-    assertThatThrownBy(() -> member(path).beginWith(failing, 0, List.of())).hasMessage("full");
+    assertThatThrownBy(() -> beginWith(path, failing)).hasMessage("full");
     assertThat(path).doesNotExist();
-    assertThatThrownBy(() -> member(directory.path()).beginWith(out -> {}, 0, List.of()))
+    assertThatThrownBy(() -> beginWith(directory.path(), out -> {}))
         .hasMessageContaining("specify a new or empty directory");
   }
 }

@@ -9,6 +9,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.faults.MemoryDisk;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.DamageTest;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.State;
@@ -43,7 +44,7 @@ class LogScannerTest {
             new LogItem.EntryAppended(file, 1092, instead, true));
     assertThat(LogScanner.of(disk).verify())
         .isEqualTo(
-            new LogScanner.Verdict(1, LogId.ORIGIN, 2, new HardState(2, 0), null, List.of()));
+            new LogScanner.Verdict(1, LogId.ORIGIN, 2, new HardState(2, 0), null, FileList.EMPTY, List.of()));
   }
 
   @Test
@@ -74,7 +75,7 @@ class LogScannerTest {
   @Test
   void emptyDirectoryIsIntact() throws IOException {
     assertThat(LogScanner.of(new MemoryDisk()).verify())
-        .isEqualTo(new LogScanner.Verdict(0, LogId.ORIGIN, 0, HardState.INITIAL, null, List.of()));
+        .isEqualTo(new LogScanner.Verdict(0, LogId.ORIGIN, 0, HardState.INITIAL, null, FileList.EMPTY, List.of()));
   }
 
   @Test

@@ -21,6 +21,7 @@ import dev.balsa.log.disk.Checksum;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.snapshots.SnapshotHeader;
@@ -364,6 +365,7 @@ class LogStartTest {
                 100,
                 new HardState(1, 1),
                 meta(60, 1),
+                FileList.EMPTY,
                 List.of()));
   }
 

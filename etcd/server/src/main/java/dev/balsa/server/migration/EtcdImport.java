@@ -25,22 +25,25 @@ import java.util.Map;
 public final class EtcdImport {
   private static final int SECTOR_BYTES = 512;
 
-  private final StoreBuilder store = new StoreBuilder();
+  private final StoreBuilder store;
   private final Map<Long, Long> ttlSecondsByLease = new HashMap<>();
   private long revision = 1;
 
   /** The revision of the last bump, or 0 if there is none or etcd has since started on the file. */
   private long bumpedRevision;
 
-  private EtcdImport() {}
+  private EtcdImport(StoreBuilder store) {
+    this.store = store;
+  }
 
   /**
-   * Reads a snapshot into memory.
+   * Reads a snapshot into an empty builder.
    *
    * @param checksDigest false for a file from etcd's data directory, which has no SHA-256 checksum
    * @throws DamagedBackupException if the file is corrupt, incomplete or not an etcd snapshot
    */
-  public static EtcdImport read(Path path, boolean checksDigest) throws IOException {
+  public static EtcdImport read(Path path, boolean checksDigest, StoreBuilder store)
+      throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
       BboltReader buckets = new BboltReader(path, file);
       if (checksDigest) {
@@ -49,7 +52,7 @@ public final class EtcdImport {
       if (!buckets.has(KeyBucket.NAME) || !buckets.has(EtcdSchema.META)) {
         throw new DamagedBackupException(path, "it is a bbolt file, but lacks etcd's buckets");
       }
-      EtcdImport imported = new EtcdImport();
+      EtcdImport imported = new EtcdImport(store);
       imported.readBuckets(buckets);
       return imported;
     } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
@@ -128,7 +131,8 @@ public final class EtcdImport {
     return bumpedRevision == revision;
   }
 
-  void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion) {
+  void add(long atRevision, int sub, dev.balsa.etcd.kv.KeyValue pair, boolean isDeletion)
+      throws IOException {
     Bytes key = Protos.bytes(pair.getKey());
     if (isDeletion) {
       store.delete(key, atRevision, sub);
@@ -165,12 +169,13 @@ public final class EtcdImport {
    *
    * @param hashKv the hash that {@code etcdctl endpoint hashkv} reports for it
    */
-  public record Result(StoreView view, long hashKv) {}
+  public record Result(StoreBuilder.Built store, long hashKv) {}
 
   /** Completes the import. Leases restart with their full TTL. */
-  public Result finish() {
+  public Result finish() throws IOException {
     ttlSecondsByLease.forEach(store::lease);
-    StoreView view = store.build(0);
-    return new Result(view, Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision())));
+    StoreBuilder.Built built = store.build();
+    StoreView view = built.view();
+    return new Result(built, Integer.toUnsignedLong(new KeyBucket(view).hash(view.revision())));
   }
 }

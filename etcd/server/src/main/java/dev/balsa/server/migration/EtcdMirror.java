@@ -18,6 +18,7 @@ import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.kv.StoreBuilder;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,19 +55,20 @@ public final class EtcdMirror {
   }
 
   /**
-   * Downloads a snapshot to a temporary file and reads it.
+   * Downloads a snapshot to a temporary file and reads it into an empty builder.
    *
+   * @param scratch the directory for the file
    * @throws ClientException if the cluster rejects the request or does not respond
    */
-  public static EtcdImport fetch(SourceCluster source) throws IOException {
-    Path file = Files.createTempFile("balsa-import-", ".db");
-    file.toFile().deleteOnExit();
+  public static EtcdImport fetch(SourceCluster source, Path scratch, StoreBuilder store)
+      throws IOException {
+    Path file = scratch.resolve("etcd.db");
     try {
       long bytes = source.withMember(member -> download(member, file));
       source.report("Reading a snapshot of " + bytes + " bytes.");
-      return EtcdImport.read(file, true);
+      return EtcdImport.read(file, true, store);
     } finally {
-      Files.delete(file);
+      Files.deleteIfExists(file);
     }
   }
 
@@ -107,8 +109,8 @@ public final class EtcdMirror {
     }
     source.report(
         "The cluster and the copy have the same HashKV at revision " + copy.revision() + ".");
-    source.report(
-        source.withMember(member -> compareUsers(member, result.view().auth().revision())));
+    long authRevision = result.store().view().auth().revision();
+    source.report(source.withMember(member -> compareUsers(member, authRevision)));
     return result;
   }
 

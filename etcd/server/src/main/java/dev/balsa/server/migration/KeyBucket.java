@@ -1,26 +1,25 @@
 package dev.balsa.server.migration;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
-import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.migration.bbolt.Bucket;
 import dev.balsa.server.rpc.Protos;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The retained versions of all keys in etcd's storage format: protobuf key-value pairs, ordered by
- * revision and sub-revision.
+ * revision and sub-revision. Each use scans the store with a fixed amount of memory.
  */
 final class KeyBucket implements Bucket {
   static final String NAME = "key";
@@ -31,12 +30,6 @@ final class KeyBucket implements Bucket {
   static final int REVISION_BYTES = 17;
 
   private final StoreView view;
-
-  /** The pairs that predate the history and survived compaction. */
-  private final List<KeyValue> older = new ArrayList<>();
-
-  private final List<Change> changes;
-
   private final BooleanSupplier isWanted;
 
   KeyBucket(StoreView view) {
@@ -47,69 +40,68 @@ final class KeyBucket implements Bucket {
   KeyBucket(StoreView view, BooleanSupplier isWanted) {
     this.view = view;
     this.isWanted = isWanted;
-    List<Change> history = view.history().stream(0).toList();
-    // etcdutl takes the revision from the last version, and a restore raises it without a write.
-    this.changes =
-        history.isEmpty() && view.revision() > 1
-            ? List.of(new Change(view.revision(), 0, Bytes.EMPTY, null, null))
-            : history;
-    view.scan(
-        KeyRange.ALL,
-        pair -> {
-          addIfOlder(pair);
-          return true;
-        });
-    changes.forEach(change -> addIfOlder(change.before()));
-    older.sort(Comparator.comparingLong(KeyValue::modRevision).thenComparingInt(KeyValue::sub));
   }
 
-  private void checkWanted() {
+  @Override
+  public Iterator<Pair> iterator() {
+    UnaryOperator<KeyValue> loader = view.history().loaderInOrder();
+    return versions(0, view.compactRevision() - 1)
+        .map(each -> new Pair(key(each), valueBytes(each), () -> Bytes.wrap(value(each, loader))))
+        .iterator();
+  }
+
+  /**
+   * Returns the pairs up to a revision that have survived compaction, and then all later changes.
+   *
+   * @param replacedAfter see {@link StoreView#olderPairs}
+   * @param olderThrough the compaction revision or the one before it
+   */
+  private Stream<Change> versions(long replacedAfter, long olderThrough) {
+    Iterable<KeyValue> survivors =
+        olderThrough > 0 ? () -> view.olderPairs(replacedAfter, isWanted) : List.of();
+    Stream<Change> older =
+        StreamSupport.stream(survivors.spliterator(), false)
+            .filter(pair -> pair.modRevision() <= olderThrough)
+            .map(pair -> new Change(pair.modRevision(), pair.sub(), pair.key(), null, pair));
+    // etcdutl takes the revision from the last version, and a restore raises it without a write.
+    Stream<Change> later =
+        view.history().size() == 0 && view.revision() > Math.max(1, olderThrough)
+            ? Stream.of(new Change(view.revision(), 0, Bytes.EMPTY, null, null))
+            : view.history().stream(olderThrough + 1);
+    return Stream.concat(older, later).map(this::ifWanted);
+  }
+
+  private Change ifWanted(Change change) {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException("the request was canceled or has already completed");
     }
+    return change;
   }
 
-  private void addIfOlder(@Nullable KeyValue pair) {
-    checkWanted();
-    if (pair != null && pair.modRevision() < view.compactRevision()) {
-      older.add(pair);
-    }
-  }
-
-  private Change change(int position) {
-    checkWanted();
-    if (position >= older.size()) {
-      return changes.get(position - older.size());
-    }
-    KeyValue pair = older.get(position);
-    return new Change(pair.modRevision(), pair.sub(), pair.key(), null, pair);
-  }
-
-  @Override
-  public int size() {
-    return older.size() + changes.size();
-  }
-
-  @Override
-  public Bytes key(int position) {
-    Change change = change(position);
+  private static Bytes key(Change change) {
     return revisionKey(change.revision(), change.sub(), change.after() == null);
   }
 
-  @Override
-  public Bytes value(int position) {
-    return Bytes.wrap(message(change(position)).toByteArray());
+  private static byte[] value(Change change, UnaryOperator<KeyValue> loader) {
+    return message(change, loader).toByteArray();
   }
 
-  @Override
-  public int valueBytes(int position) {
-    return message(change(position)).getSerializedSize();
+  /** Returns the length of {@link #value} without loading it. */
+  private static int valueBytes(Change change) {
+    KeyValue pair = change.after();
+    if (pair == null || pair.hasValue()) {
+      return message(change, UnaryOperator.identity()).getSerializedSize();
+    }
+    int length = pair.valueLength();
+    int tagBytes = CodedOutputStream.computeTagSize(dev.balsa.etcd.kv.KeyValue.VALUE_FIELD_NUMBER);
+    return Protos.pair(pair.withoutValue()).getSerializedSize()
+        + (length == 0 ? 0 : tagBytes + CodedOutputStream.computeUInt32SizeNoTag(length) + length);
   }
 
-  private static dev.balsa.etcd.kv.KeyValue message(Change change) {
+  private static dev.balsa.etcd.kv.KeyValue message(Change change, UnaryOperator<KeyValue> loader) {
     KeyValue pair = change.after();
     return pair != null
-        ? Protos.pair(pair)
+        ? Protos.pair(loader.apply(pair))
         : dev.balsa.etcd.kv.KeyValue.newBuilder().setKey(Protos.bytes(change.key())).build();
   }
 
@@ -126,30 +118,24 @@ final class KeyBucket implements Bucket {
    */
   int hash(long revision) {
     // etcd skips a compacted version that was replaced by that revision, unless no keys remain.
-    long compacted = view.compactRevision();
-    Set<KeyValue> replaced = new HashSet<>();
-    long keys = view.keyCount();
-    for (Change change : changes) {
-      KeyValue before = change.before();
-      if (change.revision() > revision) {
-        keys += (before == null ? 0 : 1) - (change.after() == null ? 0 : 1);
-      } else if (before != null && before.modRevision() <= compacted) {
-        replaced.add(before);
-      }
-    }
     CRC32C hash = new CRC32C();
     hash.update(Bytes.utf8(NAME).toArray());
-    for (int position = 0;
-        position < size() && change(position).revision() <= revision;
-        position++) {
-      Change change = change(position);
-      KeyValue pair = change.after();
-      if (change.revision() > compacted
-          || (pair != null && (keys == 0 || !replaced.contains(pair)))) {
-        hash.update(key(position).toArray());
-        hash.update(message(change).toByteArray());
-      }
-    }
+    UnaryOperator<KeyValue> loader = view.history().loaderInOrder();
+    versions(hasKeysAt(revision) ? revision : 0, view.compactRevision())
+        .takeWhile(change -> change.revision() <= revision)
+        .forEachOrdered(change -> {
+          hash.update(key(change).toArray());
+          hash.update(value(change, loader));
+        });
     return (int) hash.getValue();
+  }
+
+  private boolean hasKeysAt(long revision) {
+    long deletedSince =
+        view.history().stream(revision + 1)
+            .map(this::ifWanted)
+            .mapToLong(each -> (each.before() == null ? 0 : 1) - (each.after() == null ? 0 : 1))
+            .sum();
+    return view.keyCount() + deletedSince > 0;
   }
 }

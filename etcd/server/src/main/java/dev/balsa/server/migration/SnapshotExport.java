@@ -5,6 +5,7 @@ import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.History;
 import dev.balsa.server.config.Version;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
@@ -33,7 +34,7 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
   private boolean ended;
 
   /**
-   * Computes the file layout, which requires a pass over all key-value pairs.
+   * Computes the file layout, which requires a pass over all key-value pairs but not their values.
    *
    * @param isWanted polled throughout; if it returns false, the export stops with a {@link
    *     java.util.concurrent.CancellationException}
@@ -48,8 +49,9 @@ public final class SnapshotExport implements Iterator<SnapshotResponse> {
     }
     file = new BboltWriter(buckets);
     remainingBytes = file.sizeBytes();
-    // The buckets hold a reference for each key, and a copy of the leases, users and roles.
-    heapBytes = file.heapBytes() + view.nodeBytes() + CHUNK_BYTES;
+    // The buckets hold a reference to each pair in memory, and a copy of the leases and users.
+    long markBytes = view.hasTables() ? Math.min(History.MARK_BYTES_MAX, view.sizeBytes()) : 0;
+    heapBytes = file.heapBytes() + view.nodeBytes() + markBytes + CHUNK_BYTES;
   }
 
   /** Returns the memory that this export occupies in addition to its view, in bytes. */

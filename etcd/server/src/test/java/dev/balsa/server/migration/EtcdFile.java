@@ -3,9 +3,15 @@ package dev.balsa.server.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.TextClient;
+import dev.balsa.testing.files.Volume;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +22,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
@@ -53,9 +60,29 @@ enum EtcdFile {
   }
 
   StoreView read(Path directory) throws IOException {
-    return EtcdImport.read(Files.write(directory.resolve("read.db"), bytes()), hasDigest())
-        .finish()
-        .view();
+    return read(directory, builderInMemory()).view();
+  }
+
+  StoreBuilder.Built read(Path directory, StoreBuilder store) throws IOException {
+    Path file = Files.write(directory.resolve("read.db"), bytes());
+    return EtcdImport.read(file, hasDigest(), store).finish().store();
+  }
+
+  static StoreBuilder builderInMemory() {
+    return new StoreBuilder(
+        TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(new Volume().root())));
+  }
+
+  static StoreBuilder builderWithTables(int spillChanges) {
+    return new StoreBuilder(
+        tinyTables(spillChanges), new StateDirectory(FileDisk.at(new Volume().root())));
+  }
+
+  /** Returns settings with which a few pairs make many tables. */
+  static TableSettings tinyTables(int spillChanges) {
+    AtomicLong ids = new AtomicLong();
+    return new TableSettings(
+        0, spillChanges, 1 << 20, 256, 4096, 4096, 8, new BlockCache(4096), ids::incrementAndGet);
   }
 
   static byte[] export(StoreView view) {
@@ -114,7 +141,7 @@ enum EtcdFile {
         pair -> {
           List<Long> numbers =
               List.of(pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
-          int value = Arrays.hashCode(pair.value().toArray());
+          int value = Arrays.hashCode(view.load(pair).value().toArray());
           return lines.add(line("key", base64(pair.key()), numbers, value));
         });
     for (var lease : view.leases().all()) {

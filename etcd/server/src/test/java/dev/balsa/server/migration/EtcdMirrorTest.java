@@ -10,6 +10,7 @@ import dev.balsa.etcd.rpc.HashKVRequest;
 import dev.balsa.etcd.rpc.HashKVResponse;
 import dev.balsa.kv.Lease;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.server.EtcdCalls;
 import dev.balsa.server.RunningMember;
@@ -29,6 +30,7 @@ class EtcdMirrorTest {
   private static final Duration IDLE = Duration.ofMillis(50);
 
   @TempDir Path directory;
+  @TempDir Path scratch;
   private RunningMember running;
   private EtcdCalls calls;
   private SourceCluster source;
@@ -45,6 +47,14 @@ class EtcdMirrorTest {
     source.close();
     calls.close();
     running.close();
+  }
+
+  private EtcdImport fetch() throws IOException {
+    return EtcdMirror.fetch(source, scratch, EtcdFile.builderWithTables(1));
+  }
+
+  private static List<Change> changes(StoreView view) {
+    return view.history().stream(0).map(change -> view.history().load(change, true)).toList();
   }
 
   private void compact(long revision) {
@@ -67,15 +77,14 @@ class EtcdMirrorTest {
     calls.grant(1, 600);
     calls.put("a", "1", 1);
     long revision = calls.put("b", "1", 1);
-    EtcdImport copy = EtcdMirror.fetch(source);
+    EtcdImport copy = fetch();
     calls.revoke(1);
     calls.grant(2, 700);
     calls.put("c", "2", 2);
     compact(revision);
 
-    StoreView view = EtcdMirror.follow(source, copy, IDLE).view();
-    assertThat(view.history().stream(0).toList())
-        .isEqualTo(running.member.store().view().history().stream(0).toList());
+    StoreView view = EtcdMirror.follow(source, copy, IDLE).store().view();
+    assertThat(changes(view)).isEqualTo(changes(running.member.store().view()));
     assertThat(view.leases().all()).extracting(Lease::ttlSeconds).containsExactly(700L);
     assertThatThrownBy(() -> hash(revision - 1)).hasMessageContaining("has been compacted");
     assertThatThrownBy(() -> hash(view.revision() + 1)).hasMessageContaining("future revision");
@@ -84,8 +93,8 @@ class EtcdMirrorTest {
   @Test
   @SystemTest
   void failsIfCopyDiffersOrMissesCompactedRevisions() throws IOException {
-    EtcdImport wrong = EtcdMirror.fetch(source);
-    EtcdImport late = EtcdMirror.fetch(source);
+    EtcdImport wrong = fetch();
+    EtcdImport late = fetch();
     long revision = calls.put("k", "right", 0);
     wrong.add(
         revision,

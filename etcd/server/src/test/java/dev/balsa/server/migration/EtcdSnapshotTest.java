@@ -10,13 +10,21 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.etcd.lease.StoredLease;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.Disk;
 import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.migration.bbolt.BboltRules;
 import dev.balsa.server.migration.bbolt.BboltWriter;
 import dev.balsa.server.migration.bbolt.Bucket;
+import dev.balsa.testing.files.Volume;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,9 +67,12 @@ class EtcdSnapshotTest {
   }
 
   private StoreView read(byte[] file, boolean checksDigest) throws IOException {
-    return EtcdImport.read(Files.write(directory.resolve("snap.db"), file), checksDigest)
-        .finish()
-        .view();
+    return read(file, checksDigest, EtcdFile.builderInMemory());
+  }
+
+  private StoreView read(byte[] file, boolean checksDigest, StoreBuilder store) throws IOException {
+    Path path = Files.write(directory.resolve("snap.db"), file);
+    return EtcdImport.read(path, checksDigest, store).finish().store().view();
   }
 
   @ParameterizedTest
@@ -105,6 +116,44 @@ class EtcdSnapshotTest {
     assertThat(actual).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EMPTY")
+  void tablesChangeNeitherImportNorExport(EtcdFile file) throws IOException {
+    StoreView expected = file.read(directory);
+    Disk disk = FileDisk.at(new Volume().root());
+    StateDirectory tables = new StateDirectory(disk);
+    TableSettings settings = EtcdFile.tinyTables(1 + (int) expected.keyCount() / 8);
+    StoreBuilder.Built built = file.read(directory, new StoreBuilder(settings, tables));
+    FileList files = Objects.requireNonNull(built.files());
+    assertThat(disk.list()).isEqualTo(files.files().stream().map(ListedFile::fileName).toList());
+    assertThat(tables.writtenBytes()).as("has merged tables").isGreaterThan(files.sizeBytes());
+
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    built.snapshot().writeTo(snapshot);
+    Store started = new Store();
+    started.fileState().open(tables.open(files));
+    started.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    assertThat(started.stateHash()).isEqualTo(expected.stateHash());
+    assertThat(EtcdFile.state(started.view())).isEqualTo(Files.readAllLines(file.path(".txt")));
+    assertThat(export(started.view())).isEqualTo(export(expected));
+  }
+
+  @Test
+  void tablesChangeNoHashAfterAnyCompaction() throws IOException {
+    StoreView inTables = read(recorded(), true, EtcdFile.builderWithTables(1));
+    StoreView inMemory = read(recorded(), true);
+    for (long compacted = 4; compacted <= 9; compacted++) {
+      StoreView actual = inTables.attempt(new CompactionRequest(compacted)).after();
+      StoreView expected = inMemory.attempt(new CompactionRequest(compacted)).after();
+      assertThat(export(actual)).isEqualTo(export(expected));
+      for (long revision = compacted; revision <= 9; revision++) {
+        assertThat(new KeyBucket(actual).hash(revision))
+            .as("at %s after a compaction at %s", revision, compacted)
+            .isEqualTo(new KeyBucket(expected).hash(revision));
+      }
+    }
+  }
+
   private static Map<Bytes, Bytes> bucket(Map<String, SortedMap<Bytes, Bytes>> all, String name) {
     return Objects.requireNonNull(all.get(name), name);
   }
@@ -133,8 +182,9 @@ class EtcdSnapshotTest {
     Store restored = new Store();
     restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
     restored.termStarted(new Entry(9, 1_800_000_000_000L, EntryKind.NO_OP, Bytes.EMPTY));
-    KeyBucket versions = new KeyBucket(restored.view());
-    assertThat(EtcdSchema.number(versions.key(versions.size() - 1)))
+    List<Bytes> versions = new ArrayList<>();
+    new KeyBucket(restored.view()).forEach(pair -> versions.add(pair.key()));
+    assertThat(EtcdSchema.number(versions.getLast()))
         .as("the revision that etcdutl reports and bumps")
         .isEqualTo(restored.revision());
     StoreView exported = read(export(restored.view()), true);

@@ -45,20 +45,20 @@ class EtcdToolsTest {
 
   @Test
   void etcdServesAStoreWhoseRevisionHasNoWrite() throws Exception {
-    StoreBuilder store = new StoreBuilder();
+    StoreBuilder store = EtcdFile.builderWithTables(100);
     store.put(new KeyValue(Bytes.utf8("k"), Bytes.EMPTY, 2, 2, 1, 0));
     store.compact(1_800_000_000_000_000L);
-    serve(store.build(7));
+    serve(store.build().view());
   }
 
   @Test
   void etcdServesADeepTreeAndTheLargestValue() throws Exception {
-    StoreBuilder store = new StoreBuilder();
+    StoreBuilder store = EtcdFile.builderWithTables(100);
     for (int revision = 2; revision < 600; revision++) {
       Bytes value = Bytes.wrap(new byte[revision == 300 ? 1_500_000 : 1900]);
       store.put(new KeyValue(Bytes.utf8("k"), value, 2, revision, revision - 1, 0));
     }
-    serve(store.build(7));
+    serve(store.build().view());
   }
 
   /** Restores an export, compares the states, and lets bbolt rebalance and free its pages. */

@@ -10,9 +10,10 @@ import dev.balsa.core.HardState;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreLimits;
-import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RestoreRequest;
+import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.directory.Bootstrap;
@@ -53,10 +54,13 @@ public final class NewCluster {
   /**
    * A store that was read from etcd. Its former members are unknown, and are not checked.
    *
+   * @param directory the new member's directory, in which the store was built
    * @param keepsRevisions whether to keep the history and continue at the store's revision, which
    *     is safe only if no cluster has ever gone beyond that revision
    */
-  public record Imported(StoreView view, boolean keepsRevisions) implements Source {}
+  public record Imported(
+      ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions)
+      implements Source {}
 
   /**
    * The data directory of a stopped member, which becomes the only voter. It keeps all its entries,
@@ -73,7 +77,7 @@ public final class NewCluster {
    * Prepares the data directory of one member. Call it for each member with the same source and the
    * same list of members, and then start them.
    *
-   * @param cluster the new cluster; its directory must be missing or empty, or the survivor's
+   * @param cluster the new cluster; its directory must be missing or empty, or the source's
    * @param force whether to proceed while the former cluster is running
    * @throws FormerClusterRunningException if a majority of the former voters accept connections; a
    *     survivor counts as one of them
@@ -90,10 +94,12 @@ public final class NewCluster {
     switch (source) {
       case Backup(LogBackup backup, long toIndex) ->
           target.restore(backup, toIndex, List.of(RESTORE));
-      case Imported(StoreView view, boolean keepsRevisions) ->
+      case Imported(ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions) ->
           target.beginWith(
-              SnapshotContent.of(view)::writeTo,
-              view.stateHash(),
+              directory,
+              SnapshotContent.of(store.snapshot())::writeTo,
+              store.files(),
+              store.view().stateHash(),
               List.of(Commands.encode(new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT)));
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }

@@ -10,8 +10,12 @@ import dev.balsa.etcd.auth.Role;
 import dev.balsa.etcd.auth.User;
 import dev.balsa.etcd.kv.KeyValue;
 import dev.balsa.fuzz.Changes;
+import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.disk.FileDisk;
+import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.migration.RestoredDirectory;
 import dev.balsa.server.migration.bbolt.BboltWriter;
@@ -133,7 +137,9 @@ final class EtcdFiles {
 
   private StoreView imported(byte[] file) throws IOException {
     var _ = isRestore(file, log());
-    return EtcdImport.read(database, /* checksDigest= */ false).finish().view();
+    StoreBuilder store =
+        new StoreBuilder(TableSettings.IN_MEMORY, new StateDirectory(FileDisk.at(directory)));
+    return EtcdImport.read(database, /* checksDigest= */ false, store).finish().store().view();
   }
 
   boolean isRestoreLog(Bytes log) throws IOException {

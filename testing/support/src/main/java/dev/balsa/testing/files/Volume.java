@@ -171,9 +171,10 @@ public final class Volume {
   }
 
   void create(Path path, boolean isDirectory) throws IOException {
-    link(path, ++lastInode);
+    int inode = ++lastInode;
+    link(path, inode);
     if (!isDirectory) {
-      files.put(lastInode, new Content(ByteBuffer.allocate(0), ByteBuffer.allocate(0)));
+      files.put(inode, new Content(ByteBuffer.allocate(0), ByteBuffer.allocate(0)));
     }
   }
 

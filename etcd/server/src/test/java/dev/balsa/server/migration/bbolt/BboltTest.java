@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,23 @@ class BboltTest {
     byte[] file = write(pairs);
     assertThat(read(file)).isEqualTo(pairs);
     assertThat(BboltRules.buckets(file)).isEqualTo(Map.of("key", pairs, "empty", Map.of()));
+  }
+
+  @Test
+  void readsOnlyAFewPairsAheadOfTheWrittenBytes() {
+    AtomicInteger read = new AtomicInteger();
+    Bucket large =
+        () ->
+            IntStream.range(0, 10_000)
+                .mapToObj(number -> {
+                  read.set(number);
+                  Bytes key = Bytes.wrap(ByteBuffer.allocate(4).putInt(number).array());
+                  return new Bucket.Pair(key, 1000, () -> Bytes.wrap(new byte[1000]));
+                })
+                .iterator();
+    BboltWriter writer = new BboltWriter(Map.of("key", large));
+    writer.fill(ByteBuffer.allocate(100 * 4096));
+    assertThat(read.get()).isBetween(380, 400);
   }
 
   /** Page 2 is the free list, 3 the empty bucket, 4 and 5 are leaves, 6 a branch, 7 the root. */
