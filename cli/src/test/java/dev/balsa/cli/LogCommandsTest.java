@@ -210,6 +210,6 @@ class LogCommandsTest {
         .contains(
             "The log begins after entry 2 of term 1; earlier entries are covered by a snapshot.")
         .contains("snapshot-0000000000000002-0000000000000001.snap")
-        .contains("whole snapshot, 684 bytes");
+        .contains("whole snapshot, 656 bytes");
   }
 }
