@@ -23,6 +23,9 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TickRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.table.MemoryFiles;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.testing.TinyTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -74,14 +77,26 @@ public final class Fixtures {
 
   /** Applies requests to a store as a node would. */
   public static final class Log {
-    public final Store store = new Store();
+    private final TableMember member;
+    public final Store store;
     private long index;
+
+    /** Creates a store that has tables if {@link TinyTables} is enabled. */
+    public Log() {
+      this(TinyTables.ENABLED ? MemoryFiles.tinySettings(1) : TableSettings.IN_MEMORY);
+    }
+
+    Log(TableSettings settings) {
+      member = new TableMember(settings);
+      store = member.store;
+    }
 
     public Response apply(Request request) {
       return apply(command(request, StoreLimits.DEFAULT));
     }
 
     public Response apply(Command command) {
+      member.step();
       return Commands.decodeResponse(store.apply(entry(Commands.encode(command))));
     }
 

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.table.TableSettings;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class HeapUsageTest {
   private static final int COUNT = 3000;
 
-  private final Fixtures.Log log = new Fixtures.Log();
+  private final Fixtures.Log log = new Fixtures.Log(TableSettings.IN_MEMORY);
 
   @Test
   void tinyKeysTheirHistoryAndTheirTombstones() {

@@ -70,14 +70,18 @@ class HistoryModelTest {
     return random.nextLong(Math.max(1, model.compactRevision), model.revision + 1);
   }
 
+  private static List<Change> changes(StoreView view, long from) {
+    return view.history().stream(from).map(change -> view.history().load(change, true)).toList();
+  }
+
   private void check(StoreView view, long revision) {
     List<Change> kept =
         model.changes.stream()
             .filter(change -> change.revision() >= model.compactRevision)
             .map(change -> change.revision() == model.compactRevision ? change.compacted() : change)
             .toList();
-    assertThat(view.history().stream(0).toList()).isEqualTo(kept);
-    assertThat(view.history().stream(revision).toList())
+    assertThat(changes(view, 0)).isEqualTo(kept);
+    assertThat(changes(view, revision))
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
     assertThat(
             view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())

@@ -155,7 +155,7 @@ class MalformedSnapshotTest {
     log.apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT));
     log.apply(
         new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
-    return SnapshotTest.written(log.store.freeze());
+    return SnapshotTest.written(log.store.view());
   }
 
   /** Restores into a non-empty store, which must remain unchanged. */

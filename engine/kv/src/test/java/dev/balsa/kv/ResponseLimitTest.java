@@ -26,6 +26,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseWaiters.Waiter;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.table.TableSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,18 +70,19 @@ class ResponseLimitTest {
 
   @Test
   void waiterReceivesLargeResponseWithoutCopiesAndResultsAgree() {
+    Fixtures.Log inMemory = new Fixtures.Log(TableSettings.IN_MEMORY);
     Fixtures.Log other = new Fixtures.Log();
     for (int i = 0; i < 5000; i++) {
-      log.apply(put("k" + i, "v".repeat(1000)));
+      inMemory.apply(put("k" + i, "v".repeat(1000)));
       other.apply(put("k" + i, "v".repeat(1000)));
     }
-    List<KeyValue> stored = log.store.range(range("k", "l")).kvs();
+    List<KeyValue> stored = inMemory.store.range(range("k", "l")).kvs();
     TxnRequest txn =
         Fixtures.txn(range("k", "l"), new DeleteRangeRequest(bytes("k"), bytes("l"), true));
     Bytes command = Commands.encode(txn, StoreLimits.DEFAULT, Caller.TRUSTED, 42);
-    try (Waiter waiter = log.store.waiters().register(42);
+    try (Waiter waiter = inMemory.store.waiters().register(42);
         Waiter unrelated = other.store.waiters().register(43)) {
-      Bytes result = log.store.apply(log.entry(command));
+      Bytes result = inMemory.store.apply(inMemory.entry(command));
       assertThat(other.store.apply(other.entry(command))).isEqualTo(result);
       assertThat(result.length()).isLessThan(50);
       assertThat(unrelated.response()).isNull();

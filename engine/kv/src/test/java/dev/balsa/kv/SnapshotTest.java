@@ -52,7 +52,7 @@ class SnapshotTest {
       for (int i = 0; i < life * 40; i++) {
         log.apply(requests.any());
       }
-      Store restored = restored(written(log.store.freeze()));
+      Store restored = restored(written(log.store.view()));
       expectSame(restored, log.store);
       for (int i = 0; i < 100; i++) {
         Request request = requests.any();
@@ -71,7 +71,7 @@ class SnapshotTest {
   void bulkLoadedTreeBehavesLikeIncrementalTree(long seed) throws IOException {
     Fixtures.Log log = new Fixtures.Log();
     fill(log, 3_000);
-    Store restored = restored(written(log.store.freeze()));
+    Store restored = restored(written(log.store.view()));
     expectSame(restored, log.store);
     Random random = new Random(seed);
     for (int i = 0; i < 6_000; i++) {
@@ -96,8 +96,8 @@ class SnapshotTest {
   void equalStatesProduceEqualBytes() throws IOException {
     Fixtures.Log log = new Fixtures.Log();
     fill(log, 2_000);
-    byte[] first = written(log.store.freeze());
-    assertThat(written(log.store.freeze())).isEqualTo(first);
+    byte[] first = written(log.store.view());
+    assertThat(written(log.store.view())).isEqualTo(first);
     assertThat(written(restored(first).freeze())).isEqualTo(first);
   }
 
@@ -118,7 +118,7 @@ class SnapshotTest {
             new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
     for (Request request : requests) {
       log.apply(request);
-      other.restore(new ByteArrayInputStream(written(log.store.freeze())));
+      other.restore(new ByteArrayInputStream(written(log.store.view())));
       expectSame(other, log.store);
     }
     assertThat(hashes).hasSameSizeAs(requests).doesNotHaveDuplicates();
@@ -134,7 +134,7 @@ class SnapshotTest {
     String history = "0003" + "020002" + "010002" + "010003" + "016101310202010000";
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
-    assertThat(HexFormat.of().formatHex(written(log.store.freeze())))
+    assertThat(HexFormat.of().formatHex(written(log.store.view())))
         .matches("62616c73616b7605" + "0304" + control + "00" + history + pairs + hashAndChecksum);
   }
 
@@ -143,7 +143,7 @@ class SnapshotTest {
     Fixtures.Log log = new Fixtures.Log();
     fill(log, 50);
     Store other = new Store();
-    other.restore(new ByteArrayInputStream(written(log.store.freeze())));
+    other.restore(new ByteArrayInputStream(written(log.store.view())));
     other.restore(new ByteArrayInputStream(written(new Store().freeze())));
     expectSame(other, new Store());
   }
@@ -183,7 +183,7 @@ class SnapshotTest {
     List<Integer> pieces = new ArrayList<>();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     log.store
-        .freeze()
+        .view()
         .writeTo(
             new OutputStream() {
               @Override
@@ -225,8 +225,8 @@ class SnapshotTest {
             throw broken;
           }
         };
-    assertThatThrownBy(() -> log.store.freeze().writeTo(full)).isSameAs(broken);
-    byte[] half = Arrays.copyOf(written(log.store.freeze()), 30_000);
+    assertThatThrownBy(() -> log.store.view().writeTo(full)).isSameAs(broken);
+    byte[] half = Arrays.copyOf(written(log.store.view()), 30_000);
     InputStream torn =
         new SequenceInputStream(
             new ByteArrayInputStream(half),
@@ -251,7 +251,7 @@ class SnapshotTest {
     int keys = Effort.choose(20_000, 20_000, 200_000);
     Fixtures.Log log = new Fixtures.Log();
     fill(log, keys);
-    Store restored = restored(written(log.store.freeze()));
+    Store restored = restored(written(log.store.view()));
     assertThat(restored.keyCount()).isEqualTo(keys);
     assertThat(restored.stateHash()).isEqualTo(log.store.stateHash());
     TreeTest.checkShape(restored.view().tree().inMemory());

@@ -28,6 +28,7 @@ import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.testing.Rounds;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,7 @@ class StoreQuotaTest {
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
   private static final PutRequest PUT = Fixtures.put("k", "v".repeat(1000));
 
-  private final Fixtures.Log log = new Fixtures.Log();
+  private Fixtures.Log log = new Fixtures.Log();
   private StoreLimits limits =
       StoreLimits.DEFAULT.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
@@ -58,6 +59,7 @@ class StoreQuotaTest {
 
   @Test
   void storeRegainsAllItsSpaceAfterEveryAlarm() throws Exception {
+    log = new Fixtures.Log(TableSettings.IN_MEMORY);
     Rounds.Round<Long> alarm =
         round -> {
           apply(new LeaseGrantRequest(round, 60));

@@ -19,6 +19,7 @@ public final class TableMember {
   private byte[] durableStream = {};
   private byte[] frozenStream = {};
   private @Nullable FileJob spill;
+  private int restores;
 
   public TableMember(TableSettings settings) {
     store = new Store(settings);
@@ -55,6 +56,12 @@ public final class TableMember {
 
   /** Completes the unfinished snapshot and begins the next one if the store needs it. */
   public void step() {
+    // A test may have restored a complete stream, which abandons the jobs and the files.
+    if (store.view().discarded().restores() != restores) {
+      restores = store.view().discarded().restores();
+      spill = null;
+      files.install(List.of(), files);
+    }
     spill();
     maintain();
     if (store.fileState().need() != FileState.Need.NOTHING) {
@@ -70,6 +77,7 @@ public final class TableMember {
     state.open(installed);
     store.restore(new ByteArrayInputStream(source.durableStream));
     durableStream = source.durableStream;
+    restores++;
     spill = null;
   }
 }

@@ -89,7 +89,7 @@ final class MutantsOfStore {
               "KV12",
               "historical read includes keys created later",
               KV + "OldRevisions.java",
-              "undone = undone.without(change.key());",
+              "undone = undone.without(current);",
               ""),
           usual(
               "KV13",
