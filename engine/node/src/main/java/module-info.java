@@ -22,6 +22,9 @@ module dev.balsa.node {
       dev.balsa.groups,
       dev.balsa.simulator,
       dev.balsa.testkit;
+  exports dev.balsa.node.files to
+      dev.balsa,
+      dev.balsa.simulator;
   exports dev.balsa.node.sessions to
       dev.balsa,
       dev.balsa.client,

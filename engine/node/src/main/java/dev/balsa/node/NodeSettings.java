@@ -1,7 +1,10 @@
 package dev.balsa.node;
 
+import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Settings;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a node.
@@ -17,6 +20,7 @@ import dev.balsa.core.Settings;
  * @param entriesBetweenHashes the interval, in entries, at which members compare their states; 1 to
  *     1,048,576, and the same on all members
  * @param scrub the rate at which durable data is reread to detect corruption
+ * @param files the settings for a state that is stored in files
  */
 public record NodeSettings(
     long member,
@@ -26,9 +30,43 @@ public record NodeSettings(
     SnapshotLimits snapshots,
     long seed,
     int entriesBetweenHashes,
-    ScrubLimits scrub) {
+    ScrubLimits scrub,
+    Files files) {
   /** The default value of {@code entriesBetweenHashes}. */
   public static final int ENTRIES_BETWEEN_HASHES_DEFAULT = 1024;
+
+  /**
+   * The settings for a state machine with a {@link FileState}.
+   *
+   * @param deleteAfterMillis how long a replaced file is kept after its last read, unless the disk
+   *     is full; 0 to 600,000; the default is 10,000
+   * @param snapshotDelayMillis the delay of a {@link FileState.Need#EVENTUAL_SNAPSHOT}; 0 to
+   *     600,000; the default is 10,000
+   * @param slowReadMicros the duration of the applier's reads at which prefetching starts; 0
+   *     (always prefetch) to 1,000,000; the default is 100
+   * @param prefetchExecutor runs {@link StateMachine#prefetch}, in at most 8 tasks at a time; the
+   *     default is null, which disables prefetching
+   */
+  public record Files(
+      int deleteAfterMillis,
+      int snapshotDelayMillis,
+      int slowReadMicros,
+      @Nullable Executor prefetchExecutor) {
+    /** The default settings. */
+    public static final Files DEFAULT = new Files(10_000, 10_000, 100, null);
+
+    /** Validates the settings. */
+    public Files {
+      Check.range("deleteAfterMillis", deleteAfterMillis, 0, 600_000);
+      Check.range("snapshotDelayMillis", snapshotDelayMillis, 0, 600_000);
+      Check.range("slowReadMicros", slowReadMicros, 0, 1_000_000);
+    }
+
+    /** Returns a copy that prefetches on the given executor. */
+    public Files withPrefetch(Executor executor) {
+      return new Files(deleteAfterMillis, snapshotDelayMillis, slowReadMicros, executor);
+    }
+  }
 
   /**
    * Validates the settings.
@@ -57,6 +95,28 @@ public record NodeSettings(
                   consensus.commandBytesMax(),
                   NodeLimits.PROPOSAL_OVERHEAD_BYTES));
     }
+  }
+
+  /** Creates settings with the default {@code files}. */
+  public NodeSettings(
+      long member,
+      Configuration configuration,
+      Settings consensus,
+      NodeLimits limits,
+      SnapshotLimits snapshots,
+      long seed,
+      int entriesBetweenHashes,
+      ScrubLimits scrub) {
+    this(
+        member,
+        configuration,
+        consensus,
+        limits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        Files.DEFAULT);
   }
 
   /** Creates settings with the default {@code entriesBetweenHashes} and {@code scrub}. */
@@ -92,24 +152,70 @@ public record NodeSettings(
   /** Returns a copy with the given core settings. */
   public NodeSettings withConsensus(Settings newConsensus) {
     return new NodeSettings(
-        member, configuration, newConsensus, limits, snapshots, seed, entriesBetweenHashes, scrub);
+        member,
+        configuration,
+        newConsensus,
+        limits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        files);
   }
 
   /** Returns a copy with the given node limits. */
   public NodeSettings withLimits(NodeLimits newLimits) {
     return new NodeSettings(
-        member, configuration, consensus, newLimits, snapshots, seed, entriesBetweenHashes, scrub);
+        member,
+        configuration,
+        consensus,
+        newLimits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        files);
   }
 
   /** Returns a copy with the given snapshot limits. */
   public NodeSettings withSnapshots(SnapshotLimits newSnapshots) {
     return new NodeSettings(
-        member, configuration, consensus, limits, newSnapshots, seed, entriesBetweenHashes, scrub);
+        member,
+        configuration,
+        consensus,
+        limits,
+        newSnapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        files);
   }
 
   /** Returns a copy with the given scrub limits. */
   public NodeSettings withScrub(ScrubLimits newScrub) {
     return new NodeSettings(
-        member, configuration, consensus, limits, snapshots, seed, entriesBetweenHashes, newScrub);
+        member,
+        configuration,
+        consensus,
+        limits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        newScrub,
+        files);
+  }
+
+  /** Returns a copy with the given settings for state files. */
+  public NodeSettings withFiles(Files newFiles) {
+    return new NodeSettings(
+        member,
+        configuration,
+        consensus,
+        limits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        newFiles);
   }
 }

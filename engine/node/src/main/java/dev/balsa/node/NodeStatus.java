@@ -22,6 +22,8 @@ import java.util.Map;
  * @param messagesDropped the number of peer messages dropped because the queue was full
  * @param witness whether this member is a {@link Witness}, which keeps no state and serves no
  *     clients
+ * @param paused whether the state machine applies no entries until its files have been written; see
+ *     {@link FileState.Need#PAUSE}
  */
 public record NodeStatus(
     long member,
@@ -32,7 +34,8 @@ public record NodeStatus(
     Map<Long, Long> followersMillis,
     Map<Long, Long> pendingVotesMillis,
     long messagesDropped,
-    boolean witness) {
+    boolean witness,
+    boolean paused) {
   /** Copies the mutable parts. */
   public NodeStatus {
     core = core.immutableCopy();

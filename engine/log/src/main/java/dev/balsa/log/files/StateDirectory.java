@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,8 @@ public final class StateDirectory implements AutoCloseable {
     }
   }
 
+  private record ReadTimer(Thread thread, LongSupplier clock, LongConsumer observer) {}
+
   private final Disk disk;
   private final OpenFiles openFiles;
   private final Object lock = new Object();
@@ -53,8 +57,8 @@ public final class StateDirectory implements AutoCloseable {
   private final Map<String, Tracked> tracked = new TreeMap<>();
   private final Map<String, CorruptFileException> corrupt = new TreeMap<>();
   private final AtomicLong writtenBytes = new AtomicLong();
-  private final AtomicLong reads = new AtomicLong();
   private Set<String> listed = Set.of();
+  private volatile @Nullable ReadTimer timer;
   private volatile Runnable onCorruption = () -> {};
 
   /** Creates a directory that tracks no files yet. Does not access the disk. */
@@ -239,9 +243,9 @@ public final class StateDirectory implements AutoCloseable {
     return writtenBytes.get();
   }
 
-  /** Returns the number of reads so far. */
-  public long reads() {
-    return reads.get();
+  /** Passes the duration of each later read by this thread, and by no other, to an observer. */
+  public void timeReadsOfThisThread(LongSupplier nanoClock, LongConsumer observer) {
+    timer = new ReadTimer(Thread.currentThread(), nanoClock, observer);
   }
 
   void wrote(String name, int bytes) {
@@ -259,11 +263,14 @@ public final class StateDirectory implements AutoCloseable {
 
   /** Records that a file is corrupt, until it is {@linkplain #repaired repaired} or deleted. */
   public void report(String name, String problem) {
+    report(new CorruptFileException(name, problem));
+  }
+
+  /** Like {@link #report(String, String)}, for an exception that a state machine has thrown. */
+  public void report(CorruptFileException error) {
     boolean first;
     synchronized (lock) {
-      first =
-          tracked.containsKey(name)
-              && corrupt.putIfAbsent(name, new CorruptFileException(name, problem)) == null;
+      first = tracked.containsKey(error.name()) && corrupt.putIfAbsent(error.name(), error) == null;
     }
     if (first) {
       onCorruption.run();
@@ -327,8 +334,13 @@ public final class StateDirectory implements AutoCloseable {
     public void read(String name, long position, ByteBuffer into) {
       Tracked file = file(name);
       file.used = true;
-      reads.incrementAndGet();
+      ReadTimer timing = timer;
+      timing = timing != null && timing.thread().equals(Thread.currentThread()) ? timing : null;
+      long startNanos = timing == null ? 0 : timing.clock().getAsLong();
       String problem = file.deleted ? "it is missing" : tryRead(name, position, into);
+      if (timing != null) {
+        timing.observer().accept(timing.clock().getAsLong() - startNanos);
+      }
       if (problem != null) {
         throw file.deleted ? new DeletedFileException(name) : corrupt(name, problem);
       }

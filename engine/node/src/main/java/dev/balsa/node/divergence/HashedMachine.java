@@ -2,6 +2,7 @@ package dev.balsa.node.divergence;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.StateHash;
@@ -114,6 +115,16 @@ public final class HashedMachine implements StateMachine {
       head.flush();
       state.writeTo(out);
     };
+  }
+
+  @Override
+  public @Nullable FileState fileState() {
+    return machine.fileState();
+  }
+
+  @Override
+  public void prefetch(Bytes command) {
+    machine.prefetch(command);
   }
 
   @Override

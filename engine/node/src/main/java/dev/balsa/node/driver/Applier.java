@@ -6,7 +6,10 @@ import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
@@ -14,6 +17,9 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Witness;
+import dev.balsa.node.files.AppliedFiles;
+import dev.balsa.node.files.FileStatus;
+import dev.balsa.node.files.Prefetcher;
 import dev.balsa.node.requests.PendingProposals;
 import dev.balsa.node.requests.StalenessTracker;
 import dev.balsa.node.requests.WaitingReads;
@@ -35,6 +41,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * Owns the state machine: applies committed entries, completes their requests, and executes reads.
  * Futures and their dependent actions complete on this agent's thread. A slow state machine or
  * client delays this member's responses, but never its heartbeats, votes or acknowledgments.
+ *
+ * <p>This class is long because it orders everything that touches the state machine.
  */
 final class Applier implements Agent {
   /** The number of expiry checks per request timeout. */
@@ -63,6 +75,12 @@ final class Applier implements Agent {
   private final AtomicLong appliedIndex = new AtomicLong();
   private final List<ApplierMessage> messages = new ArrayList<>();
   private final SnapshotPolicy policy;
+  private final AppliedFiles files;
+  private final Prefetcher prefetcher;
+
+  /** The requests for a snapshot that wait for the files of the previous one. */
+  private final Queue<Request.TakeSnapshot> deferred = new ConcurrentLinkedQueue<>();
+
   private final @Nullable SnapshotFetcher fetching;
   private @Nullable SnapshotMeta startsFrom;
 
@@ -102,6 +120,9 @@ final class Applier implements Agent {
             log.snapshots()::freeBytes,
             log.snapshots()::recentBytes,
             clock.nanos());
+    SnapshotFiles stored = log.snapshots().files();
+    this.files = new AppliedFiles(stateMachine, stored, settings.files(), context);
+    this.prefetcher = new Prefetcher(stateMachine, stored.directory(), settings.files(), clock);
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
@@ -128,7 +149,17 @@ final class Applier implements Agent {
       handle(messages.get(i));
     }
     messages.clear();
-    if (appliedIndex.get() < commitIndex) {
+    try {
+      return done + advance();
+    } catch (CorruptFileException e) {
+      corrupt(e);
+      return done + 1;
+    }
+  }
+
+  private int advance() {
+    int done = files.step(clock.nanos());
+    if (!mustPause() && appliedIndex.get() < commitIndex) {
       long startNanos = clock.nanos();
       done += apply();
       observers.timings().applies().record(clock.nanos() - startNanos);
@@ -136,6 +167,13 @@ final class Applier implements Agent {
     long nowNanos = clock.nanos();
     if (policy.checkLowSpace(log.isFull(), nowNanos)) {
       snapshotter.add(new SnapshotterMessage.Discard(appliedIndex.get()));
+      snapshotIfDue();
+    }
+    while (files.allowsSnapshot() && !deferred.isEmpty()) {
+      Optional.ofNullable(deferred.poll()).ifPresent(this::snapshot);
+      done++;
+    }
+    if (stateMachine.fileState() != null) {
       snapshotIfDue();
     }
     if (fetching != null) {
@@ -147,6 +185,34 @@ final class Applier implements Agent {
     return done;
   }
 
+  /** Without a configuration, no snapshot could end the pause. */
+  private boolean mustPause() {
+    return !configuration.isNone() && appliedIndex.get() > 0 && files.mustPause();
+  }
+
+  /**
+   * Called when a state file is corrupt. The state machine may have applied a part of a command, so
+   * it must be restored before it is used again.
+   */
+  private void corrupt(CorruptFileException e) {
+    files.abandonJobs();
+    throw new UncheckedIOException(
+        new IOException(
+            e.getMessage()
+                + ". Its name in the data directory is "
+                + ListedFile.fileName(e.name())
+                + ". Replace this member, or restore a backup if it is the only one.",
+            e));
+  }
+
+  private void jobEnded(ApplierMessage.JobEnded ended) {
+    try {
+      files.ended(ended.task(), ended.result());
+    } catch (CorruptFileException e) {
+      corrupt(e);
+    }
+  }
+
   private void handle(ApplierMessage message) {
     switch (message) {
       case ApplierMessage.Appended filed ->
@@ -155,10 +221,16 @@ final class Applier implements Agent {
           commitIndex = Math.max(commitIndex, committed.index());
       case ApplierMessage.Restore restore -> restore(restore.meta());
       case ApplierMessage.SnapshotRequested by -> {
-        if (appliedIndex.get() > by.afterIndex() && !configuration.isNone()) {
+        if (appliedIndex.get() > by.afterIndex()
+            && !configuration.isNone()
+            && files.allowsSnapshot()) {
           snapshot(List.of());
         }
       }
+      case ApplierMessage.JobEnded ended -> jobEnded(ended);
+      case ApplierMessage.CorruptionFound found -> {}
+      case ApplierMessage.Closing closing ->
+          files.snapshotBeforeClose(appliedIndex.get(), closing.ready());
       case ApplierMessage.Ready ready -> {
         if (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm) {
           ready.queries().forEach(this::confirmed);
@@ -170,7 +242,13 @@ final class Applier implements Agent {
           ended.requests().forEach(over -> over.fail(ended.cause()));
       case ApplierMessage.Succeeded<?> over -> over.complete();
       case Query<?> query -> readLocally(query);
-      case Request.TakeSnapshot request -> snapshot(request);
+      case Request.TakeSnapshot request -> {
+        if (files.allowsSnapshot()) {
+          snapshot(request);
+        } else {
+          deferred.add(request);
+        }
+      }
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
       case Request.TransferLeadership transfer ->
@@ -208,7 +286,10 @@ final class Applier implements Agent {
       if (meta.index() <= appliedIndex.get()) {
         return;
       }
-      stateMachine.restore(reader.content());
+      files.restore(reader);
+    } catch (CorruptFileException e) {
+      corrupt(e);
+      return;
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot restore the snapshot of entry " + wanted.index() + ": " + e.getMessage(), e);
@@ -229,7 +310,10 @@ final class Applier implements Agent {
   /** Freezes the state between two entries. Another thread writes it. */
   private void snapshotIfDue() {
     // A member waiting to be added does not yet have the configuration that a snapshot requires.
-    if (fetching == null && policy.isDue() && !configuration.isNone()) {
+    if (fetching == null
+        && !configuration.isNone()
+        && ((policy.isDue() && files.allowsSnapshot())
+            || files.isSnapshotDue(appliedIndex.get()))) {
       snapshot(List.of());
     }
   }
@@ -239,11 +323,13 @@ final class Applier implements Agent {
     policy.begin();
     FrozenState state = stateMachine.freeze();
     if (state == null) {
+      files.freezeFailed();
       return false;
     }
     SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
     long keptBytes = reclaiming.isEmpty() ? policy.keptBytes() : 0;
-    SnapshotterMessage.Take take = new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming);
+    SnapshotterMessage.Take take =
+        new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming, files.frozen(meta.index()));
     if (!unsynced.snapshotWhenSynced(take)) {
       reclaiming.forEach(request -> request.drop(lifecycle.reason()));
     }
@@ -274,8 +360,12 @@ final class Applier implements Agent {
       if (!lifecycle.isRunning()) {
         break;
       }
+      prefetcher.applying(entries, done);
       apply(entry);
       done++;
+      if (mustPause()) {
+        break;
+      }
     }
     log.applied(appliedIndex.get());
     snapshotIfDue();
@@ -301,6 +391,8 @@ final class Applier implements Agent {
     if (entry.kind() == EntryKind.COMMAND) {
       try {
         result = stateMachine.apply(entry);
+      } catch (CorruptFileException e) {
+        throw e;
       } catch (RuntimeException e) {
         throw new IllegalStateException(
             "the state machine cannot apply entry "
@@ -343,30 +435,52 @@ final class Applier implements Agent {
     return appliedIndex.get();
   }
 
+  /** Returns whether the applier waits for jobs. May be called from any thread. */
+  boolean isPaused() {
+    return files.isPaused();
+  }
+
+  /** Returns the status of the state files. May be called from any thread. */
+  FileStatus fileStatus() {
+    return files.status();
+  }
+
+  /** See {@link RaftNode#snapshotBeforeClose}. May be called from any thread. */
+  CompletableFuture<?> snapshotBeforeClose() {
+    CompletableFuture<?> ready = new CompletableFuture<>();
+    // An applier without files may be stuck, and is not worth waiting for.
+    if (!files.exist() || !inbox.add(new ApplierMessage.Closing(ready))) {
+      ready.complete(null);
+    }
+    return ready;
+  }
+
   @Override
   public boolean hasWork() {
-    return appliedIndex.get() < commitIndex || inbox.hasMessages();
+    return (appliedIndex.get() < commitIndex && !files.isPaused()) || inbox.hasMessages();
   }
 
   @Override
   public long deadlineNanos() {
-    return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), fetchNanos());
+    return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), workNanos());
   }
 
   @Override
   public long idleDeadlineNanos() {
     boolean noneWaits = pending.count() == 0 && reads.isEmpty();
-    return noneWaits ? Math.min(policy.idleDeadlineNanos(), fetchNanos()) : deadlineNanos();
+    return noneWaits ? Math.min(policy.idleDeadlineNanos(), workNanos()) : deadlineNanos();
   }
 
-  private long fetchNanos() {
-    return fetching == null ? Long.MAX_VALUE : fetching.deadlineNanos();
+  private long workNanos() {
+    return Math.min(
+        files.deadlineNanos(), fetching == null ? Long.MAX_VALUE : fetching.deadlineNanos());
   }
 
   @Override
   public void close() {
     messages.addAll(inbox.close());
     messages.forEach(message -> message.drop(lifecycle.reason()));
+    files.abandonJobs();
     abandon();
   }
 
@@ -376,6 +490,9 @@ final class Applier implements Agent {
    */
   public void abandon() {
     inbox.close().forEach(message -> message.drop(lifecycle.reason()));
+    for (Request<?> request = deferred.poll(); request != null; request = deferred.poll()) {
+      request.drop(lifecycle.reason());
+    }
     unsynced.close(lifecycle.reason());
     pending.failAll(RequestErrors.stoppedAfterAppend(lifecycle.reason()));
     reads.failAll(RequestErrors.stopped(lifecycle.reason()));

@@ -14,6 +14,7 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.Counter;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
@@ -25,6 +26,7 @@ import dev.balsa.node.Witness;
 import dev.balsa.node.divergence.DivergenceDetector;
 import dev.balsa.node.divergence.HashedMachine;
 import dev.balsa.node.divergence.StateHashes;
+import dev.balsa.node.files.FileStatus;
 import dev.balsa.node.requests.RequestIntake;
 import dev.balsa.node.snapshots.Snapshotter;
 import dev.balsa.node.timing.NodeTimings;
@@ -40,18 +42,16 @@ import dev.balsa.node.turns.NodeContext;
 import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.node.turns.SnapshotterMessage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * A running member of a cluster, and the entry point for applications.
  *
  * <p>Any member accepts any request and forwards it to the leader. Every future completes within
- * {@link dev.balsa.node.NodeLimits.Timeouts#requestTimeoutMillis()}, provided that the state
+ * {@link NodeLimits.Timeouts#requestTimeoutMillis()}, provided that the state
  * machine does not block, and at the latest when the node closes or fails. Futures complete on the
  * applier's thread, which also runs their non-async dependent actions. Such actions may call this
  * node, but must be short, because they delay the state machine. They must never wait for another
@@ -333,7 +333,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @return a future that completes with the members once the change is committed and complete. It
    *     fails with {@link dev.balsa.node.RequestException.NotDone} if the change is rejected or
    *     superseded, and with {@link dev.balsa.node.RequestException.Unknown} if it is still in
-   *     progress after {@link dev.balsa.node.NodeLimits.Timeouts#changeTimeoutMillis()}
+   *     progress after {@link NodeLimits.Timeouts#changeTimeoutMillis()}
    */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
     return requests.changeMembers(change);
@@ -414,7 +414,13 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         leads ? contacts.followersMillis(nowNanos) : Map.of(),
         consensus.voteRequests().pendingMillis(nowNanos),
         messagesDropped.get(),
-        witness);
+        witness,
+        applier.isPaused());
+  }
+
+  /** Returns the status of the state files. Takes time proportional to their number. */
+  public FileStatus fileStatus() {
+    return applier.fileStatus();
   }
 
   /** Returns a future that the consensus thread completes when all applied entries are durable. */
@@ -450,9 +456,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   /**
    * Stops the node. A leader first transfers leadership, waiting up to {@link
-   * dev.balsa.node.NodeLimits.Timeouts#transferTimeoutMillis()}. The node then rejects new
+   * NodeLimits.Timeouts#transferTimeoutMillis()}. The node then rejects new
    * requests, fails pending ones, stops its threads, and closes the transport and the log. This
-   * method waits up to {@link dev.balsa.node.NodeLimits.Timeouts#closeTimeoutMillis()} for that to
+   * method waits up to {@link NodeLimits.Timeouts#closeTimeoutMillis()} for that to
    * finish. If a thread is still stuck in the state machine or on the disk, pending requests fail
    * anyway, the transport is closed, the log stays open for that thread, and {@link #terminated}
    * completes exceptionally.
@@ -473,23 +479,32 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       nodes.forEach(RaftNode::shutdown);
       return;
     }
-    List<CompletableFuture<?>> transfers = new ArrayList<>();
-    nodes.forEach(node -> transfers.add(node.transferBeforeClose()));
-    long transferStart = System.nanoTime();
-    for (int i = 0; i < nodes.size(); i++) {
-      int timeoutMillis = nodes.get(i).settings.limits().timeouts().transferTimeoutMillis();
-      await(transfers.get(i), remainingNanos(transferStart, timeoutMillis));
-    }
+    awaitAll(nodes, RaftNode::transferBeforeClose, NodeLimits.Timeouts::transferTimeoutMillis);
+    awaitAll(nodes, RaftNode::snapshotBeforeClose, NodeLimits.Timeouts::closeTimeoutMillis);
     nodes.forEach(RaftNode::shutdown);
     long shutdownStart = System.nanoTime();
     for (RaftNode node : nodes) {
       int timeoutMillis = node.settings.limits().timeouts().closeTimeoutMillis();
-      node.awaitTermination(remainingNanos(shutdownStart, timeoutMillis));
+      node.awaitTermination(Deadline.remainingNanos(shutdownStart, timeoutMillis));
     }
   }
 
-  private static long remainingNanos(long startNanos, int timeoutMillis) {
-    return timeoutMillis * 1_000_000L - (System.nanoTime() - startNanos);
+  /** Starts a step on all nodes, and waits for each until its timeout. */
+  private static void awaitAll(
+      List<RaftNode> nodes,
+      Function<RaftNode, CompletableFuture<?>> step,
+      ToIntFunction<NodeLimits.Timeouts> timeout) {
+    List<CompletableFuture<?>> steps = nodes.stream().<CompletableFuture<?>>map(step).toList();
+    long startNanos = System.nanoTime();
+    for (int i = 0; i < nodes.size(); i++) {
+      int timeoutMillis = timeout.applyAsInt(nodes.get(i).settings.limits().timeouts());
+      Deadline.await(steps.get(i), Deadline.remainingNanos(startNanos, timeoutMillis));
+    }
+  }
+
+  /** Takes a snapshot if the state has files, so that the next start replays few entries. */
+  public CompletableFuture<?> snapshotBeforeClose() {
+    return applier.snapshotBeforeClose();
   }
 
   /**
@@ -514,7 +529,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * without waiting for the stuck thread.
    */
   void awaitTermination(long timeoutNanos) {
-    if (!await(terminated, timeoutNanos)) {
+    if (!Deadline.await(terminated, timeoutNanos)) {
       abandon();
     }
   }
@@ -525,30 +540,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    */
   public void shutdown() {
     context.lifecycle().stop();
-  }
-
-  private static boolean await(CompletableFuture<?> future, long timeoutNanos) {
-    long startNanos = System.nanoTime();
-    boolean interrupted = false;
-    try {
-      while (true) {
-        try {
-          long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
-          future.get(Math.max(leftNanos, 0), TimeUnit.NANOSECONDS);
-          return true;
-        } catch (ExecutionException failed) {
-          return true;
-        } catch (TimeoutException e) {
-          return false;
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
-      }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
   }
 
   private void abandon() {

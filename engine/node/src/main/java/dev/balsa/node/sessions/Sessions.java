@@ -3,6 +3,7 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.node.CommandClass;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.sessions.SessionResult.Done;
@@ -198,6 +199,20 @@ public final class Sessions implements StateMachine {
       new SessionSnapshot(nowMillis, sessions).write(out, hash);
       state.writeTo(out);
     };
+  }
+
+  @Override
+  public @Nullable FileState fileState() {
+    return machine.fileState();
+  }
+
+  @Override
+  public void prefetch(Bytes command) {
+    switch (SessionCommand.decode(command)) {
+      case SessionCommand.Plain plain -> machine.prefetch(plain.command());
+      case SessionCommand.Numbered numbered -> machine.prefetch(numbered.command());
+      default -> {}
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.node.snapshots;
 
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.turns.SnapshotterMessage;
@@ -31,6 +32,7 @@ final class SnapshotWriteTask {
   }
 
   private final SnapshotterMessage.Take take;
+  private final @Nullable FileList files;
   private final Snapshots snapshots;
   private final long bytesPerSecond;
   private final Runnable onDone;
@@ -42,12 +44,18 @@ final class SnapshotWriteTask {
   /**
    * Creates the task without starting it.
    *
+   * @param files the durable files of the snapshot, or null if it has none
    * @param bytesPerSecond the rate of a throttled write
    * @param onDone called on the writing thread when a throttled write finishes
    */
   SnapshotWriteTask(
-      SnapshotterMessage.Take take, Snapshots snapshots, long bytesPerSecond, Runnable onDone) {
+      SnapshotterMessage.Take take,
+      @Nullable FileList files,
+      Snapshots snapshots,
+      long bytesPerSecond,
+      Runnable onDone) {
     this.take = take;
+    this.files = files;
     this.snapshots = snapshots;
     this.bytesPerSecond = bytesPerSecond;
     this.onDone = onDone;
@@ -84,7 +92,7 @@ final class SnapshotWriteTask {
     if (!progress.compareAndSet(Progress.PENDING, Progress.RUNNING)) {
       return;
     }
-    try (SnapshotWriter writer = snapshots.create(take.meta(), !take.requests().isEmpty())) {
+    try (SnapshotWriter writer = snapshots.create(take.meta(), !take.requests().isEmpty(), files)) {
       take.state().writeTo(way.apply(writer));
       writer.commit();
     } catch (Throwable thrown) {

@@ -6,6 +6,7 @@ import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.FileState;
@@ -17,9 +18,11 @@ import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
+import dev.balsa.node.files.FileJobs;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
@@ -37,8 +40,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, sends and receives snapshots (§7), and scrubs durable data, so that this work never
- * delays heartbeats, writes or the state machine.
+ * Writes, sends and receives snapshots (§7) and their files, and scrubs durable data, so that this
+ * work never delays heartbeats, writes or the state machine.
  *
  * <p>This class is long because it covers all three, and they share one thread and one disk.
  */
@@ -68,10 +71,12 @@ public final class Snapshotter implements Agent {
   private final IncomingSnapshots receiving;
   private final SnapshotSource source;
   private final Scrubber scrubber;
+  private final FileJobs jobs;
   private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
   private final List<SnapshotterMessage> messages = new ArrayList<>();
   private final SendRate rate;
   private SnapshotterMessage.@Nullable Take wanted;
+  private SnapshotterMessage.@Nullable Take spilling;
   private @Nullable SnapshotWriteTask writing;
   private long servedLast;
 
@@ -87,6 +92,7 @@ public final class Snapshotter implements Agent {
       SnapshotLimits limits,
       ScrubLimits scrub,
       @Nullable FileState fileState,
+      NodeSettings.Files files,
       NodeContext context,
       @Nullable Executor writer) {
     this.log = log;
@@ -107,6 +113,7 @@ public final class Snapshotter implements Agent {
             context.observers(),
             limits.sending().resendMillis() * 1_000_000L);
     this.source = new SnapshotSource(transport, stallNanos());
+    this.jobs = new FileJobs(log, files, applier);
     this.scrubber = new Scrubber(log, scrub, clock.nanos());
   }
 
@@ -118,7 +125,13 @@ public final class Snapshotter implements Agent {
       NodeContext context,
       @Nullable Executor writer) {
     return new Snapshotter(
-        log, settings.snapshots(), settings.scrub(), machine.fileState(), context, writer);
+        log,
+        settings.snapshots(),
+        settings.scrub(),
+        machine.fileState(),
+        settings.files(),
+        context,
+        writer);
   }
 
   /**
@@ -135,6 +148,7 @@ public final class Snapshotter implements Agent {
       }
       messages.clear();
       write();
+      done += stepJobs();
       return done + advanceTransfers() + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
@@ -146,6 +160,7 @@ public final class Snapshotter implements Agent {
       case SnapshotterMessage.Take newest ->
           wanted = wanted == null ? newest : newest.replacing(wanted);
       case SnapshotterMessage.Written over -> {}
+      case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task());
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
       case SnapshotterMessage.Fetch request -> fetch(request);
       case SnapshotterMessage.Requested by -> offer(by.from(), by.request());
@@ -166,28 +181,56 @@ public final class Snapshotter implements Agent {
   private void write() throws IOException {
     endWriting();
     SnapshotterMessage.Take next = wanted;
-    if (next != null && writing == null) {
+    if (next != null && writing == null && spilling == null) {
       wanted = null;
       SnapshotMeta newest = snapshots.newest();
-      if (newest == null || newest.index() < next.meta().index()) {
-        SnapshotWriteTask begun =
-            new SnapshotWriteTask(
-                next,
-                snapshots,
-                limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
-                () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
-        writing = begun;
-        if (writer == null) {
-          begun.writeUnthrottled();
-        } else {
-          writer.execute(begun::writeThrottled);
-        }
-        endWriting();
+      FileTask spill = next.spill();
+      if (spill != null) {
+        // The state machine waits for these files even if a newer snapshot exists.
+        spilling = next;
+        jobs.startSpill(spill, !next.requests().isEmpty());
+      } else if (newest == null || newest.index() < next.meta().index()) {
+        startWriting(next, null);
       } else if (!next.requests().isEmpty()) {
         discard(next.meta().index());
         respond(next, null);
       }
     }
+  }
+
+  /** Makes one step per turn, so that jobs and transfers alternate. */
+  private int stepJobs() throws IOException {
+    int done = jobs.step(clock.nanos());
+    SnapshotterMessage.Take take = spilling;
+    FileList files = jobs.spilled();
+    if (take != null && (files != null || !jobs.isSpilling())) {
+      spilling = null;
+      if (files == null) {
+        respond(take, RequestErrors.noSpaceForSnapshot());
+      } else {
+        startWriting(take, files);
+      }
+      write();
+    }
+    return done;
+  }
+
+  private void startWriting(SnapshotterMessage.Take next, @Nullable FileList files)
+      throws IOException {
+    SnapshotWriteTask begun =
+        new SnapshotWriteTask(
+            next,
+            files,
+            snapshots,
+            limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
+            () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
+    writing = begun;
+    if (writer == null) {
+      begun.writeUnthrottled();
+    } else {
+      writer.execute(begun::writeThrottled);
+    }
+    endWriting();
   }
 
   /** Completes the requests that wait for a snapshot, on the applier's thread if it still runs. */
@@ -227,6 +270,7 @@ public final class Snapshotter implements Agent {
     } finally {
       respond(take, failure);
     }
+    jobs.endSpill(failure == null);
   }
 
   private void discard(long appliedIndex) {
@@ -367,12 +411,13 @@ public final class Snapshotter implements Agent {
 
   @Override
   public boolean hasWork() {
-    return inbox.hasMessages();
+    return inbox.hasMessages() || jobs.hasWork();
   }
 
   @Override
   public long deadlineNanos() {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
+    deadline = Math.min(deadline, jobs.deadlineNanos(clock.nanos()));
     for (OutgoingSnapshot sending : transfers.values()) {
       deadline = Math.min(deadline, sending.deadlineNanos());
       if (sending.canSend()) {
@@ -390,6 +435,9 @@ public final class Snapshotter implements Agent {
     if (wanted != null) {
       messages.add(wanted);
     }
+    if (spilling != null) {
+      messages.add(spilling);
+    }
     for (SnapshotterMessage message : messages) {
       if (message instanceof SnapshotterMessage.Take take) {
         respond(take, stopped);
@@ -401,6 +449,7 @@ public final class Snapshotter implements Agent {
       inProgress.cancel();
     }
     try {
+      jobs.close();
       scrubber.close();
       receiving.close();
       for (Iterator<OutgoingSnapshot> all = transfers.values().iterator(); all.hasNext(); ) {

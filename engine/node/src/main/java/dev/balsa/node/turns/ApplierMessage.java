@@ -1,6 +1,7 @@
 package dev.balsa.node.turns;
 
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.files.PinnedFiles;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
@@ -8,6 +9,7 @@ import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ public sealed interface ApplierMessage
         ApplierMessage.Committed,
         ApplierMessage.Restore,
         ApplierMessage.SnapshotRequested,
+        ApplierMessage.JobEnded,
+        ApplierMessage.CorruptionFound,
+        ApplierMessage.Closing,
         ApplierMessage.Ready,
         ApplierMessage.Failed,
         ApplierMessage.Succeeded,
@@ -57,6 +62,36 @@ public sealed interface ApplierMessage
   record SnapshotRequested(long afterIndex) implements ApplierMessage {
     @Override
     public void drop(String reason) {}
+  }
+
+  /**
+   * A job has ended.
+   *
+   * @param result the new files of the state, or null if the job was abandoned
+   */
+  record JobEnded(FileTask task, @Nullable PinnedFiles result) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /** Some thread has found a state file to be corrupt. */
+  enum CorruptionFound implements ApplierMessage {
+    INSTANCE;
+
+    @Override
+    public void drop(String reason) {}
+  }
+
+  /**
+   * The node is about to stop.
+   *
+   * @param ready completes when the state needs no further snapshot
+   */
+  record Closing(CompletableFuture<?> ready) implements ApplierMessage {
+    @Override
+    public void drop(String reason) {
+      ready.complete(null);
+    }
   }
 
   /**

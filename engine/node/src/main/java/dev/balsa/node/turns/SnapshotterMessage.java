@@ -5,6 +5,7 @@ import dev.balsa.node.FrozenState;
 import dev.balsa.node.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A message for the snapshotter. */
 public sealed interface SnapshotterMessage {
@@ -13,22 +14,34 @@ public sealed interface SnapshotterMessage {
    *
    * @param keptBytes the number of log bytes to retain before the snapshot
    * @param requests the requests to reclaim space that wait for this snapshot
+   * @param spill the job that writes the snapshot's files, or null if it has none
    */
   record Take(
-      SnapshotMeta meta, FrozenState state, long keptBytes, List<Request.TakeSnapshot> requests)
+      SnapshotMeta meta,
+      FrozenState state,
+      long keptBytes,
+      List<Request.TakeSnapshot> requests,
+      @Nullable FileTask spill)
       implements SnapshotterMessage {
     /** Creates a message for a snapshot that no request waits for. */
     public Take(SnapshotMeta meta, FrozenState state, long keptBytes) {
-      this(meta, state, keptBytes, List.of());
+      this(meta, state, keptBytes, List.of(), null);
     }
 
     /** Returns this message in place of an older one, which has not been started. */
     public Take replacing(Take older) {
       List<Request.TakeSnapshot> all = new ArrayList<>(older.requests);
       all.addAll(requests);
-      return new Take(meta, state, all.isEmpty() ? keptBytes : 0, all);
+      if (older.spill != null) {
+        // The applier starts another snapshot during a spill only after abandoning it.
+        older.spill.input().close();
+      }
+      return new Take(meta, state, all.isEmpty() ? keptBytes : 0, all, spill);
     }
   }
+
+  /** Requests that a maintenance job be run. */
+  record Maintain(FileTask task) implements SnapshotterMessage {}
 
   /** A snapshot write has finished. */
   enum Written implements SnapshotterMessage {

@@ -12,6 +12,7 @@ import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.FileState;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
@@ -113,6 +114,7 @@ public record SnapshotMember(
             limits,
             ScrubLimits.NEVER,
             fileState,
+            NodeSettings.Files.DEFAULT,
             new NodeContext(mailboxes, transport, observers, clock, new Lifecycle(1, observers)),
             writer);
     return new SnapshotMember(log, mailboxes, transport, snapshotter);

@@ -14,6 +14,7 @@ import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
@@ -80,6 +81,7 @@ class SnapshotterTest {
             limits,
             ScrubLimits.NEVER,
             null,
+            NodeSettings.Files.DEFAULT,
             new NodeContext(
                 mailboxes, transport, Observers.of(), clock, new Lifecycle(1, Observers.of())),
             null);

@@ -53,7 +53,7 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -104,7 +104,7 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 

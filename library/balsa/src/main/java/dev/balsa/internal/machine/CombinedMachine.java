@@ -10,6 +10,7 @@ import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.CommandClass;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -241,6 +242,18 @@ public final class CombinedMachine implements StateMachine {
               + " it is corrupt or incomplete and was not restored: use another copy");
     }
     return Bytes.wrap(bytes);
+  }
+
+  @Override
+  public @Nullable FileState fileState() {
+    return store.fileState();
+  }
+
+  @Override
+  public void prefetch(Bytes command) {
+    if (SchemaAnnouncement.decode(command) == null && MachineCommand.decode(command) == null) {
+      store.prefetch(command);
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.balsa.simulator.machine;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.node.CommandClass;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
@@ -56,6 +57,16 @@ final class CorruptedStateMachine implements StateMachine {
   @Override
   public @Nullable FrozenState freeze() {
     return corruptedIndex == 0 ? machine.freeze() : null;
+  }
+
+  @Override
+  public @Nullable FileState fileState() {
+    return machine.fileState();
+  }
+
+  @Override
+  public void prefetch(Bytes command) {
+    machine.prefetch(command);
   }
 
   @Override

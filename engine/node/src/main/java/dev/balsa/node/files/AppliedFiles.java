@@ -1,0 +1,309 @@
+package dev.balsa.node.files;
+
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.PinnedFiles;
+import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.snapshots.SnapshotFiles;
+import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.FileJob;
+import dev.balsa.node.FileState;
+import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.StateMachine;
+import dev.balsa.node.Witness;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.FileTask;
+import dev.balsa.node.turns.Mailbox;
+import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.SnapshotterMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The applier's side of a {@link FileState}: holds the files in use, starts jobs, and decides when
+ * to take a snapshot and when to pause. Does nothing for a state machine without files. Confined to
+ * the applier's thread, unless stated otherwise.
+ */
+public final class AppliedFiles {
+  /** The interval between calls of {@link FileState#maintenance}, and before a spill is retried. */
+  private static final long CHECK_NANOS = 1_000_000_000L;
+
+  /** The time before a failed maintenance job or freeze is retried. Either may be expensive. */
+  private static final long RETRY_NANOS = 10_000_000_000L;
+
+  private static final int JOBS_MAX = 16;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * A maintenance job. A failed one counts as running until it is retried, so that it does not
+   * delay other jobs, which may free the space that it needs.
+   */
+  private record Started(FileJob job, long retryNanos) {}
+
+  private final StateMachine machine;
+  private final @Nullable FileState state;
+  private final SnapshotFiles snapshotFiles;
+  private final StateDirectory directory;
+  private final Mailbox<SnapshotterMessage> snapshotter;
+  private final NanoClock clock;
+  private final long snapshotDelayNanos;
+  private final List<Started> jobs = new ArrayList<>();
+  private final List<CompletableFuture<?>> closers = new ArrayList<>();
+  private final AtomicBoolean mayBeCorrupt = new AtomicBoolean();
+  private final AtomicLong pauses = new AtomicLong();
+  private volatile PinnedFiles inUse;
+  private FileTask.Scope scope = new FileTask.Scope(FileList.EMPTY);
+  private @Nullable FileTask spill;
+  private long frozenIndex;
+  private long durableIndex;
+  private long closeIndex;
+  private long maintenanceNanos = NEVER;
+  private long snapshotNanos = NEVER;
+  private long retryNanos = NEVER;
+  private volatile long pausedNanos = NEVER;
+
+  /** Creates the files of an empty state machine. */
+  public AppliedFiles(
+      StateMachine machine, SnapshotFiles files, NodeSettings.Files settings, NodeContext context) {
+    this.machine = machine;
+    this.state = machine.fileState();
+    this.snapshotFiles = files;
+    this.directory = files.directory();
+    this.snapshotter = context.mailboxes().snapshotter();
+    this.clock = context.clock();
+    this.snapshotDelayNanos = settings.snapshotDelayMillis() * 1_000_000L;
+    this.inUse = PinnedFiles.pin(directory, FileList.EMPTY);
+    Mailbox<ApplierMessage> applier = context.mailboxes().applier();
+    AtomicBoolean found = mayBeCorrupt;
+    directory.onCorruption(() -> {
+      found.set(true);
+      applier.add(ApplierMessage.CorruptionFound.INSTANCE);
+    });
+  }
+
+  /**
+   * Abandons all jobs, and restores the state machine from a snapshot.
+   *
+   * @throws CorruptFileException if one of its files is corrupt; no job starts until the next call
+   */
+  public void restore(SnapshotReader reader) throws IOException {
+    if (state == null) {
+      if (reader.hasFiles() && !(machine instanceof Witness)) {
+        throw new IOException("it has state files, which this state machine does not support");
+      }
+      machine.restore(reader.content());
+      return;
+    }
+    abandonJobs();
+    FileList list = reader.files().list();
+    rejectIfCorrupt(list);
+    state.open(reader.files().files());
+    machine.restore(reader.content());
+    inUse.close();
+    inUse = new PinnedFiles(list, reader.files().files(), reader.files().files().pin());
+    scope = new FileTask.Scope(list);
+    durableIndex = reader.meta().index();
+    maintenanceNanos = list.files().isEmpty() ? NEVER : clock.nanos();
+  }
+
+  /** Cancels all jobs, and starts no others until the next {@link #restore} (rule F6). */
+  public void abandonJobs() {
+    scope.abandon();
+    jobs.clear();
+    spill = null;
+    frozenIndex = 0;
+    maintenanceNanos = NEVER;
+    snapshotNanos = NEVER;
+    retryNanos = NEVER;
+    pausedNanos = NEVER;
+    releaseClosers();
+  }
+
+  private void rejectIfCorrupt(FileList list) {
+    for (CorruptFileException corrupt : directory.corruptFiles()) {
+      if (list.names().contains(corrupt.name())) {
+        throw corrupt;
+      }
+    }
+  }
+
+  /** Passes the result of a job to the state machine. */
+  @SuppressWarnings("ReferenceEquality") // Jobs are identified by reference.
+  public void ended(FileTask task, @Nullable PinnedFiles result) {
+    if (task.scope().isAbandoned()) {
+      if (result != null) {
+        result.close();
+      }
+      return;
+    }
+    boolean wasSpill = task == spill;
+    spill = wasSpill ? null : spill;
+    jobs.removeIf(started -> started.job() == task.job());
+    if (result != null) {
+      PinnedFiles before = inUse;
+      try (before) {
+        inUse = result;
+        Objects.requireNonNull(state).use(result.files(), task.job());
+      }
+      durableIndex = wasSpill ? frozenIndex : durableIndex;
+      maintenanceNanos = clock.nanos();
+    } else if (wasSpill) {
+      snapshotFailed(CHECK_NANOS);
+    } else {
+      jobs.add(new Started(task.job(), clock.nanos() + RETRY_NANOS));
+    }
+  }
+
+  /**
+   * Starts the maintenance that is due.
+   *
+   * @return the number of jobs started
+   * @throws CorruptFileException if any thread has found a file in use to be corrupt
+   */
+  public int step(long nowNanos) {
+    if (state == null || scope.isAbandoned()) {
+      return 0;
+    }
+    if (mayBeCorrupt.getAndSet(false)) {
+      rejectIfCorrupt(inUse.list());
+    }
+    if (durableIndex >= closeIndex) {
+      releaseClosers();
+    }
+    if (nowNanos < maintenanceNanos) {
+      return 0;
+    }
+    maintenanceNanos = nowNanos + CHECK_NANOS;
+    jobs.removeIf(started -> started.retryNanos() <= nowNanos);
+    int before = jobs.size();
+    while (jobs.size() < JOBS_MAX) {
+      FileJob job = state.maintenance(jobs.stream().map(Started::job).toList());
+      if (job == null) {
+        break;
+      }
+      jobs.add(new Started(job, NEVER));
+      snapshotter.add(new SnapshotterMessage.Maintain(task(job)));
+    }
+    return jobs.size() - before;
+  }
+
+  private FileTask task(FileJob job) {
+    return new FileTask(job, scope, inUse.files().pin());
+  }
+
+  /** Returns whether the state machine uses any files. Thread-safe. */
+  public boolean exist() {
+    return !inUse.list().files().isEmpty();
+  }
+
+  /** Returns whether the state may be frozen now. Only one spill runs at a time. */
+  public boolean allowsSnapshot() {
+    return spill == null && !scope.isAbandoned();
+  }
+
+  /** Returns whether the state needs a snapshot now, and {@link #allowsSnapshot} one. */
+  public boolean isSnapshotDue(long appliedIndex) {
+    if (state == null || !allowsSnapshot() || appliedIndex == frozenIndex) {
+      return false;
+    }
+    long nowNanos = clock.nanos();
+    if (retryNanos != NEVER) {
+      // The retry is unconditional, because the log is not compacted until it succeeds.
+      return nowNanos >= retryNanos;
+    }
+    FileState.Need need = state.need();
+    if (need == FileState.Need.EVENTUAL_SNAPSHOT) {
+      snapshotNanos = Math.min(snapshotNanos, nowNanos + snapshotDelayNanos);
+    }
+    return need == FileState.Need.SNAPSHOT
+        || need == FileState.Need.PAUSE
+        || nowNanos >= snapshotNanos
+        || !closers.isEmpty();
+  }
+
+  /** Called after {@link StateMachine#freeze}. Returns the job of that snapshot, if any. */
+  public @Nullable FileTask frozen(long index) {
+    FileJob job = state == null ? null : state.spill();
+    frozenIndex = index;
+    snapshotNanos = NEVER;
+    retryNanos = NEVER;
+    spill = job == null ? null : task(job);
+    if (job == null) {
+      releaseClosers();
+    }
+    return spill;
+  }
+
+  /** Called if {@link StateMachine#freeze} returned null. */
+  public void freezeFailed() {
+    if (state != null && (exist() || retryNanos != NEVER || state.need() != FileState.Need.NOTHING)) {
+      snapshotFailed(RETRY_NANOS);
+    }
+    releaseClosers();
+  }
+
+  private void snapshotFailed(long delayNanos) {
+    frozenIndex = 0;
+    snapshotNanos = NEVER;
+    retryNanos = clock.nanos() + delayNanos;
+    releaseClosers();
+  }
+
+  /** Completes a future when the applied entries are in a snapshot, or if the state has no files. */
+  public void snapshotBeforeClose(long appliedIndex, CompletableFuture<?> done) {
+    closers.add(done);
+    closeIndex = appliedIndex;
+    if (!exist() || scope.isAbandoned() || retryNanos != NEVER) {
+      releaseClosers();
+    }
+  }
+
+  private void releaseClosers() {
+    while (!closers.isEmpty()) {
+      closers.removeLast().complete(null);
+    }
+  }
+
+  /** Returns whether the applier must wait for jobs before it applies another entry. */
+  public boolean mustPause() {
+    if (state == null) {
+      return false;
+    }
+    boolean must = state.need() == FileState.Need.PAUSE;
+    if (must != isPaused()) {
+      pausedNanos = must ? clock.nanos() : NEVER;
+      pauses.addAndGet(must ? 1 : 0);
+    }
+    return must;
+  }
+
+  /** Returns the last result of {@link #mustPause}. Thread-safe. */
+  public boolean isPaused() {
+    return pausedNanos != NEVER;
+  }
+
+  /** Returns the time at which a job or a snapshot may be due. */
+  public long deadlineNanos() {
+    return Math.min(maintenanceNanos, Math.min(snapshotNanos, retryNanos));
+  }
+
+  /** Returns the current status. Thread-safe. */
+  public FileStatus status() {
+    FileList list = snapshotFiles.list();
+    long sinceNanos = pausedNanos;
+    return new FileStatus(
+        list.files().size(),
+        list.sizeBytes(),
+        directory.unlistedBytes(),
+        directory.writtenBytes(),
+        pauses.get(),
+        sinceNanos == NEVER ? -1 : (clock.nanos() - sinceNanos) / 1_000_000);
+  }
+}

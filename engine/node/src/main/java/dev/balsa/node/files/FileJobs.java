@@ -1,0 +1,244 @@
+package dev.balsa.node.files;
+
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.DiskFullException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.FileDrafts;
+import dev.balsa.log.files.FileList;
+import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.PinnedFiles;
+import dev.balsa.log.files.StateDirectory;
+import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotFiles;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.node.turns.ApplierMessage;
+import dev.balsa.node.turns.FileTask;
+import dev.balsa.node.turns.Mailbox;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the jobs of a {@link dev.balsa.node.FileState}, one step per turn of the snapshotter, and
+ * deletes the files that they replace. Confined to the snapshotter's thread.
+ */
+public final class FileJobs {
+  /*
+   * A job's result is a change to the files that the state machine uses. Those are usually the
+   * files of the latest snapshot, but a snapshot from another member can become the latest without
+   * being restored. Results are then only pinned, until the state machine's next snapshot lists
+   * them. A crash loses them, which is harmless because the other snapshot is complete (decision
+   * 0097).
+   */
+  private static final System.Logger LOGGER = AsyncLogger.of(FileJobs.class);
+
+  private static final long CHECK_NANOS_MIN = 100_000_000L;
+  private static final long CHECK_NANOS_MAX = 1_000_000_000L;
+
+  private static final class Running {
+    private final FileTask task;
+    private final FileDrafts drafts;
+    private @Nullable List<ListedFile> output;
+
+    private Running(FileTask task, FileDrafts drafts) {
+      this.task = task;
+      this.drafts = drafts;
+    }
+  }
+
+  private final SegmentedLog log;
+  private final SnapshotFiles files;
+  private final StateDirectory directory;
+  private final Mailbox<ApplierMessage> applier;
+  private final long idleNanos;
+  private final List<Running> maintenance = new ArrayList<>();
+  private @Nullable Running spill;
+
+  /** The files of the snapshot whose stream is being written. No job completes meanwhile. */
+  private @Nullable PinnedFiles spilled;
+
+  private long deleteNanos = Long.MIN_VALUE;
+  private boolean wasFull;
+
+  /** Creates a runner without jobs. */
+  public FileJobs(SegmentedLog log, NodeSettings.Files settings, Mailbox<ApplierMessage> applier) {
+    this.log = log;
+    this.files = log.snapshots().files();
+    this.directory = files.directory();
+    this.applier = applier;
+    this.idleNanos = settings.deleteAfterMillis() * 1_000_000L;
+  }
+
+  /** Adds a maintenance job. */
+  public void start(FileTask task) {
+    maintenance.add(new Running(task, files.newFiles(false)));
+  }
+
+  /** Adds the job of a snapshot. There must be no other. */
+  public void startSpill(FileTask task, boolean mayUseReserve) {
+    spill = new Running(task, files.newFiles(mayUseReserve));
+  }
+
+  /** Returns whether a spill has started, and has neither failed nor been {@link #endSpill ended}. */
+  public boolean isSpilling() {
+    return spill != null;
+  }
+
+  /** Returns the snapshot's files if its job has completed, or null. */
+  public @Nullable FileList spilled() {
+    return spilled == null ? null : spilled.list();
+  }
+
+  /**
+   * Reports the end of the spill, if any, to the applier.
+   *
+   * @param written whether the snapshot or a newer one is durable
+   */
+  public void endSpill(boolean written) throws IOException {
+    Running ended = spill;
+    PinnedFiles result = spilled;
+    if (ended == null) {
+      return;
+    }
+    spill = null;
+    spilled = null;
+    files.releaseReserve();
+    if (!written && result != null) {
+      result.close();
+      diskFull();
+    }
+    end(ended, written ? result : null);
+  }
+
+  /**
+   * Runs one step of the most urgent job, and deletes a file if one is due.
+   *
+   * @return 0 if there was nothing to do
+   */
+  public int step(long nowNanos) throws IOException {
+    Running next = next();
+    if (next != null) {
+      step(next);
+    }
+    return (next == null ? 0 : 1) + deleteUnused(nowNanos);
+  }
+
+  private @Nullable Running next() {
+    if (spill != null && spilled == null) {
+      return spill;
+    }
+    return maintenance.isEmpty()
+        ? null
+        : maintenance.stream()
+            .filter(job -> job.output == null || spilled == null)
+            .min(Comparator.comparingLong(FileJobs::remainingBytes))
+            .orElse(null);
+  }
+
+  private static long remainingBytes(Running job) {
+    boolean isOver = job.output != null || job.task.scope().isAbandoned();
+    return isOver ? -1 : job.task.job().remainingBytes();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // There is one object for each job.
+  private void step(Running job) throws IOException {
+    PinnedFiles result = null;
+    try {
+      if (!job.task.scope().isAbandoned() && job.output == null) {
+        if (job.task.job().step(job.drafts)) {
+          return;
+        }
+        job.output = job.drafts.finish();
+      }
+      if (spilled != null) {
+        job.output = Objects.requireNonNullElse(job.output, List.of());
+        return;
+      }
+      result = result(job, job == spill);
+    } catch (DiskFullException full) {
+      if (!wasFull) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            "no space for a state file; nothing is lost, and it is retried: " + full.getMessage());
+      }
+      diskFull();
+    } catch (CorruptFileException corrupt) {
+      directory.report(corrupt);
+    }
+    if (job != spill) {
+      maintenance.remove(job);
+      end(job, result);
+    } else if (result == null) {
+      endSpill(false);
+    } else {
+      spilled = result;
+    }
+  }
+
+  /** Returns the files after a job, or null if its output is no longer useful. */
+  private @Nullable PinnedFiles result(Running job, boolean isSpill) throws IOException {
+    FileList before = job.task.scope().list();
+    // Only this thread deletes obsolete files, so those of a live scope remain during this call.
+    if (job.task.scope().isAbandoned()) {
+      return null;
+    }
+    List<String> replaced = job.task.job().replaced();
+    if (!Set.copyOf(before.names()).containsAll(replaced)) {
+      return null;
+    }
+    FileList after = before.replace(replaced, Objects.requireNonNull(job.output));
+    if (!isSpill && !after.equals(before)) {
+      files.replace(before, after);
+    }
+    return PinnedFiles.pin(directory, after);
+  }
+
+  private void end(Running job, @Nullable PinnedFiles result) throws IOException {
+    job.task.input().close();
+    job.drafts.close();
+    if (result != null) {
+      job.task.scope().setList(result.list());
+      wasFull &= Objects.requireNonNull(job.output).isEmpty();
+    }
+    applier.add(new ApplierMessage.JobEnded(job.task, result));
+  }
+
+  private void diskFull() {
+    wasFull = true;
+    deleteNanos = Long.MIN_VALUE;
+  }
+
+  private int deleteUnused(long nowNanos) throws IOException {
+    if (nowNanos < deleteNanos || !directory.hasUnlisted()) {
+      return 0;
+    }
+    if (directory.deleteUnused(nowNanos, wasFull || log.isFull() ? 0 : idleNanos)) {
+      deleteNanos = nowNanos;
+      return 1;
+    }
+    deleteNanos = nowNanos + Math.clamp(idleNanos / 10, CHECK_NANOS_MIN, CHECK_NANOS_MAX);
+    return 0;
+  }
+
+  /** Returns whether a job can make a step. */
+  public boolean hasWork() {
+    return next() != null;
+  }
+
+  /** Returns the time of the next search for files to delete. */
+  public long deadlineNanos(long nowNanos) {
+    return directory.hasUnlisted() ? Math.max(nowNanos, deleteNanos) : Long.MAX_VALUE;
+  }
+
+  /** Abandons all jobs and deletes their output. The snapshot's writer must have stopped. */
+  public void close() throws IOException {
+    endSpill(false);
+    while (!maintenance.isEmpty()) {
+      end(maintenance.removeLast(), null);
+    }
+  }
+}
