@@ -51,8 +51,12 @@ final class OldRevisions {
     return pair == null ? KeyIndex.EMPTY : KeyIndex.EMPTY.with(null, pair);
   }
 
-  /** Undoes the changes made to a key range after the revision. */
-  static KeyIndex undo(KeyIndex tree, History history, long revision, KeyRange keys, RequestBudget budget) {
+  /**
+   * Undoes the changes made to a key range after the revision. Each counts as a change in the
+   * budget, because pairs from tables are not shared with the store.
+   */
+  static KeyIndex undo(
+      KeyIndex tree, History history, long revision, KeyRange keys, RequestBudget budget) {
     budget.visit(history.countFrom(revision + 1) / SCANNED_PER_VISIT);
     KeyIndex undone = tree;
     ChangeCursor changes = history.backwardTo(revision + 1);
@@ -61,6 +65,7 @@ final class OldRevisions {
       // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {
         budget.visit();
+        budget.change(change.key(), 0);
         KeyValue current = undone.find(change.key());
         if (before != null) {
           undone = undone.with(current, before);

@@ -104,7 +104,7 @@ final class StoreTables implements FileState {
         tables,
         view.tree().afterSpill(spilled.tree(), tables.of(Kind.KEYS)),
         attachments.afterSpill(spilled.leases().attachments(), tables.of(Kind.LEASED)),
-        view.history().spilled(spilled.history(), spilled.revision(), tables),
+        view.history().spilled(spilled.revision(), tables),
         spilled.hasTables() ? unspilledBytes(spilled) : spilled.sizeBytes());
   }
 
@@ -155,7 +155,7 @@ final class StoreTables implements FileState {
     long bytes = unspilledBytes(view);
     long streamBytes = 1 + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
     return Math.min(
-        Math.max(view.tree().writes() / settings.spillChanges(), bytes / settings.spillBytes()),
+        Math.max(view.changesInMemory() / settings.spillChanges(), bytes / settings.spillBytes()),
         bytes / streamBytes);
   }
 

@@ -154,9 +154,12 @@ public final class StoreView implements FrozenState {
 
   /**
    * Returns an upper bound for the tree nodes that the pairs at a past revision do not share with
-   * this view, in bytes.
+   * this view, in bytes. With tables, it excludes what {@link #at} counts in its budget.
    */
   public long nodeBytesSince(long oldRevision) {
+    if (hasTables()) {
+      return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY;
+    }
     long changes = history.countFrom(oldRevision + 1);
     return Math.min(changes * NODE_BYTES_PER_CHANGE, (keyCount() + changes) * NODE_BYTES_PER_KEY);
   }
@@ -288,6 +291,11 @@ public final class StoreView implements FrozenState {
   /** Returns whether some of the state is stored in tables rather than in memory. */
   public boolean hasTables() {
     return !tables.isNone();
+  }
+
+  /** Returns the number of puts and deletions since the last spill or restore. */
+  public long changesInMemory() {
+    return tree.writes();
   }
 
   /** Keeps this view's tables readable, as specified by {@link StateFiles#pin}. */

@@ -68,6 +68,13 @@ class MemoryQuotaTest {
   }
 
   @Test
+  void changesThatAWriteUndoesForAPastRevisionCount() {
+    putKeys(10, 21, "", 0);
+    assertRejected(txn(put("a", ""), range("k", "l").at(1)), KvError.WRITE_TOO_LARGE);
+    succeed(txn(put("a", ""), range("k", "k15").at(1)));
+  }
+
+  @Test
   void singleKeyAlwaysFits() {
     String key = "k".repeat((int) QUOTA);
     succeed(new LeaseGrantRequest(1, 10));

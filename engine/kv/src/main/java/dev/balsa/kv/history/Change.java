@@ -78,14 +78,6 @@ public final class Change {
         + (after != null ? 0 : KEY_OVERHEAD_BYTES + KeyValue.arrayBytes(ownKey.length()));
   }
 
-  /** Returns the memory that this change added to the store, in bytes. */
-  long addedBytes() {
-    boolean copiesBefore = before != null && !before.hasValue();
-    return OVERHEAD_BYTES
-        + (after == null ? 0 : after.heapBytes())
-        + (after == null || copiesBefore ? KeyValue.OVERHEAD_BYTES + (long) key().length() : 0);
-  }
-
   boolean precedes(long otherRevision, int otherSub) {
     return revision < otherRevision || (revision == otherRevision && sub < otherSub);
   }

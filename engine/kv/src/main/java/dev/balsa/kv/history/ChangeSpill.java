@@ -37,7 +37,7 @@ final class ChangeSpill implements FileJob {
     this.pairsInMemory = pairsInMemory;
     this.settings = settings;
     this.coveredRevision = history.tablesRevision();
-    this.remainingBytes = history.bytesInMemory();
+    this.remainingBytes = settings.spillBytes();
   }
 
   @Override

@@ -49,24 +49,13 @@ public final class History {
   private final int start;
   private final long fullBytes;
 
-  private final long addedChanges;
-  private final long addedBytes;
-
   private History(
-      SpilledChanges spilled,
-      HistoryChunk[] full,
-      HistoryChunk last,
-      int start,
-      long fullBytes,
-      long addedChanges,
-      long addedBytes) {
+      SpilledChanges spilled, HistoryChunk[] full, HistoryChunk last, int start, long fullBytes) {
     this.spilled = spilled;
     this.full = full;
     this.last = last;
     this.start = start;
     this.fullBytes = fullBytes;
-    this.addedChanges = addedChanges;
-    this.addedBytes = addedBytes;
   }
 
   static History startingAt(long compactRevision) {
@@ -84,7 +73,7 @@ public final class History {
       TableSet tables, long revision, long compactRevision, long size, long sizeBytes) {
     SpilledChanges all =
         new SpilledChanges(new ChangeTables(tables), revision, compactRevision, size, sizeBytes);
-    return new History(all, new HistoryChunk[0], HistoryChunk.EMPTY, 0, 0, 0, 0);
+    return new History(all, new HistoryChunk[0], HistoryChunk.EMPTY, 0, 0);
   }
 
   /** Returns the oldest revision that can be read or watched, or 0 before the first compaction. */
@@ -108,19 +97,6 @@ public final class History {
    */
   public long sizeBytes() {
     return spilled.sizeBytes() + fullBytes + last.sizeBytes();
-  }
-
-  /**
-   * Returns the number of changes since the last spill or restore. Compacted changes count, because
-   * their pairs may still be in memory.
-   */
-  public long changesInMemory() {
-    return addedChanges;
-  }
-
-  /** Returns the memory that {@link #changesInMemory} and their new pairs added, in bytes. */
-  public long bytesInMemory() {
-    return addedBytes;
   }
 
   /** Returns the number of retained changes at and after a revision. */
@@ -188,15 +164,12 @@ public final class History {
   /** Returns this history with a change that follows all of its changes. */
   public History with(Change change) {
     HistoryChunk grown = last.with(change);
-    long count = addedChanges + 1;
-    long bytes = addedBytes + change.addedBytes();
     if (grown.size() < CHUNK) {
-      return new History(spilled, full, grown, start, fullBytes, count, bytes);
+      return new History(spilled, full, grown, start, fullBytes);
     }
     HistoryChunk[] more = Arrays.copyOf(full, full.length + 1);
     more[full.length] = grown;
-    return new History(
-        spilled, more, HistoryChunk.EMPTY, start, fullBytes + grown.sizeBytes(), count, bytes);
+    return new History(spilled, more, HistoryChunk.EMPTY, start, fullBytes + grown.sizeBytes());
   }
 
   /**
@@ -220,9 +193,7 @@ public final class History {
         kept,
         lastTouched == full.length ? last.compacted(revision) : last,
         first % CHUNK,
-        bytes,
-        addedChanges,
-        addedBytes);
+        bytes);
   }
 
   /** Returns the lowest revision after which the changes use at most the given number of bytes. */
@@ -350,10 +321,9 @@ public final class History {
    * Returns this history without the memory of the changes that a spill has written. Reads no
    * table.
    *
-   * @param frozen this history, or the earlier one whose {@link #spill} has ended
-   * @param revision the revision of that spill
+   * @param revision the revision of the {@link #spill}, which may be of an earlier history
    */
-  public History spilled(History frozen, long revision, TableSet tables) {
+  public History spilled(long revision, TableSet tables) {
     History rest = EMPTY;
     for (int position = position(revision + 1); position < end(); position++) {
       rest = rest.with(at(position));
@@ -368,15 +338,12 @@ public final class History {
         rest.full,
         rest.last,
         0,
-        rest.fullBytes,
-        addedChanges - frozen.addedChanges,
-        addedBytes - frozen.addedBytes);
+        rest.fullBytes);
   }
 
   /** Returns this history with other tables for the same revisions. Reads no table. */
   public History withTables(TableSet tables) {
-    return new History(
-        spilled.withTables(tables), full, last, start, fullBytes, addedChanges, addedBytes);
+    return new History(spilled.withTables(tables), full, last, start, fullBytes);
   }
 
   ChangeTables tables() {

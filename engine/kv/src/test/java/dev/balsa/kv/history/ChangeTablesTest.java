@@ -128,18 +128,6 @@ class ChangeTablesTest {
   }
 
   @Test
-  void changesInMemoryIncludeCompactedOnesAndThoseDuringASpill() {
-    fill(10);
-    Member.State frozen = member.freeze();
-    fill(3);
-    member.history = member.history.compacted(member.revision);
-    assertThat(member.history.changesInMemory()).isEqualTo(13);
-    member.spill(frozen);
-    assertThat(member.history.changesInMemory()).isEqualTo(3);
-    assertThat(member.history.bytesInMemory()).isBetween(3000L, 4000L);
-  }
-
-  @Test
   void oldPairOfARarelyWrittenKeyNeedsNoScan() {
     member.put("rare", "old");
     fill(1000);

@@ -59,13 +59,10 @@ final class Member {
   void spill(State frozen) {
     TableSet tables =
         open(files.run(frozen.history.spill(frozen.revision, frozen.pairs.values(), settings)));
-    history = history.spilled(frozen.history, frozen.revision, tables);
+    history = history.spilled(frozen.revision, tables);
     pairs.replaceAll((key, pair) -> pair.modRevision() > frozen.revision ? pair : pair.unloaded());
     durable =
-        new State(
-            frozen.history.spilled(frozen.history, frozen.revision, tables),
-            frozen.pairs,
-            frozen.revision);
+        new State(frozen.history.spilled(frozen.revision, tables), frozen.pairs, frozen.revision);
   }
 
   @Nullable FileJob nextJob() {
