@@ -223,7 +223,7 @@ final class Changes {
         request.keys(),
         pair -> {
           if (request.prevKv()) {
-            budget.addToResponse(pair);
+            budget.addToList(pair, false);
             previous.add(pair);
           }
           budget.change(pair.key(), 0);
@@ -231,7 +231,9 @@ final class Changes {
           return true;
         });
     return new DeleteRangeResponse(
-        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false, before::load));
+        draft.revision(),
+        tree.size() - draft.tree().size(),
+        budget.build(previous, false, false, before::load));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */

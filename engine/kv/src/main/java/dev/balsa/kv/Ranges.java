@@ -44,14 +44,14 @@ final class Ranges {
     PairList.Builder pairs = new PairList.Builder();
     Consumer<KeyValue> add =
         pair -> {
-          budget.addToResponse(pair, request.keysOnly());
+          budget.addToList(pair, request.keysOnly());
           pairs.add(pair);
         };
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
       TopPairs best = best(tree, loader, request, limit, budget);
       best.sorted().forEach(add);
-      return new RangeResponse(
-          revision, pairs.build(request.keysOnly(), false, loader), best.offered() > limit, count);
+      PairList sorted = budget.build(pairs, request.keysOnly(), false, loader);
+      return new RangeResponse(revision, sorted, best.offered() > limit, count);
     }
     int wanted = (int) Math.min(limit, count);
     boolean descending = request.sortOrder() == SortOrder.DESCEND;
@@ -62,8 +62,8 @@ final class Ranges {
           add.accept(pair);
           return pairs.size() < wanted;
         });
-    return new RangeResponse(
-        revision, pairs.build(request.keysOnly(), descending, loader), count > limit, count);
+    PairList found = budget.build(pairs, request.keysOnly(), descending, loader);
+    return new RangeResponse(revision, found, count > limit, count);
   }
 
   /** The fast path for single-key reads, which need no counting or sorting. */
@@ -73,7 +73,13 @@ final class Ranges {
       return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
     }
     budget.visit();
-    budget.addToResponse(pair, request.keysOnly());
+    budget.addToList(pair, request.keysOnly());
+    if (budget.defersValues()) {
+      PairList.Builder only = new PairList.Builder();
+      only.add(pair);
+      return new RangeResponse(
+          revision, budget.build(only, request.keysOnly(), false, loader), false, 1);
+    }
     return new RangeResponse(
         revision, List.of(request.keysOnly() ? pair.withoutValue() : loader.apply(pair)), false, 1);
   }

@@ -5,8 +5,11 @@ import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.kv.responses.PairList;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Limits the keys that one request may visit, the size of its response, and the memory of its
@@ -19,6 +22,9 @@ public final class RequestBudget {
 
   /** Comparing this many bytes of a value counts as visiting one more key. */
   static final int COMPARED_BYTES_PER_KEY = 1024;
+
+  /** The size of a response up to which its values are loaded before it is returned. */
+  static final int LOADED_BYTES_MAX = 256 << 10;
 
   /** The memory of a change in the history and in the trees, without its key and value. */
   private static final int CHANGE_BYTES = 400;
@@ -35,6 +41,9 @@ public final class RequestBudget {
   private final long responseBytesMax;
   private final BooleanSupplier isCanceled;
   private long memoryQuotaBytes = Long.MAX_VALUE;
+  private long loadedBytesMax = Long.MAX_VALUE;
+  private LongConsumer beforeHolding = bytes -> {};
+  private long deferredBytes;
   private long heldBytes;
   private long heldItems;
   private long visitedKeys;
@@ -64,7 +73,31 @@ public final class RequestBudget {
     var budget = new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
     budget.memoryQuotaBytes =
         Math.min(command.memoryQuotaBytes(), before.control().memoryQuotaBytes());
-    return budget;
+    return command.waiterId() != 0 ? budget.deferringValues(bytes -> {}) : budget;
+  }
+
+  /**
+   * Lets the lists of a response above 256 KiB load each value from its table whenever it is
+   * accessed, so that the response needs memory only for its keys.
+   *
+   * @param listener receives each new {@link #heldBytes}, before any of the values are loaded. It
+   *     may throw an exception to stop the request
+   * @return this budget
+   */
+  public RequestBudget deferringValues(LongConsumer listener) {
+    loadedBytesMax = LOADED_BYTES_MAX;
+    beforeHolding = listener;
+    return this;
+  }
+
+  /** Returns the size of the largest value that the response loads on access, or 0 if none. */
+  public long deferredBytes() {
+    return deferredBytes;
+  }
+
+  /** Returns the memory that the request keeps, as if it shared none with the store, in bytes. */
+  public long heldBytes() {
+    return heldBytes;
   }
 
   /** Returns the memory that the request keeps, as if it shared none with the store, in bytes. */
@@ -111,14 +144,32 @@ public final class RequestBudget {
    * @throws KvException if the response becomes too large
    */
   void addToResponse(KeyValue pair) {
-    addToResponse(pair, false);
+    responseBytes += pair.sizeBytes();
+    checkResponseSize(responseBytes);
+    hold(pair.sizeBytes());
   }
 
-  void addToResponse(KeyValue pair, boolean keyOnly) {
-    long bytes = pair.sizeBytes() - (keyOnly ? pair.valueLength() : 0);
+  /** Like {@link #addToResponse}, for a pair of a list that {@link #build} completes. */
+  void addToList(KeyValue pair, boolean keyOnly) {
+    long keyBytes = pair.sizeBytes() - pair.valueLength();
+    long bytes = keyOnly ? keyBytes : pair.sizeBytes();
     responseBytes += bytes;
     checkResponseSize(responseBytes);
-    hold(bytes);
+    hold(defersValues() ? keyBytes : bytes);
+  }
+
+  boolean defersValues() {
+    return responseBytes > loadedBytesMax;
+  }
+
+  PairList build(
+      PairList.Builder pairs, boolean keysOnly, boolean reversed, UnaryOperator<KeyValue> loader) {
+    if (keysOnly || !defersValues()) {
+      return pairs.build(keysOnly, reversed, loader);
+    }
+    PairList list = pairs.buildDeferred(reversed, loader);
+    deferredBytes = Math.max(deferredBytes, PairList.deferredBytes(list));
+    return list;
   }
 
   /** See {@link StoreLimits#memoryQuotaBytes()}. */
@@ -155,6 +206,7 @@ public final class RequestBudget {
     if (bytes > memoryQuotaBytes && items > SINGLE_KEY_ITEMS) {
       throw new KvException(KvError.WRITE_TOO_LARGE);
     }
+    beforeHolding.accept(bytes);
   }
 
   long responseBytes() {
@@ -166,9 +218,9 @@ public final class RequestBudget {
    *
    * @throws KvException if the response would be too large even with the smallest pairs
    */
-  void expectPairs(int pairs) {
+  void expectPairs(int pairs, long keyBytes) {
     checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
-    checkMemory(heldItems + pairs, heldBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+    checkMemory(heldItems + pairs, heldBytes + keyBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
   }
 
   private void checkResponseSize(long bytes) {

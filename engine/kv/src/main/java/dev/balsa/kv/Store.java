@@ -21,6 +21,7 @@ import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.files.StateFiles;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,6 +249,31 @@ public final class Store implements StateMachine {
   /** Returns the current view. */
   public StoreView view() {
     return view;
+  }
+
+  /**
+   * Runs a short read on the current view, and repeats it like {@link #readPinned} if one of the
+   * view's tables is deleted meanwhile. May block.
+   */
+  public <T extends @Nullable Object> T read(Function<StoreView, T> read) {
+    try {
+      return read.apply(view);
+    } catch (DeletedFileException outdated) {
+      return readPinned(read);
+    }
+  }
+
+  /**
+   * Runs a read on the current view, whose tables are not deleted meanwhile. May block.
+   *
+   * @throws DeletedFileException only if a snapshot that is being restored has replaced them
+   */
+  public <T extends @Nullable Object> T readPinned(Function<StoreView, T> read) {
+    StoreView current = view;
+    StateFiles.Pin pin = current.pin();
+    try (pin) {
+      return read.apply(current);
+    }
   }
 
   /**

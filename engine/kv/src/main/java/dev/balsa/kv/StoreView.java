@@ -278,6 +278,12 @@ public final class StoreView implements FrozenState {
     return pair == null ? null : load(pair);
   }
 
+  /** Returns the length of a key's value without loading it, or 0 if the key is absent. */
+  public int valueLength(Bytes key) {
+    KeyValue pair = tree.find(key);
+    return pair == null ? 0 : pair.valueLength();
+  }
+
   /** Returns a current or replaced pair of this view with its value. */
   public KeyValue load(KeyValue pair) {
     return history.load(pair);

@@ -19,6 +19,7 @@ final class TopPairs {
   private final RequestBudget budget;
   private final List<KeyValue> kept = new ArrayList<>();
   private long offered;
+  private long keyBytes;
 
   /** The last of the current top pairs. Pairs that do not precede it are discarded. */
   private @Nullable KeyValue last;
@@ -36,7 +37,8 @@ final class TopPairs {
     }
     kept.add(pair);
     if (kept.size() <= limit) {
-      budget.expectPairs(kept.size());
+      keyBytes += pair.key().length();
+      budget.expectPairs(kept.size(), keyBytes);
     } else if (kept.size() >= Math.max(2 * limit, TRIM_SIZE_MIN)) {
       sortAndTrim();
     }

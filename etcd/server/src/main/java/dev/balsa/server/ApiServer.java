@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.InsecureListenException;
@@ -101,8 +102,12 @@ public final class ApiServer implements AutoCloseable {
     WorkerPool encoders =
         new WorkerPool(
             "balsa-" + id + "-client-encoder", threads, clientLimits.tracker(), System::nanoTime);
+    WorkerPool readers =
+        WorkerPool.ofReaders(RealThreads.INSTANCE.readers(), clientLimits.tracker(), nanoClock);
+    clientLimits.tracker().register(Limit.READER_THREADS, readers::running, WorkerPool.READERS_MAX);
     this.services =
-        new EtcdServices(member, settings, workers, encoders, clientLimits, memory, certificates);
+        new EtcdServices(
+            member, settings, workers, encoders, readers, clientLimits, memory, certificates);
     services.gate.start();
     RequestFields fields = RequestFields.within(settings.memoryBytes());
     this.json = new JsonLimits(new ProtoJson(settings.requests().jsonDepthMax()), fields);

@@ -28,6 +28,7 @@ import dev.balsa.server.migration.SnapshotService;
 import dev.balsa.server.rpc.CallGate;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.RangeCache;
+import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
@@ -53,6 +54,7 @@ final class EtcdServices implements AutoCloseable {
       ServerSettings settings,
       WorkerPool workers,
       WorkerPool encoders,
+      WorkerPool readerPool,
       ClientLimits clientLimits,
       MemoryBudget memory,
       List<Certificates> certificates) {
@@ -64,8 +66,9 @@ final class EtcdServices implements AutoCloseable {
     methods.intercept(gate);
     closers.add(gate::close);
     GrpcHealthService.addTo(methods, member.node());
-    StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker());
-    StoreReads reads = new StoreReads(member, store, workers);
+    Readers readers = new Readers(member.store(), readerPool);
+    StoreAccess store = new StoreAccess(member, settings, clientLimits.tracker(), readers);
+    StoreReads reads = new StoreReads(member, store, workers, readers);
     new SnapshotService(store, reads).addTo(methods);
     RangeCache ranges = new RangeCache(member.store(), memory, clientLimits.exempt());
     new KvService(member, store, reads, ranges).addTo(methods);
@@ -73,7 +76,7 @@ final class EtcdServices implements AutoCloseable {
     new MaintenanceService(member, store).addTo(methods);
     ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
     cluster.addTo(methods);
-    WatchService watches = new WatchService(member, store, settings, clientLimits, memory);
+    WatchService watches = new WatchService(member, store, readers, settings, clientLimits, memory);
     watches.addTo(methods);
     new AdminService(member, settings, cluster, watches).addTo(methods);
     EtcdMetrics etcd = new EtcdMetrics(member, store, watches, calls);
@@ -82,7 +85,7 @@ final class EtcdServices implements AutoCloseable {
     closers.add(() -> member.store().removeResultListener(results));
     metrics = new MetricsService(member, clientLimits, etcd, certificates);
     new LeaseService(member, store, reads).addTo(methods);
-    LockContext locks = new LockContext(member, store, watches, workers);
+    LockContext locks = new LockContext(member, store, watches, workers, readers);
     closers.add(locks::close);
     new LockService(locks).addTo(methods);
     new ElectionService(locks).addTo(methods);

@@ -26,7 +26,7 @@ public final class ApiServers {
       ServedMember member, ServerSettings settings, WorkerPool workers, ClientLimits limits) {
     MemoryBudget memory = new MemoryBudget(settings.memoryBytes(), limits.tracker(), () -> 0);
     EtcdServices services =
-        new EtcdServices(member, settings, workers, workers, limits, memory, List.of());
+        new EtcdServices(member, settings, workers, workers, workers, limits, memory, List.of());
     return new Services(services.methods(), services::close);
   }
 

@@ -15,6 +15,7 @@ import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.limits.LimitTracker;
+import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.stepped.SteppedMember.Fault;
 import dev.balsa.testing.Await;
@@ -97,7 +98,11 @@ class BackpressureTest {
   @Test
   void loginsAndSessionKeepalivesHaveSeparateBoundedWindow() {
     StoreAccess store =
-        new StoreAccess(stale.served, TestSettings.SERVER, new LimitTracker(() -> 0, _ -> {}));
+        new StoreAccess(
+            stale.served,
+            TestSettings.SERVER,
+            new LimitTracker(() -> 0, _ -> {}),
+            new Readers(stale.served.store(), stale.workers));
     // An open call that proposes nothing itself.
     DirectCall call = start(1, "KV/Range", "key:'a'").getFirst();
     Request expensive = new DeleteRangeRequest(Bytes.utf8("x"), Bytes.utf8("y"), false);

@@ -74,7 +74,7 @@ final class StaleMember implements AutoCloseable {
   final SteppedMember other = cluster.start(2, SteppedCluster.Kind.HIGH_PRIORITY);
   final ServedMember served;
   private final ClientLimits limits = new ClientLimits(SETTINGS.rates(), () -> 0, line -> {});
-  private final WorkerPool workers = new WorkerPool("stale-worker", 3, limits.tracker(), () -> 0);
+  final WorkerPool workers = new WorkerPool("stale-worker", 3, limits.tracker(), () -> 0);
   private final MemoryBudget memory =
       new MemoryBudget(SETTINGS.memoryBytes(), limits.tracker(), () -> 0);
   private final List<DirectCall> calls = new ArrayList<>();
@@ -99,7 +99,8 @@ final class StaleMember implements AutoCloseable {
             Optional::empty,
             Optional::empty);
     WorkerPool encoders = new WorkerPool("stale-encoder", 3, limits.tracker(), () -> 0);
-    services = new EtcdServices(served, SETTINGS, workers, encoders, limits, memory, List.of());
+    services =
+        new EtcdServices(served, SETTINGS, workers, encoders, workers, limits, memory, List.of());
     services.gate.start();
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.limits.ClientLimits;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.StoreReads;
 import dev.balsa.server.rpc.WorkerPool;
@@ -37,11 +38,13 @@ class StoreReadsTest {
   private final DefaultEventExecutor loop = new DefaultEventExecutor();
   @AutoClose private final TestServer served = new TestServer();
   @AutoClose private final WorkerPool workers = new WorkerPool("w", 2, limits.tracker(), () -> 0);
+  private final Readers readers = new Readers(served.member().store(), workers);
   private final StoreReads reads =
       new StoreReads(
           served.member(),
-          new StoreAccess(served.member(), TestSettings.SERVER, limits.tracker()),
-          workers);
+          new StoreAccess(served.member(), TestSettings.SERVER, limits.tracker(), readers),
+          workers,
+          readers);
   private final List<String> completedOn = new CopyOnWriteArrayList<>();
 
   @BeforeEach

@@ -88,12 +88,11 @@ public final class TestServer implements AutoCloseable {
   }
 
   public TestServer(SteppedCluster cluster) {
-    this(
-        cluster,
-        TestSettings.SERVER,
-        StoreLimits.DEFAULT,
-        new EventHub(1, Bytes::utf8),
-        System::nanoTime);
+    this(cluster, TestSettings.SERVER);
+  }
+
+  public TestServer(SteppedCluster cluster, ServerSettings settings) {
+    this(cluster, settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), System::nanoTime);
   }
 
   private TestServer(

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pairs of a response. It refers to the store's pairs, so it costs one reference per pair
@@ -22,10 +23,21 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
   private final boolean keysOnly;
   private final boolean reversed;
 
-  private PairList(Builder builder, boolean keysOnly, boolean reversed) {
+  private final int unloadedBytesMax;
+
+  /** Non-null if some values are loaded on each access. */
+  private final @Nullable UnaryOperator<KeyValue> loader;
+
+  private PairList(
+      Builder builder,
+      boolean keysOnly,
+      boolean reversed,
+      @Nullable UnaryOperator<KeyValue> loader) {
+    this.loader = loader;
+    this.unloadedBytesMax = builder.unloadedBytesMax;
     this.chunks = builder.chunks;
     this.size = builder.size;
-    this.heapBytes = builder.heapBytes;
+    this.heapBytes = builder.heapBytes - builder.unloadedBytes;
     this.keysOnly = keysOnly;
     this.reversed = reversed;
   }
@@ -47,6 +59,16 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
     return bytes;
   }
 
+  /** Returns the size of the largest value that {@link #get} loads from a table, or 0 if none. */
+  public static long deferredBytes(List<KeyValue> pairs) {
+    return pairs instanceof PairList list && list.loader != null ? list.unloadedBytesMax : 0;
+  }
+
+  /** Returns a pair of a list without reading a table, so it may lack its value. */
+  public static KeyValue peek(List<KeyValue> pairs, int index) {
+    return pairs instanceof PairList list ? list.peek(index) : pairs.get(index);
+  }
+
   /** Returns the sum of a measure, such as {@link #heapBytes}, over all pairs of a response. */
   public static long sum(ResponseOp response, ToLongFunction<List<KeyValue>> measure) {
     return switch (response) {
@@ -62,6 +84,10 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
 
   @Override
   public KeyValue get(int index) {
+    return loader == null ? peek(index) : loader.apply(peek(index));
+  }
+
+  private KeyValue peek(int index) {
     Objects.checkIndex(index, size);
     int at = reversed ? size - 1 - index : index;
     KeyValue pair = chunks.get(at / CHUNK_PAIRS).get(at % CHUNK_PAIRS);
@@ -78,6 +104,8 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
     private final List<List<KeyValue>> chunks = new ArrayList<>();
     private int size;
     private long heapBytes;
+    private long unloadedBytes;
+    private int unloadedBytesMax;
 
     /** Appends a pair. */
     public void add(KeyValue pair) {
@@ -86,6 +114,10 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
       }
       chunks.getLast().add(pair);
       heapBytes += pair.heapBytes();
+      if (!pair.hasValue()) {
+        unloadedBytes += pair.valueLength();
+        unloadedBytesMax = Math.max(unloadedBytesMax, pair.valueLength());
+      }
     }
 
     /** Returns the number of pairs so far. */
@@ -101,10 +133,16 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
      * @param loader returns a pair with its value
      */
     public PairList build(boolean keysOnly, boolean reversed, UnaryOperator<KeyValue> loader) {
-      if (!keysOnly) {
+      if (!keysOnly && unloadedBytes > 0) {
         chunks.forEach(chunk -> chunk.replaceAll(loader));
+        unloadedBytes = 0;
       }
-      return new PairList(this, keysOnly, reversed);
+      return new PairList(this, keysOnly, reversed, null);
+    }
+
+    /** Like {@link #build}, but the list calls the loader on each access and retains no value. */
+    public PairList buildDeferred(boolean reversed, UnaryOperator<KeyValue> loader) {
+      return new PairList(this, false, reversed, unloadedBytes > 0 ? loader : null);
     }
   }
 }

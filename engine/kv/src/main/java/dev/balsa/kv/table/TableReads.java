@@ -23,8 +23,17 @@ public final class TableReads {
    * @throws NotCachedException if the operation needs anything else
    */
   public static <T extends @Nullable Object> T cachedOnly(Supplier<T> operation) {
+    return run(true, operation);
+  }
+
+  /** Runs an operation that may read, for tests that run an applier on the calling thread. */
+  public static <T extends @Nullable Object> T allowed(Supplier<T> operation) {
+    return run(false, operation);
+  }
+
+  private static <T extends @Nullable Object> T run(boolean forbidden, Supplier<T> operation) {
     Boolean before = FORBIDDEN.get();
-    FORBIDDEN.set(true);
+    FORBIDDEN.set(forbidden);
     try {
       return operation.get();
     } finally {

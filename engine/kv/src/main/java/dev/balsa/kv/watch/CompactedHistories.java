@@ -50,6 +50,12 @@ final class CompactedHistories {
     }
   }
 
+  /** Drops a history that cannot be read, if it is retained. */
+  void drop(History history) {
+    retained.removeIf(each -> each.history == history);
+    sizeBytes = retained.stream().mapToLong(Retained::sizeBytes).sum();
+  }
+
   long sizeBytes() {
     return sizeBytes;
   }

@@ -27,9 +27,31 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /** The work of a skip, in changes read. */
   private static final int SKIP_WORK = 8;
 
+  /** The values that a reader needs. Others may be missing. */
+  enum Values {
+    NONE,
+    NEW,
+    NEW_AND_PREVIOUS;
+
+    /** Returns the changes with these values; the same list if they already have them. */
+    List<Change> load(History history, List<Change> changes) {
+      for (Change change : changes) {
+        if ((this != NONE && lacksValue(change.after()))
+            || (this == NEW_AND_PREVIOUS && lacksValue(change.before()))) {
+          return changes.stream().map(each -> history.load(each, this != NEW)).toList();
+        }
+      }
+      return changes;
+    }
+
+    private static boolean lacksValue(@Nullable KeyValue pair) {
+      return pair != null && !pair.hasValue();
+    }
+  }
+
   /** The changes that a reader wants. */
-  record Filter(KeyRange keys, boolean puts, boolean deletions) {
-    static final Filter ALL = new Filter(KeyRange.ALL, true, true);
+  record Filter(KeyRange keys, boolean puts, boolean deletions, Values values) {
+    static final Filter ALL = new Filter(KeyRange.ALL, true, true, Values.NONE);
 
     boolean acceptsType(Change change) {
       return change.after() == null ? deletions : puts;
@@ -47,8 +69,14 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     return offset > 0;
   }
 
-  /** Reads until the end of the query, or until a limit is reached. */
+  /** Reads until the end of the query, or until a limit is reached. May block. */
   static HistoryBatch read(Query query, WatchLimits limits) {
+    HistoryBatch found = scan(query, limits);
+    return new HistoryBatch(
+        query.filter.values.load(query.history, found.changes), found.lastRevision, found.offset);
+  }
+
+  private static HistoryBatch scan(Query query, WatchLimits limits) {
     ChangeCursor all = query.history.from(query.first, query.offset);
     Filter filter = query.filter;
     List<Change> changes = new ArrayList<>();

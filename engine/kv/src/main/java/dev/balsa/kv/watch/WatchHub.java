@@ -4,12 +4,13 @@ import static java.util.Comparator.comparingLong;
 
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.history.Change;
-import dev.balsa.kv.history.ChangeCursor;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.watch.CompactedHistories.Retained;
 import dev.balsa.kv.watch.HistoryBatch.Filter;
 import dev.balsa.kv.watch.HistoryBatch.Query;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.Watcher.State;
+import dev.balsa.log.files.DeletedFileException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  * unsynced. Nothing is queued, and a slow watcher is canceled only if its next revision is
  * compacted.
  *
- * <p>The owner runs the following after each new view, after each call to a stream, and at {@link
- * #deadlineMillis()}:
+ * <p>A turn never reads the disk. A watcher whose events are not in memory becomes unsynced, and
+ * only its stream waits while a reader thread loads the next batch.
+ *
+ * <p>The owner runs the following after each new view, after each call to a stream, when it is
+ * woken, and at {@link #deadlineMillis()}:
  *
  * <pre>{@code
  * hub.advance(store.view(), now);
@@ -52,15 +58,16 @@ public final class WatchHub {
   /**
    * The dispatched changes whose synced watchers have not all been marked.
    *
-   * @param changes null if the changes were lost to a compaction, which affects every watcher
+   * @param part null if the changes cannot be read, which affects every watcher
    * @param first the first of their revisions
    */
-  private record Marking(@Nullable ChangeCursor changes, long first) {}
+  private record Marking(@Nullable Part part, long first) {}
 
-  private record Read(Query query, HistoryBatch batch) {}
+  private record Part(History history, HistoryBatch batch) {}
 
   private final WatchLimits limits;
   private final CompactedHistories compacted;
+  private final BatchReader reader;
   private final WatchIndex synced = new WatchIndex();
   private final NavigableSet<Watcher> ahead =
       new TreeSet<>(
@@ -70,6 +77,12 @@ public final class WatchHub {
 
   /** The streams that may have messages to send. */
   private final StreamQueue runnable = new StreamQueue();
+
+  /** The streams that need the disk while the reader is busy. */
+  private final StreamQueue queued = new StreamQueue();
+
+  /** The streams that cannot proceed until the view changes or dispatching continues. */
+  private final StreamQueue parked = new StreamQueue();
 
   /** The closed streams that still have watchers. */
   private final Queue<WatchStream> closing = new ArrayDeque<>();
@@ -84,17 +97,28 @@ public final class WatchHub {
   private long dispatched;
 
   private @Nullable Marking marking;
-  private @Nullable Change marked;
+  private int markedChanges;
 
-  /** The last read, which the next watcher of the same range usually repeats. */
-  private @Nullable Read lastRead;
+  /** True while dispatching or marking waits for changes that have already left memory. */
+  private boolean awaitsChanges;
 
   private long openedStreams;
   private int streamCount;
   private int watcherCount;
 
-  /** Creates a hub without streams, at time 0. */
+  /** Creates a hub that reads tables within its turns, for a simulated disk. */
   public WatchHub(StoreView view, WatchLimits limits) {
+    this(view, limits, Runnable::run, () -> {});
+  }
+
+  /**
+   * Creates a hub without streams, at time 0.
+   *
+   * @param readers runs the tasks that read tables, at most five at a time; must not reject them
+   * @param wake called at the end of such a task, on its thread, when the hub has work again
+   */
+  public WatchHub(StoreView view, WatchLimits limits, Executor readers, Runnable wake) {
+    reader = new BatchReader(limits, readers, wake);
     this.view = view;
     this.limits = limits;
     compacted = new CompactedHistories(limits);
@@ -128,7 +152,10 @@ public final class WatchHub {
     if (next.appliedIndex() >= view.appliedIndex()) {
       if (next.compactRevision() > view.compactRevision()) {
         compacted.add(view, next.compactRevision(), nowMillis);
-        lastRead = null;
+        reader.forget();
+      }
+      if (next != view) {
+        resumeParked();
       }
       view = next;
     }
@@ -142,8 +169,9 @@ public final class WatchHub {
 
   /** Returns whether {@link #turn} has work to do. */
   public boolean hasWork() {
-    return dispatched < view.revision()
-        || !isSettled()
+    return (!awaitsChanges && (dispatched < view.revision() || !isSettled()))
+        || reader.hasCompleted()
+        || (!queued.isEmpty() && !reader.isFull())
         || !runnable.isEmpty()
         || !closing.isEmpty()
         || progressDeadlineMillis() <= nowMillis;
@@ -151,14 +179,18 @@ public final class WatchHub {
 
   /** Does a limited amount of each kind of work, so that it returns quickly. */
   public void turn() {
-    if (marking == null && dispatched < view.revision()) {
+    reader.complete();
+    if (marking == null && !awaitsChanges && dispatched < view.revision()) {
       dispatch();
     }
-    if (marking != null) {
-      mark(marking);
-    }
+    mark();
     for (int i = 0; i < limits.batchChangesMax() && marking == null && !isSettled(); i++) {
       move(ahead.first(), ahead.first().next);
+    }
+    if (!queued.isEmpty() && !reader.isFull()) {
+      WatchStream next = queued.removeNext();
+      next.awaitsRead = false;
+      serve(next);
     }
     if (!runnable.isEmpty()) {
       serve(runnable.removeNext());
@@ -170,7 +202,7 @@ public final class WatchHub {
       removeWatchers(closing.remove());
     }
     if (runnable.isEmpty()) {
-      lastRead = null;
+      reader.forget();
     }
     trim();
   }
@@ -188,7 +220,7 @@ public final class WatchHub {
   /** Drops the compacted changes that only unsynced watchers need, which cancels those watchers. */
   public void dropCompacted() {
     compacted.trim(marking == null ? dispatched : marking.first - 1, false, nowMillis);
-    lastRead = null;
+    reader.forget();
   }
 
   public int streamCount() {
@@ -231,14 +263,50 @@ public final class WatchHub {
       marking = new Marking(null, first);
       return;
     }
-    HistoryBatch batch = HistoryBatch.read(query, limits);
+    readChanges(query, first, batch -> dispatch(new Part(query.history(), batch), first));
+  }
+
+  private void dispatch(Part part, long first) {
+    HistoryBatch batch = part.batch;
     dispatched = batch.lastRevision();
     if (batch.isPartial()
-        || !synced.match(batch.changes(), BATCHES_PER_TURN * limits.batchBytesMax(), this::offer)) {
-      ChangeCursor changes = query.history().from(first);
-      marking = new Marking(changes, first);
-      marked = changes.next();
+        || !synced.match(
+            batch.changes(),
+            BATCHES_PER_TURN * limits.batchBytesMax(),
+            (watcher, changes) -> offer(watcher, changes, part.history))) {
+      startMarking(part, first);
     }
+  }
+
+  private void startMarking(@Nullable Part part, long first) {
+    marking = new Marking(part, first);
+    markedChanges = 0;
+  }
+
+  /**
+   * Passes changes to {@code then}, now or in a later turn. If they cannot be read, every watcher
+   * has to read them for itself, from {@code first} on.
+   */
+  private void readChanges(Query query, long first, Consumer<HistoryBatch> then) {
+    HistoryBatch cached = reader.readCached(query);
+    if (cached != null) {
+      then.accept(cached);
+      return;
+    }
+    awaitsChanges = true;
+    reader.start(
+        query,
+        batch -> {
+          awaitsChanges = false;
+          resumeParked();
+          then.accept(batch);
+        },
+        failure -> {
+          awaitsChanges = false;
+          resumeParked();
+          dispatched = query.last();
+          startMarking(null, first);
+        });
   }
 
   /** Returns a query of the oldest suitable history, or null if {@code first} is compacted. */
@@ -253,16 +321,23 @@ public final class WatchHub {
         : new Query(view.history(), filter, first, offset, last);
   }
 
-  private void offer(Watcher watcher, List<Change> ofItsKeys) {
+  private void offer(Watcher watcher, List<Change> ofItsKeys, History history) {
     List<Change> changes = watcher.select(ofItsKeys);
     if (watcher.state != State.SYNCED || watcher.next > dispatched || changes.isEmpty()) {
       return;
     }
-    var events = new WatchResponse.Events(watcher.id, dispatched, changes, watcher.request, false);
-    if (watcher.stream.isIdle() && watcher.stream.reserve(watcher, events)) {
-      restartInterval(watcher);
-      watcher.stream.send(watcher, events);
-    } else if (watcher.state == State.SYNCED) {
+    WatchStream stream = watcher.stream;
+    List<Change> loaded =
+        stream.isIdle() ? reader.loadCached(history, changes, watcher.filter.values()) : null;
+    if (loaded != null) {
+      var events = new WatchResponse.Events(watcher.id, dispatched, loaded, watcher.request, false);
+      if (stream.reserve(watcher, events)) {
+        restartInterval(watcher);
+        stream.send(watcher, events);
+        return;
+      }
+    }
+    if (watcher.state == State.SYNCED) {
       move(watcher, changes.getFirst().revision());
     }
   }
@@ -271,28 +346,38 @@ public final class WatchHub {
    * Marks some watchers. A marked watcher leaves the index, and none enters it meanwhile, so the
    * total work is the sum and not the product of the changes and the watchers.
    */
-  private void mark(Marking batch) {
-    ChangeCursor changes = batch.changes;
-    for (int work = 0; work < BATCHES_PER_TURN * limits.batchChangesMax(); work++) {
-      Change change = marked;
-      if (synced.size() == 0
-          || (changes != null && (change == null || change.revision() > dispatched))) {
+  private void mark() {
+    int workMax = BATCHES_PER_TURN * limits.batchChangesMax();
+    for (int work = 0; work < workMax && marking != null && !awaitsChanges; work++) {
+      Part part = marking.part;
+      if (synced.size() == 0) {
         marking = null;
-        marked = null;
-        return;
-      }
-      Watcher watcher = change == null ? synced.any() : synced.anyOf(change.key());
-      if (watcher == null) {
-        marked = changes == null ? null : changes.next();
+      } else if (part != null && markedChanges == part.batch.changes().size()) {
+        markNextPart(part, marking.first);
       } else {
-        move(watcher, change == null ? batch.first : change.revision());
-        work += MARK_WORK;
+        Change change = part == null ? null : part.batch.changes().get(markedChanges);
+        Watcher watcher = change == null ? synced.any() : synced.anyOf(change.key());
+        if (watcher == null) {
+          markedChanges++;
+        } else {
+          move(watcher, change == null ? marking.first : change.revision());
+          work += MARK_WORK;
+        }
       }
     }
   }
 
+  private void markNextPart(Part last, long first) {
+    if (last.batch.isPartial()) {
+      Query rest = new Query(last.history, Filter.ALL, dispatched, last.batch.offset(), dispatched);
+      readChanges(rest, first, batch -> startMarking(new Part(last.history, batch), first));
+    } else {
+      marking = null;
+    }
+  }
+
   private void serve(WatchStream stream) {
-    if (!stream.sink.isReady()) {
+    if (stream.awaitsRead || !stream.sink.isReady()) {
       return;
     }
     Watcher watcher = stream.nextUnsynced();
@@ -301,6 +386,10 @@ public final class WatchHub {
     }
     if (isSettled()) {
       stream.sendRequestedProgress(dispatched);
+    }
+    if (awaitsChanges && watcher == null) {
+      stream.awaitsRead = true;
+      parked.add(stream);
     }
     schedule(stream);
   }
@@ -315,7 +404,57 @@ public final class WatchHub {
           new WatchResponse.Compacted(watcher.id, view.revision(), view.compactRevision()));
       return;
     }
-    HistoryBatch batch = read(query);
+    HistoryBatch cached = reader.readCached(query);
+    if (cached != null) {
+      deliver(watcher, cached);
+      return;
+    }
+    stream.awaitsRead = true;
+    if (reader.isFull()) {
+      queued.add(stream);
+      return;
+    }
+    reader.start(
+        query,
+        batch -> {
+          stream.awaitsRead = false;
+          if (!stream.isClosed() && stream.nextUnsynced() == watcher && stream.sink.isReady()) {
+            deliver(watcher, batch);
+          }
+          schedule(stream);
+        },
+        failure -> readFailed(stream, query.history(), failure));
+  }
+
+  /** A newer view has the changes of deleted files elsewhere, unless they are compacted. */
+  private void readFailed(WatchStream stream, History history, Throwable failure) {
+    compacted.drop(history);
+    if (stream.isClosed()) {
+      return;
+    }
+    if (history != view.history()) {
+      resume(stream);
+    } else {
+      parked.add(stream);
+    }
+    if (!(failure instanceof DeletedFileException)) {
+      stream.sink.onReadFailure(failure);
+    }
+  }
+
+  private void resumeParked() {
+    while (!parked.isEmpty()) {
+      resume(parked.removeNext());
+    }
+  }
+
+  private void resume(WatchStream stream) {
+    stream.awaitsRead = false;
+    schedule(stream);
+  }
+
+  private void deliver(Watcher watcher, HistoryBatch batch) {
+    WatchStream stream = watcher.stream;
     var events =
         new WatchResponse.Events(
             watcher.id, batch.lastRevision(), batch.changes(), watcher.request, batch.isPartial());
@@ -329,13 +468,6 @@ public final class WatchHub {
       restartInterval(watcher);
       stream.send(watcher, events);
     }
-  }
-
-  private HistoryBatch read(Query query) {
-    if (lastRead == null || !lastRead.query.equals(query)) {
-      lastRead = new Read(query, HistoryBatch.read(query, limits));
-    }
-    return lastRead.batch;
   }
 
   private void notifyProgress(Watcher watcher) {
@@ -407,6 +539,8 @@ public final class WatchHub {
   void close(WatchStream stream) {
     streamCount--;
     runnable.remove(stream);
+    queued.remove(stream);
+    parked.remove(stream);
     removeWatchers(stream);
   }
 

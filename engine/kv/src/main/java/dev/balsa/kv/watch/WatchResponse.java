@@ -38,7 +38,7 @@ public sealed interface WatchResponse {
    * @param revision the revision up to which the watcher has received all its changes, once the
    *     last part has been sent
    * @param changes the changes, in order; empty only in a last part. Watchers of the same range
-   *     share the list
+   *     share the list. Previous pairs may lack their values unless the request asks for them
    * @param request the request that created the watcher
    * @param partial whether the revision continues in the stream's next events, unless the watcher
    *     ends first; see {@link WatchSink#acceptsParts}

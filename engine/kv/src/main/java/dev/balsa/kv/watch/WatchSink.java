@@ -33,4 +33,10 @@ public interface WatchSink {
   default boolean acceptsParts() {
     return false;
   }
+
+  /**
+   * Reports that events could not be read, usually because a table is corrupt. Nothing is lost:
+   * unless the sink closes the stream, the hub tries again with its next view.
+   */
+  default void onReadFailure(Throwable failure) {}
 }

@@ -25,6 +25,9 @@ public final class WatchStream {
   final WatcherList unsynced = new WatcherList();
   int aheadCount;
 
+  /** True while the next unsynced watcher waits for the disk. Synced watchers are not affected. */
+  boolean awaitsRead;
+
   /** The watcher whose events must be sent next, because they were declined or are incomplete. */
   private @Nullable Watcher current;
 
@@ -124,7 +127,11 @@ public final class WatchStream {
   }
 
   boolean hasWork() {
-    return !closed && (unsynced.size() > 0 || progressRequested);
+    return !closed && !awaitsRead && (unsynced.size() > 0 || progressRequested);
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   /** Returns whether any watcher may send a message now. */

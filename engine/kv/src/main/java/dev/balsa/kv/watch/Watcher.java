@@ -1,6 +1,7 @@
 package dev.balsa.kv.watch;
 
 import dev.balsa.kv.history.Change;
+import dev.balsa.kv.watch.HistoryBatch.Values;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,10 @@ final class Watcher {
     this.compactRevision = compactRevision;
     filter =
         new HistoryBatch.Filter(
-            request.keys(), !request.has(Option.NO_PUT), !request.has(Option.NO_DELETE));
+            request.keys(),
+            !request.has(Option.NO_PUT),
+            !request.has(Option.NO_DELETE),
+            request.has(Option.PREV_KV) ? Values.NEW_AND_PREVIOUS : Values.NEW);
   }
 
   /**

@@ -7,6 +7,9 @@ import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
+import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.MemoryFiles;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.watch.WatchRequest.Option;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,9 +21,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks random writes, compactions, snapshots and slow clients against a list of all events. */
+/**
+ * Checks random writes, compactions, snapshots, slow clients and slow disks against a list of all
+ * events.
+ */
 class WatchModelTest {
   private record Event(long revision, Bytes key, boolean deletion) {}
 
@@ -50,7 +57,8 @@ class WatchModelTest {
       int batchChanges = random.nextInt(1, 4);
       member =
           new WatchedStore(
-              new WatchLimits(batchBytes, batchChanges, 1000, seed % 2 * 500L, seed % 3 * 500L));
+              new WatchLimits(batchBytes, batchChanges, 1000, seed % 2 * 500L, seed % 3 * 500L),
+              seed % 5 < 2 ? MemoryFiles.tinySettings(seed) : TableSettings.IN_MEMORY);
       clients = List.of(new Client(false), new Client(true), new Client(true));
     }
 
@@ -72,7 +80,7 @@ class WatchModelTest {
 
     void step(Client client) throws IOException {
       member.nowMillis += random.nextInt(100);
-      switch (random.nextInt(16)) {
+      switch (random.nextInt(20)) {
         case 0, 1, 2 -> put();
         case 3 -> delete();
         case 4, 5 -> client.create();
@@ -87,7 +95,16 @@ class WatchModelTest {
             }
           }
         }
-        default -> member.hub.turn();
+        case 12 -> {
+          member.tables.step();
+          member.tables.files.deleteUnlisted();
+        }
+        case 13, 14 -> {
+          if (!member.reads.isEmpty()) {
+            member.reads.remove(random.nextInt(member.reads.size())).run();
+          }
+        }
+        default -> member.turn();
       }
     }
 
@@ -200,6 +217,8 @@ class WatchModelTest {
         partsId = batch.watchId();
         for (Change each : batch.changes()) {
           parts.add(new Event(each.revision(), each.key(), each.after() == null));
+          checkValue(each.after());
+          checkValue(batch.prevKv(each));
         }
         assertThat(parts).isNotEmpty();
         if (!batch.partial()) {
@@ -211,6 +230,17 @@ class WatchModelTest {
             expect(batch.watchId(), batch.revision(), received);
           }
         }
+      }
+
+      void checkValue(@Nullable KeyValue pair) {
+        if (pair != null) {
+          assertThat(pair.value().utf8()).isEqualTo(Long.toString(pair.modRevision()));
+        }
+      }
+
+      @Override
+      public void onReadFailure(Throwable failure) {
+        throw new AssertionError(failure);
       }
 
       void expect(long id, long revision, List<Event> received) {

@@ -14,6 +14,7 @@ import dev.balsa.server.rpc.Exchange;
 import dev.balsa.server.rpc.Interceptor;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
+import dev.balsa.server.rpc.Verdict;
 import dev.balsa.server.rpc.WorkerPool;
 import java.time.Instant;
 import java.util.Set;
@@ -51,7 +52,11 @@ public final class AuthGate implements Interceptor {
     }
     String method = call.method().name();
     Consumer<Access> rule = access -> MethodRules.check(method, request, access, member.limits());
-    Consumer<Access> decide = rule.andThen(access -> proceed.run());
+    Consumer<Verdict> decide =
+        verdict -> {
+          verdict.require();
+          proceed.run();
+        };
     identify(
         call,
         call.token(),
@@ -59,7 +64,7 @@ public final class AuthGate implements Interceptor {
         caller -> {
           call.identified(caller, rule);
           if (MethodRules.bypassesStore(method, request)) {
-            store.latestAccess(call, caller.get(), decide);
+            store.latestAccess(call, caller.get(), rule, decide);
           } else {
             store.access(call, caller.get(), rule, decide);
           }

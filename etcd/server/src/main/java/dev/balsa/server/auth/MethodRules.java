@@ -105,11 +105,8 @@ final class MethodRules {
 
   private static void checkByRequest(Message request, Access access) {
     switch (request) {
-      case LeaseTimeToLiveRequest ttl when ttl.getKeys() ->
-          access.checkLease(Permission.Type.READ, ttl.getID());
-      case LeaseTimeToLiveRequest _ -> access.checkLogin();
-      // The service checks every lease, which is too slow for the event loop.
-      case LeaseLeasesRequest _ -> access.checkLogin();
+      // The service checks the keys of leases, which is too slow for the event loop.
+      case LeaseTimeToLiveRequest _, LeaseLeasesRequest _ -> access.checkLogin();
       case LockRequest lock -> checkWaiters(lock.getName(), access);
       case CampaignRequest campaign -> checkWaiters(campaign.getName(), access);
       case LeaderRequest leader -> checkWaiters(leader.getName(), access);

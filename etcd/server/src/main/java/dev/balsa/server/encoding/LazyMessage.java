@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class LazyMessage {
       Message others,
       @Nullable FieldDescriptor field,
       List<?> elements,
+      IntToLongFunction sizes,
       long ownBytes,
       long sourceBytes) {
     this.others = others;
@@ -45,8 +47,8 @@ public final class LazyMessage {
     this.sourceBytes = sourceBytes;
     long bytes = others.getSerializedSize();
     if (field != null) {
-      for (Object element : elements) {
-        long length = sizeBytes(element);
+      for (int i = 0; i < elements.size(); i++) {
+        long length = sizes.applyAsLong(i);
         bytes += CodedOutputStream.computeTagSize(field.getNumber());
         bytes += CodedOutputStream.computeUInt64SizeNoTag(length) + length;
       }
@@ -62,7 +64,7 @@ public final class LazyMessage {
         ownBytes += value instanceof List<?> list ? (long) ELEMENT_BYTES * list.size() : 0;
       }
     }
-    return new LazyMessage(message, null, List.of(), ownBytes, 0);
+    return new LazyMessage(message, null, List.of(), _ -> 0, ownBytes, 0);
   }
 
   /**
@@ -77,6 +79,21 @@ public final class LazyMessage {
    */
   public static LazyMessage of(
       Message.Builder others, int number, int count, IntFunction<Object> create, long sourceBytes) {
+    return of(others, number, count, create, index -> sizeBytes(create.apply(index)), sourceBytes);
+  }
+
+  /**
+   * Like {@link #of(Message.Builder, int, int, IntFunction, long)}, but creates no element yet.
+   *
+   * @param sizes returns the size of the element at an index, in protobuf's wire format
+   */
+  public static LazyMessage of(
+      Message.Builder others,
+      int number,
+      int count,
+      IntFunction<Object> create,
+      IntToLongFunction sizes,
+      long sourceBytes) {
     List<Object> elements =
         new AbstractList<>() {
           @Override
@@ -90,7 +107,8 @@ public final class LazyMessage {
           }
         };
     long ownBytes = OBJECT_BYTES + (long) REFERENCE_BYTES * count;
-    return new LazyMessage(others.build(), field(others, number), elements, ownBytes, sourceBytes);
+    return new LazyMessage(
+        others.build(), field(others, number), elements, sizes, ownBytes, sourceBytes);
   }
 
   /**
@@ -103,7 +121,9 @@ public final class LazyMessage {
       ownBytes += each.ownBytes;
       sourceBytes += each.sourceBytes;
     }
-    return new LazyMessage(others.build(), field(others, number), nested, ownBytes, sourceBytes);
+    IntToLongFunction sizes = index -> nested.get(index).sizeBytes;
+    return new LazyMessage(
+        others.build(), field(others, number), nested, sizes, ownBytes, sourceBytes);
   }
 
   private static FieldDescriptor field(Message.Builder message, int number) {
@@ -111,11 +131,9 @@ public final class LazyMessage {
   }
 
   private static long sizeBytes(Object element) {
-    return switch (element) {
-      case LazyMessage lazy -> lazy.sizeBytes;
-      case Message message -> message.getSerializedSize();
-      default -> ((ByteString) element).size();
-    };
+    return element instanceof Message message
+        ? message.getSerializedSize()
+        : ((ByteString) element).size();
   }
 
   /** Returns the size in protobuf's wire format. */

@@ -4,6 +4,8 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.transport.HttpExchange;
@@ -60,6 +62,8 @@ public record ApiError(
       case RequestException.NotDone notDone -> of(notDone);
       case RequestException.Unknown unknown -> timedOut();
       case TimeoutException late -> timedOut();
+      case CorruptFileException _, DeletedFileException _ ->
+          of(UNAVAILABLE, "balsa: " + failure.getMessage() + "; retry, or use another member");
       default -> of(INTERNAL, "balsa: internal error: " + failure);
     };
   }

@@ -66,6 +66,7 @@ final class KvResponses {
             field,
             pairs.size(),
             index -> Protos.pair(pairs.get(index)),
+            index -> Protos.sizeBytes(PairList.peek(pairs, index)),
             PairList.heapBytes(pairs));
   }
 

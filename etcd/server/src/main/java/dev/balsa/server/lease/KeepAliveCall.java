@@ -43,10 +43,11 @@ final class KeepAliveCall implements RequestListener<LeaseKeepAliveRequest>, Ren
         call,
         call.caller(),
         rule,
-        rule.andThen(permitted -> {
+        verdict -> {
+          verdict.require();
           authorizing = false;
-          renewals.add(call.client(), this, request.getID(), permitted.caller());
-        }));
+          renewals.add(call.client(), this, request.getID(), verdict.access().caller());
+        });
     if (authorizing || pending >= PENDING_MAX || renewals.isFull(this)) {
       call.pauseRequests();
     }

@@ -125,7 +125,13 @@ public final class LeaseService {
 
   private void timeToLive(Call call, LeaseTimeToLiveRequest request) {
     if (request.getKeys()) {
-      reads.respondFromWorker(call, false, (view, _) -> timeToLive(request, view));
+      reads.respondFromWorker(
+          call,
+          false,
+          (view, _) -> {
+            new Access(view, call.caller()).checkLease(Permission.Type.READ, request.getID());
+            return timeToLive(request, view);
+          });
     } else {
       reads.respond(call, false, (view, _) -> timeToLive(request, view));
     }

@@ -16,6 +16,9 @@ public enum Limit {
   /** The threads for large requests and expensive reads. */
   WORKER_THREADS("--worker-threads"),
 
+  /** The threads that read tables from disk. */
+  READER_THREADS("--store-cache-bytes"),
+
   /** The threads that hash passwords. */
   PASSWORD_THREADS("--bcrypt-cost"),
 

@@ -134,6 +134,11 @@ final class CallWatch implements WatchSink {
     permit.sent();
   }
 
+  @Override
+  public void onReadFailure(Throwable failure) {
+    call.fail(failure);
+  }
+
   private void resume() {
     permit.drained();
     if (mustReread) {

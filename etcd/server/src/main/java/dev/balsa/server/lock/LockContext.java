@@ -3,11 +3,12 @@ package dev.balsa.server.lock;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.server.rpc.Call;
+import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import dev.balsa.server.rpc.WorkerPool;
 import dev.balsa.server.watch.WatchService;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -21,9 +22,15 @@ public final class LockContext implements AutoCloseable {
   final CandidateWrites writes;
   private final Store state;
   private final WorkerPool workers;
+  private final Readers readers;
 
   public LockContext(
-      ServedMember member, StoreAccess store, WatchService watches, WorkerPool workers) {
+      ServedMember member,
+      StoreAccess store,
+      WatchService watches,
+      WorkerPool workers,
+      Readers readers) {
+    this.readers = readers;
     this.store = store;
     this.watches = watches;
     this.workers = workers;
@@ -43,25 +50,22 @@ public final class LockContext implements AutoCloseable {
       CandidateKeys keys,
       Function<StoreView, T> search,
       Consumer<T> then) {
+    Function<StoreView, T> checked =
+        view -> {
+          call.checkAccess(view);
+          return search.apply(view);
+        };
+    Function<StoreView, Optional<T>> ifSmall =
+        view ->
+            keys.count(view) <= INLINE_KEYS_MAX
+                ? Optional.of(checked.apply(view))
+                : Optional.empty();
+    Runnable onWorker =
+        () -> workers.run(call, () -> readers.read(call, state.view(), checked, then));
     store.view(
         call,
         serializable,
-        view -> {
-          if (keys.count(view) <= INLINE_KEYS_MAX) {
-            then.accept(search.apply(view));
-          } else {
-            call.when(
-                CompletableFuture.supplyAsync(
-                    () -> searchLatest(call, search), work -> workers.run(call, work)),
-                then);
-          }
-        });
-  }
-
-  private <T> T searchLatest(Call call, Function<StoreView, T> search) {
-    StoreView view = state.view();
-    call.checkAccess(view);
-    return search.apply(view);
+        view -> readers.read(call, view, ifSmall, found -> found.ifPresentOrElse(then, onWorker)));
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.balsa.server.rpc;
 
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
@@ -111,7 +113,7 @@ public abstract class Exchange {
     }
     try {
       step.run();
-    } catch (KvException | ApiException rejected) {
+    } catch (KvException | ApiException | CorruptFileException | DeletedFileException rejected) {
       fail(rejected);
     } catch (RuntimeException failure) {
       if (isOpen()) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders tasks so that clients, and the connections of each client, get fair shares of time. The
- * tasks of one connection run in order and one at a time. Not thread-safe.
+ * tasks of one connection start in order. Not thread-safe.
  */
 final class FairQueue<T> {
   /*
@@ -53,8 +53,10 @@ final class FairQueue<T> {
   private final Map<Object, Client> clients = new WeakHashMap<>();
   private final Set<Client> waiting = new LinkedHashSet<>();
   private final int runningPerClientMax;
+  private final int runningPerConnectionMax;
 
-  FairQueue(int runningPerClientMax) {
+  FairQueue(int runningPerClientMax, int runningPerConnectionMax) {
+    this.runningPerConnectionMax = runningPerConnectionMax;
     this.runningPerClientMax = runningPerClientMax;
   }
 
@@ -114,7 +116,8 @@ final class FairQueue<T> {
   private @Nullable Connection first(Client client) {
     Connection first = null;
     for (Connection each : client.waiting) {
-      if (each.running == 0 && (first == null || each.dueNanos < first.dueNanos)) {
+      if (each.running < runningPerConnectionMax
+          && (first == null || each.dueNanos < first.dueNanos)) {
         first = each;
       }
     }

@@ -1,5 +1,6 @@
 package dev.balsa.server.rpc;
 
+import dev.balsa.log.files.StateFiles;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.encoding.MessageEncoder;
 import dev.balsa.server.encoding.MessageEncoder.Format;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,18 +31,58 @@ final class ResponseTransfer {
 
   private static final int PIECE_BYTES_MAX = 512 << 10;
 
+  /** A transfer that sends no piece for this long no longer delays the deletion of files. */
+  static final long STALL_SECONDS = 60;
+
   private final Call call;
   private final Reservation memory;
   private volatile @Nullable MessageEncoder encoder;
+  private volatile boolean progressed;
 
   // Each step is scheduled by the previous one, so these fields need no lock.
+  private WorkerPool encoders;
   private long ownBytes;
   private int pieceBytes = PIECE_BYTES_MIN;
 
   ResponseTransfer(Call call) {
     this.call = call;
     this.memory = call.memory().newReservation(Use.RESPONSE);
+    this.encoders = call.method().encoders;
     call.onEnd(this::release);
+  }
+
+  /**
+   * Prepares for messages that read tables as they are encoded. Call it before {@link #start}.
+   *
+   * @param files closed when the call ends or stalls
+   */
+  void readTables(Readers readers, StateFiles.Pin files) {
+    encoders = readers.pool;
+    call.onEnd(files::close);
+    closeWhenStalled(files);
+  }
+
+  private void closeWhenStalled(StateFiles.Pin files) {
+    Runnable check =
+        () -> {
+          if (progressed && call.isOpen()) {
+            closeWhenStalled(files);
+          } else {
+            files.close();
+          }
+        };
+    progressed = false;
+    var _ = call.executor().schedule(check, STALL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Returns whether the reservation covers a read in progress, which it enlarges if it can. */
+  boolean tryReserve(long bytes) {
+    long ahead = Math.min(2 * bytes, call.memory().reservationBytesMax());
+    boolean reserved = bytes <= memory.bytes() || (bytes <= ahead && memory.tryResize(ahead));
+    if (!call.isOpen()) {
+      release();
+    }
+    return reserved;
   }
 
   /**
@@ -61,7 +103,7 @@ final class ResponseTransfer {
   }
 
   /** Charges the memory of messages that already exist, even if it is not available. */
-  private void charge(long messageBytes) {
+  void charge(long messageBytes) {
     ownBytes = messageBytes;
     memory.forceResize(ownBytes + pieceBytes);
     if (!call.isOpen()) {
@@ -102,7 +144,7 @@ final class ResponseTransfer {
     call.onLoop(() ->
         call.run(() -> {
           call.startPieces();
-          call.method().encoders.add(call, this::encode);
+          encoders.add(call, this::encode);
         }));
   }
 
@@ -113,7 +155,7 @@ final class ResponseTransfer {
     encoder = null;
   }
 
-  private void release() {
+  void release() {
     encoder = null;
     memory.release();
   }
@@ -158,11 +200,12 @@ final class ResponseTransfer {
   }
 
   private void proceed() {
+    progressed = true;
     int larger = Math.min(4 * pieceBytes, PIECE_BYTES_MAX);
     if (larger > pieceBytes && memory.tryResize(ownBytes + larger)) {
       pieceBytes = larger;
     }
-    call.method().encoders.add(call, this::encode);
+    encoders.add(call, this::encode);
   }
 
   private void finish() {

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The single path through which services read and write the store. Thread-safe. */
@@ -53,11 +54,14 @@ public final class StoreAccess {
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final WriteAdmission admission;
   private final LimitTracker tracker;
+  private final Readers readers;
   private final DiskReserveGate reserve;
   private final LongAdder pending = new LongAdder();
   private final LongAdder failed = new LongAdder();
 
-  public StoreAccess(ServedMember member, ServerSettings settings, LimitTracker tracker) {
+  public StoreAccess(
+      ServedMember member, ServerSettings settings, LimitTracker tracker, Readers readers) {
+    this.readers = readers;
     this.member = member;
     this.tracker = tracker;
     this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
@@ -326,19 +330,23 @@ public final class StoreAccess {
   }
 
   /**
-   * Passes the state against which to check a rule to {@code then}. This is the local state if it
-   * satisfies the rule, and otherwise the cluster's latest, because a login or a grant may just
-   * have gone through another member.
+   * Checks a rule, and passes the verdict to {@code then}. Only the cluster's latest state can deny
+   * access, because a login or a grant may just have gone through another member.
    *
-   * @param rule throws a {@link KvException} to deny access; {@code then} must check it again
+   * @param rule throws a {@link KvException} to deny access; may run on another thread
    */
-  public void access(Call call, Caller caller, Consumer<Access> rule, Consumer<Access> then) {
-    Access local = access(caller);
-    if (local.rejection(rule) == null) {
-      then.accept(local);
-    } else {
-      latestAccess(call, caller, then);
-    }
+  public void access(Call call, Caller caller, Consumer<Access> rule, Consumer<Verdict> then) {
+    readers.read(
+        call,
+        member.store().view(),
+        view -> Verdict.of(new Access(view, caller), rule),
+        local -> {
+          if (local.rejection() == null) {
+            then.accept(local);
+          } else {
+            latestAccess(call, caller, rule, then);
+          }
+        });
   }
 
   /** Throws a {@link KvException} if a long-running call has lost its permission. */
@@ -351,9 +359,11 @@ public final class StoreAccess {
     return new Access(member.store().view(), caller);
   }
 
-  /** Passes a caller's permissions to {@code then} after a linearizable read. */
-  public void latestAccess(Call call, Caller caller, Consumer<Access> then) {
-    read(call, view -> then.accept(new Access(view, caller)));
+  /** Like {@link #access(Call, Caller, Consumer, Consumer)}, after a linearizable read. */
+  public void latestAccess(
+      Call call, Caller caller, Consumer<Access> rule, Consumer<Verdict> then) {
+    Function<StoreView, Verdict> check = view -> Verdict.of(new Access(view, caller), rule);
+    read(call, view -> readers.read(call, view, check, then));
   }
 
   /** Returns a response header with this member's latest revision. */

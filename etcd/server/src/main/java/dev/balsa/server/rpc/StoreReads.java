@@ -8,17 +8,27 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.ResponseOp;
+import dev.balsa.kv.table.NotCachedException;
+import dev.balsa.kv.table.TableReads;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.error.ApiError;
+import dev.balsa.server.error.ApiException;
 import dev.balsa.server.limits.Limit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the reads whose time or memory a client controls, including the pairs that a write
  * returns. They run on the worker pool, stop when the client disconnects, and are charged for the
  * memory that they retain. Thread-safe.
+ *
+ * <p>The event loop and the workers use only memory and the cache. A read that needs the disk starts
+ * again on a reader, and the files of its view are pinned until it ends (decision 0099).
  *
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run
@@ -27,6 +37,16 @@ import java.util.function.Function;
 public final class StoreReads {
   /** The number of keys that a read may visit on the event loop. */
   private static final int INLINE_KEYS_MAX = 128;
+
+  /** The memory that a read of tables may fill before it needs a reservation. */
+  private static final long UNRESERVED_BYTES_MAX = 256 << 10;
+
+  private static final ApiError TOO_MANY_PAIRS =
+      ApiError.of(
+          ApiError.RESOURCE_EXHAUSTED,
+          "balsa: the keys of the range do not fit in memory; set a limit, use RangeStream, or"
+              + " raise "
+              + Limit.MEMORY.flag());
 
   /** Computes a result from a view, on any thread. */
   public interface Read<R> {
@@ -50,9 +70,11 @@ public final class StoreReads {
   private final ServedMember member;
   private final StoreAccess store;
   private final WorkerPool workers;
+  private final Readers readers;
   private final PinnedViews pins = new PinnedViews();
 
-  public StoreReads(ServedMember member, StoreAccess store, WorkerPool workers) {
+  public StoreReads(ServedMember member, StoreAccess store, WorkerPool workers, Readers readers) {
+    this.readers = readers;
     this.member = member;
     this.store = store;
     this.workers = workers;
@@ -70,9 +92,13 @@ public final class StoreReads {
         call,
         serializable,
         view -> {
+          RequestBudget budget = budget(call, INLINE_KEYS_MAX, _ -> {});
           LazyMessage response;
           try {
-            response = read.from(view, budget(call, INLINE_KEYS_MAX));
+            response = TableReads.cachedOnly(() -> read.from(view, budget));
+          } catch (NotCachedException miss) {
+            new Unary(call, read, Call.WHOLE_BYTES_MAX).queueForDisk();
+            return;
           } catch (KvException rejected) {
             if (rejected.error() != KvError.TOO_MANY_KEYS) {
               throw rejected;
@@ -84,7 +110,7 @@ public final class StoreReads {
           if (bytes <= Call.WHOLE_BYTES_MAX && call.tryReserveWhole(bytes)) {
             call.respond(response.build());
           } else {
-            new Unary(call, read, 0).deliver(view, response);
+            new Unary(call, read, 0).deliver(view, response, budget);
           }
         });
   }
@@ -115,20 +141,47 @@ public final class StoreReads {
         response -> {
           call.applied();
           long pairBytes = PairList.sum(response, PairList::heapBytes);
-          if (pairBytes <= Call.WHOLE_BYTES_MAX) {
+          long deferredBytes = PairList.sum(response, PairList::deferredBytes);
+          boolean readsTables = deferredBytes > 0;
+          if (pairBytes <= Call.WHOLE_BYTES_MAX && !readsTables) {
             call.respond(message.apply(response).build());
-          } else {
-            Pinning large = new Pinning(call);
-            large.pin.hold(since, pairBytes, 0);
-            large.transfer.start(
-                () -> message.apply(response), Long.BYTES * PairList.sum(response, List::size));
+            return;
           }
+          StoreView view = member.store().view();
+          Pinning large = new Pinning(call);
+          large.pin.hold(since, pairBytes, 0);
+          if (readsTables) {
+            large.transfer.readTables(readers, view.pin());
+          }
+          long ownBytes =
+              Long.BYTES * PairList.sum(response, List::size)
+                  + unshared(view, pairBytes)
+                  + Math.min(deferredBytes, member.limits().commandBytesMax());
+          large.transfer.start(() -> message.apply(response), ownBytes);
         });
   }
 
-  private RequestBudget budget(Call call, long keysMax) {
-    return new RequestBudget(
-        Math.min(keysMax, member.limits().visitedKeysMax()), Long.MAX_VALUE, () -> !call.isOpen());
+  /** Pairs that were read from tables belong to the response alone. */
+  private static long unshared(StoreView view, long pairBytes) {
+    return view.hasTables() ? pairBytes : 0;
+  }
+
+  private RequestBudget budget(Call call, long keysMax, LongConsumer beforeHolding) {
+    long visitedKeysMax = Math.min(keysMax, member.limits().visitedKeysMax());
+    return new RequestBudget(visitedKeysMax, Long.MAX_VALUE, () -> !call.isOpen())
+        .deferringValues(beforeHolding);
+  }
+
+  /** Stops a read that must wait for memory. */
+  private static final class NoMemoryException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    final long bytes;
+
+    NoMemoryException(long bytes) {
+      super(null, null, false, false);
+      this.bytes = bytes;
+    }
   }
 
   /** A call that retains data of the store until it ends or the budget cancels it. */
@@ -168,29 +221,64 @@ public final class StoreReads {
       workers.run(call, this::run);
     }
 
+    /** For a read that is probably short, which a pin would slow down. */
+    final void queueForDisk() {
+      readers.run(call, () -> member.store().read(this::attempt));
+    }
+
     private void run() {
-      StoreView view = member.store().view();
+      try {
+        TableReads.cachedOnly(() -> attempt(member.store().view()));
+      } catch (NotCachedException miss) {
+        readers.run(call, () -> member.store().readPinned(this::attempt));
+      }
+    }
+
+    private @Nullable Void attempt(StoreView view) {
       call.checkAccess(view);
       pin.hold(view.discarded(), view.sizeBytes(), view.nodeBytes());
+      RequestBudget budget = budget(call, Long.MAX_VALUE, view.hasTables() ? this::hold : _ -> {});
       R result;
       try {
-        result = read.from(view, budget(call, Long.MAX_VALUE));
+        result = read.from(view, budget);
       } catch (KvException rejected) {
         store.reportLimit(call, rejected.error());
         throw rejected;
+      } catch (NoMemoryException needed) {
+        transfer.release();
+        if (transfer.reserve(2 * needed.bytes, this::queueLater)) {
+          queueLater();
+        }
+        return null;
       } finally {
         pin.release();
       }
-      deliver(view, result);
+      deliver(view, result, budget);
+      return null;
     }
 
-    abstract void deliver(StoreView view, R result);
+    private void hold(long bytes) {
+      if (bytes > UNRESERVED_BYTES_MAX && !transfer.tryReserve(bytes)) {
+        throw bytes > call.memory().reservationBytesMax()
+            ? new ApiException(TOO_MANY_PAIRS)
+            : new NoMemoryException(bytes);
+      }
+    }
+
+    private void queueLater() {
+      call.executor().execute(this::queue);
+    }
+
+    abstract void deliver(StoreView view, R result, RequestBudget budget);
 
     /** Starts the transfer, or drops the messages and reads again once it has the memory. */
-    final void start(StoreView view, Stream stream, long nodeBytes) {
-      if (transfer.reserve(stream.ownBytes(), () -> call.executor().execute(this::queue))) {
+    final void start(StoreView view, Stream stream, long nodeBytes, boolean readsTables) {
+      if (transfer.reserve(stream.ownBytes(), this::queueLater)) {
         long storeBytes = Math.min(stream.storeBytes(), view.sizeBytes());
         pin.hold(view.discarded(), storeBytes, nodeBytes);
+        if (readsTables) {
+          transfer.readTables(readers, view.pin());
+        }
         transfer.start(stream.messages(), stream.ownBytes());
       }
     }
@@ -205,12 +293,14 @@ public final class StoreReads {
     }
 
     @Override
-    void deliver(StoreView view, LazyMessage response) {
+    void deliver(StoreView view, LazyMessage response, RequestBudget budget) {
       if (response.sizeBytes() <= wholeBytesMax) {
         call.respond(response.build());
       } else {
-        Iterator<LazyMessage> only = ResponseTransfer.only(response);
-        start(view, new Stream(only, response.ownBytes(), response.sourceBytes()), 0);
+        long ownBytes =
+            response.ownBytes() + unshared(view, response.sourceBytes()) + budget.deferredBytes();
+        Stream only = new Stream(ResponseTransfer.only(response), ownBytes, response.sourceBytes());
+        start(view, only, 0, budget.deferredBytes() > 0);
       }
     }
   }
@@ -221,22 +311,37 @@ public final class StoreReads {
     }
 
     @Override
-    void deliver(StoreView view, Stream stream) {
+    void deliver(StoreView view, Stream stream, RequestBudget budget) {
       Iterator<LazyMessage> messages = stream.messages();
+      boolean hasTables = view.hasTables();
+      long ownBytes = stream.ownBytes() + unshared(view, budget.heldBytes());
       Iterator<LazyMessage> checked =
           new Iterator<>() {
             @Override
             public boolean hasNext() {
-              return messages.hasNext();
+              return orCompacted(messages::hasNext);
             }
 
             @Override
             public LazyMessage next() {
               store.checkAccess(call);
-              return messages.next();
+              LazyMessage next = orCompacted(messages::next);
+              if (hasTables) {
+                transfer.charge(ownBytes + next.sourceBytes());
+              }
+              return next;
             }
           };
-      start(view, new Stream(checked, stream.ownBytes(), stream.storeBytes()), view.nodeBytes());
+      start(view, new Stream(checked, ownBytes, stream.storeBytes()), view.nodeBytes(), hasTables);
+    }
+
+    /** A stream cannot move to a newer view, so its revision is gone with its files. */
+    private static <T> T orCompacted(Supplier<T> step) {
+      try {
+        return step.get();
+      } catch (DeletedFileException stalled) {
+        throw new KvException(KvError.COMPACTED);
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,9 +26,16 @@ public final class WorkerPool implements AutoCloseable {
   /** A task that waits this long is reported. */
   private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** Leaves some of the process's reader threads for watchers and the applier. */
+  public static final int READERS_MAX = 12;
+
+  private static final int READERS_PER_CONNECTION_MAX = 8;
+
   private record Task(Exchange exchange, Runnable step, long queuedNanos) {}
 
-  private final ExecutorService executor;
+  final Executor executor;
+  private final Runnable close;
+  private final Limit limit;
   private final int threads;
   private final LimitTracker tracker;
   private final LongSupplier nanoClock;
@@ -38,7 +46,7 @@ public final class WorkerPool implements AutoCloseable {
   /**
    * Creates a pool whose idle threads exit.
    *
-   * @param threads at least 2; one client may occupy all but one
+   * @param threads at least 2; one client may occupy all but one, and a connection one
    */
   public WorkerPool(String name, int threads, LimitTracker tracker, LongSupplier nanoClock) {
     this(newExecutor(name, threads), threads, tracker, nanoClock);
@@ -47,12 +55,41 @@ public final class WorkerPool implements AutoCloseable {
   /** Creates a pool that owns an executor, and runs at most {@code threads} tasks at a time. */
   public WorkerPool(
       ExecutorService executor, int threads, LimitTracker tracker, LongSupplier nanoClock) {
+    this(executor, executor::shutdownNow, Limit.WORKER_THREADS, threads, 1, tracker, nanoClock);
+  }
+
+  private WorkerPool(
+      Executor executor,
+      Runnable close,
+      Limit limit,
+      int threads,
+      int threadsPerConnection,
+      LimitTracker tracker,
+      LongSupplier nanoClock) {
     this.executor = executor;
+    this.close = close;
+    this.limit = limit;
     this.threads = threads;
     this.tracker = tracker;
     this.nanoClock = nanoClock;
     this.originNanos = nanoClock.getAsLong();
-    this.queue = new FairQueue<>(threads - 1);
+    this.queue = new FairQueue<>(threads - 1, threadsPerConnection);
+  }
+
+  /**
+   * Returns a pool on the process's reader threads, which needs no closing. Its tasks mostly wait
+   * for the disk, so a connection may run several at a time.
+   */
+  public static WorkerPool ofReaders(
+      Executor readers, LimitTracker tracker, LongSupplier nanoClock) {
+    return new WorkerPool(
+        readers,
+        () -> {},
+        Limit.READER_THREADS,
+        READERS_MAX,
+        READERS_PER_CONNECTION_MAX,
+        tracker,
+        nanoClock);
   }
 
   private static ExecutorService newExecutor(String name, int threads) {
@@ -112,7 +149,7 @@ public final class WorkerPool implements AutoCloseable {
     try {
       if (nowNanos() - entry.task.queuedNanos >= DELAY_NANOS) {
         tracker.reached(
-            Limit.WORKER_THREADS,
+            limit,
             entry.task.exchange.client().name(),
             "delayed a large request or read by more than a second");
       }
@@ -151,6 +188,6 @@ public final class WorkerPool implements AutoCloseable {
 
   @Override
   public void close() {
-    executor.shutdownNow();
+    close.run();
   }
 }

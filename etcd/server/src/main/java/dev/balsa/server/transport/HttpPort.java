@@ -1,5 +1,6 @@
 package dev.balsa.server.transport;
 
+import dev.balsa.kv.table.TableReads;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.net.tcp.AcceptErrors;
 import dev.balsa.net.tcp.EventLoops;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -184,9 +186,16 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private static EventLoopGroup group(int threads, String name, boolean epoll) {
+    ThreadFactory named = new DefaultThreadFactory(name, true);
+    ThreadFactory factory =
+        loop ->
+            named.newThread(() -> {
+              TableReads.forbidOnThisThread();
+              loop.run();
+            });
     return new MultiThreadIoEventLoopGroup(
         threads,
-        new DefaultThreadFactory(name, true),
+        factory,
         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {

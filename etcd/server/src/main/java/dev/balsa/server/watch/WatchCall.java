@@ -115,10 +115,10 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
         call,
         call.caller(),
         mayRead(request),
-        access -> {
-          KvError rejection = access.rejection(mayRead(request));
+        verdict -> {
+          KvError rejection = verdict.rejection();
           if (rejection == null) {
-            reader = access.admitted();
+            reader = verdict.access().admitted();
             complete(() -> compacted.remove(stream.create(request)));
           } else {
             complete(() -> reject(reason(rejection)));
@@ -218,6 +218,11 @@ final class WatchCall implements RequestListener<dev.balsa.etcd.rpc.WatchRequest
         call.executor().execute(() -> call.run(this::resume));
       }
     });
+  }
+
+  @Override
+  public void onReadFailure(Throwable failure) {
+    call.fail(failure);
   }
 
   private void resume() {

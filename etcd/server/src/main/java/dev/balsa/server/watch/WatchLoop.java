@@ -10,6 +10,7 @@ import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
 import dev.balsa.server.rpc.Call;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ public final class WatchLoop {
 
   WatchLoop(
       EventExecutor executor,
+      Executor readers,
       Store store,
       WatchLimits limits,
       CompactedMemory compacted,
@@ -60,7 +62,7 @@ public final class WatchLoop {
     this.onClose = onClose;
     protobuf = new EventEncoder(false, headers);
     json = new EventEncoder(true, headers);
-    hub = new WatchHub(store.view(), limits);
+    hub = new WatchHub(store.view(), limits, readers, this::wake);
   }
 
   /** Opens a stream that is closed with the given call. */

@@ -9,11 +9,13 @@ import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
+import dev.balsa.server.rpc.Readers;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
@@ -28,6 +30,7 @@ public final class WatchService {
 
   private final ServedMember member;
   private final StoreAccess store;
+  private final Executor readers;
   private final LimitTracker tracker;
   private final CompactedMemory compacted;
   private final WatchLimits limits;
@@ -37,11 +40,13 @@ public final class WatchService {
   public WatchService(
       ServedMember member,
       StoreAccess store,
+      Readers readers,
       ServerSettings settings,
       ClientLimits clientLimits,
       MemoryBudget memory) {
     this.member = member;
     this.store = store;
+    this.readers = readers.executor();
     this.tracker = clientLimits.tracker();
     this.compacted = new CompactedMemory(memory, clientLimits.exempt());
     this.limits =
@@ -88,7 +93,13 @@ public final class WatchService {
 
   private WatchLoop newLoop(EventExecutor executor) {
     return new WatchLoop(
-        executor, member.store(), limits, compacted, store::header, () -> loops.remove(executor));
+        executor,
+        readers,
+        member.store(),
+        limits,
+        compacted,
+        store::header,
+        () -> loops.remove(executor));
   }
 
   private long sum(ToLongFunction<WatchLoop.Counts> gauge) {

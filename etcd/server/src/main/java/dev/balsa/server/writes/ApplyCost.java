@@ -9,7 +9,6 @@ import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
-import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseRevokeRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.requests.PutSequentialRequest;
@@ -18,7 +17,11 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.table.NotCachedException;
+import dev.balsa.kv.table.TableReads;
+import dev.balsa.log.files.CorruptFileException;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Estimates how long a write will occupy the applier. The unit is a <em>visit</em>: comparing one
@@ -49,13 +52,22 @@ public final class ApplyCost {
   /** The number of values that are read to estimate the size of a range. */
   private static final int SAMPLED_KEYS = 16;
 
+  /** The keys that are assumed if counting would need the disk. Deleting them fills the window. */
+  private static final long UNKNOWN_KEYS = WINDOW_VISITS / CHANGE_VISITS;
+
+  /** The size that is assumed for a value if finding it would need the disk. */
+  private static final long UNKNOWN_VALUE_BYTES = 4096;
+
   private final StoreView view;
 
   private ApplyCost(StoreView view) {
     this.view = view;
   }
 
-  /** Returns the estimated visits of a request. Takes logarithmic time for each operation. */
+  /**
+   * Returns the estimated visits of a request. Takes logarithmic time for each operation, and never
+   * reads the disk.
+   */
   public static long visits(Request request, StoreView view) {
     return switch (request) {
       // Unlike a transaction, these cannot fail after removing a value, so its put paid for that.
@@ -77,10 +89,10 @@ public final class ApplyCost {
       case TakeRequest take ->
           VALUE_VISITS_MIN
               + CHANGE_VISITS
-                  * (2 + view.count(take.markerPrefix(), KeyRange.prefixEnd(take.markerPrefix())));
+                  * (2 + count(take.markerPrefix(), KeyRange.prefixEnd(take.markerPrefix())));
       case PutSequentialRequest _, AddRequest _ -> CHANGE_VISITS;
       case LeaseRevokeRequest revoke ->
-          ADDED_KEYS + 2L * CHANGE_VISITS * view.leases().keyCount(revoke.id());
+          ADDED_KEYS + 2L * CHANGE_VISITS * count(() -> view.leases().keyCount(revoke.id()));
       case CompactionRequest _ -> ADDED_KEYS + view.history().size();
       // A change may rebuild a role with all its permissions, or rewrite every user.
       case AuthRequest _ -> ADDED_KEYS + view.auth().sizeBytes() / AUTH_BYTES_PER_VISIT;
@@ -110,8 +122,9 @@ public final class ApplyCost {
     long values = range.limit() > 0 && !byValue ? range.limit() : Long.MAX_VALUE;
     long visits = scan(range.key(), range.rangeEnd(), 2, range.countOnly() ? 0 : values);
     if (range.revision() > 0) {
-      long undone = ADDED_KEYS + view.history().countFrom(range.revision());
-      visits += undone * CHANGE_VISITS;
+      long undone =
+          cachedOr(view.history().size(), () -> view.history().countFrom(range.revision()));
+      visits += (ADDED_KEYS + undone) * CHANGE_VISITS;
     }
     return visits;
   }
@@ -121,9 +134,11 @@ public final class ApplyCost {
     if (rangeEnd.isEmpty()) {
       return visitsPerKey + (valuesMax > 0 ? value(key) : 0);
     }
-    long keys = view.count(key, rangeEnd);
+    long keys = count(key, rangeEnd);
     long values = Math.min(keys, valuesMax);
-    long valueBytes = values == 0 ? 0 : values * meanValueBytes(KeyRange.of(key, rangeEnd));
+    KeyRange range = KeyRange.of(key, rangeEnd);
+    long valueBytes =
+        values == 0 ? 0 : values * cachedOr(UNKNOWN_VALUE_BYTES, () -> meanValueBytes(range));
     return (keys + ADDED_KEYS) * visitsPerKey + valueBytes / VALUE_BYTES_PER_VISIT;
   }
 
@@ -140,7 +155,23 @@ public final class ApplyCost {
   }
 
   private long value(Bytes key) {
-    KeyValue pair = view.get(key);
-    return VALUE_VISITS_MIN + (pair == null ? 0 : pair.valueLength() / VALUE_BYTES_PER_VISIT);
+    long bytes = cachedOr(UNKNOWN_VALUE_BYTES, () -> view.valueLength(key));
+    return VALUE_VISITS_MIN + bytes / VALUE_BYTES_PER_VISIT;
+  }
+
+  private long count(Bytes key, Bytes rangeEnd) {
+    return count(() -> view.count(key, rangeEnd));
+  }
+
+  private long count(LongSupplier keys) {
+    return cachedOr(Math.min(view.keyCount(), UNKNOWN_KEYS), keys);
+  }
+
+  private static long cachedOr(long assumed, LongSupplier exact) {
+    try {
+      return TableReads.cachedOnly(exact::getAsLong);
+    } catch (NotCachedException | CorruptFileException unknown) {
+      return assumed;
+    }
   }
 }

@@ -3,6 +3,8 @@ package dev.balsa.server.stepped;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Settings;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.table.TableReads;
 import dev.balsa.log.LogSettings;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of real nodes without threads. A thread that submits a request runs all members until
@@ -61,12 +64,21 @@ public final class SteppedCluster {
     return "member" + id + ".invalid:2380";
   }
 
-  public synchronized SteppedMember start(long id, Kind kind) {
+  public SteppedMember start(long id, Kind kind) {
+    return start(id, kind, null);
+  }
+
+  /** Starts a member with a store whose tables the test writes, and the node does not know. */
+  public SteppedMember start(long id, Store store) {
+    return start(id, Kind.HIGH_PRIORITY, store);
+  }
+
+  private synchronized SteppedMember start(long id, Kind kind, @Nullable Store store) {
     NodeSettings settings =
         NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
             .withConsensus(kind == Kind.HIGH_PRIORITY ? CONSENSUS : CONSENSUS.withPriority(0))
             .withLimits(LIMITS);
-    members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS));
+    members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS, store));
     runUntilIdle();
     return member(id);
   }
@@ -141,7 +153,7 @@ public final class SteppedCluster {
       while (worked) {
         worked = false;
         for (SteppedMember member : members.values()) {
-          worked |= member.step();
+          worked |= TableReads.allowed(member::step);
         }
       }
     } finally {

@@ -62,12 +62,9 @@ public final class SteppedMember {
   }
 
   private final SteppedCluster cluster;
-  private final Store store =
-      TinyTables.ENABLED
-          ? new Store(
-              new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES).tableSettings())
-          : new Store();
-  private final Sessions sessions = new Sessions(new ObservedStore());
+  private final Store store;
+  private final @Nullable FileState fileState;
+  private final Sessions sessions;
   private final List<Runner> runners = new ArrayList<>();
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private final AtomicLong nanos = new AtomicLong();
@@ -75,7 +72,15 @@ public final class SteppedMember {
   private final RaftNode node;
   private volatile Consumer<Bytes> beforeProposal = command -> {};
 
-  SteppedMember(SteppedCluster cluster, NodeSettings settings, LogSettings log, boolean witness) {
+  SteppedMember(
+      SteppedCluster cluster,
+      NodeSettings settings,
+      LogSettings log,
+      boolean witness,
+      @Nullable Store manual) {
+    store = manual != null ? manual : newStore();
+    fileState = manual != null ? null : store.fileState();
+    sessions = new Sessions(new ObservedStore());
     this.cluster = cluster;
     try {
       node =
@@ -89,6 +94,11 @@ public final class SteppedMember {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static Store newStore() {
+    StoreMemory tiny = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
+    return TinyTables.ENABLED ? new Store(tiny.tableSettings()) : new Store();
   }
 
   public RaftNode node() {
@@ -301,7 +311,7 @@ public final class SteppedMember {
 
     @Override
     public @Nullable FileState fileState() {
-      return store.fileState();
+      return fileState;
     }
   }
 }

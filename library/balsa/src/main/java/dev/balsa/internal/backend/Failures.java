@@ -6,6 +6,8 @@ import dev.balsa.exception.RequestFailedException;
 import dev.balsa.exception.UnknownOutcomeException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.RequestException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ public final class Failures {
       case KvException e -> new RejectedException(reason(e.error()), describe(e), e);
       case RejectedException e -> new RejectedException(e.reason(), message, root(e));
       case UnknownOutcomeException e -> new UnknownOutcomeException(message, root(e));
+      case CorruptFileException e -> new RejectedException(Reason.UNAVAILABLE, message, e);
+      case DeletedFileException e -> new RejectedException(Reason.UNAVAILABLE, message, e);
       case RuntimeException e -> e;
       case Error e -> throw e;
       default -> new IllegalStateException(failure);

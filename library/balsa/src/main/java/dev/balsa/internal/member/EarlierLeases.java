@@ -5,6 +5,8 @@ import dev.balsa.internal.locks.SharedLease;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.RangeRequest;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.node.NodeStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,11 +41,12 @@ final class EarlierLeases {
             while (!current.isStopped() && isReplaying(member.node().status(), lastIndex)) {
               threads.await(new CompletableFuture<>(), REPLAY_POLL_NANOS);
             }
-          } catch (InterruptedException leftToExpire) {
-            return;
-          }
-          for (KeyValue pair : member.store().view().range(RangeRequest.prefix(prefix)).kvs()) {
-            current.revokeEarlier(pair.lease());
+            RangeRequest leases = RangeRequest.prefix(prefix);
+            for (KeyValue pair : member.store().read(view -> view.range(leases)).kvs()) {
+              current.revokeEarlier(pair.lease());
+            }
+          } catch (InterruptedException | CorruptFileException | DeletedFileException unknown) {
+            // The leases are left to expire.
           }
         });
   }

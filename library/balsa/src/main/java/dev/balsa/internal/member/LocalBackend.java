@@ -74,8 +74,8 @@ public final class LocalBackend implements Backend {
                 "balsa-" + nodeSettings.member() + "-session",
                 nodeSettings.limits().timeouts().retryMillis()));
     this.observers = observers;
-    this.watches = new KeyWatches(store);
-    this.reads = new LocalReads(node, watches, threads);
+    this.watches = new KeyWatches(store, threads.readers());
+    this.reads = new LocalReads(node, store, watches, threads);
     this.commands = new CommandGate(member, timeoutMillis);
   }
 
@@ -165,10 +165,6 @@ public final class LocalBackend implements Backend {
   @Override
   public Watch watch(KeyRange keys, long afterRevision, WatchListener listener) {
     return new LocalWatch(watches, keys, afterRevision, listener);
-  }
-
-  public KeyWatches watches() {
-    return watches;
   }
 
   public RaftNode node() {

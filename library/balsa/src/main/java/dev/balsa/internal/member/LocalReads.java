@@ -1,35 +1,50 @@
 package dev.balsa.internal.member;
 
+import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyWatches;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.table.NotCachedException;
+import dev.balsa.kv.table.TableReads;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.driver.RaftNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
-/** Reads a member's own store, and keeps large reads off the applier thread. Thread-safe. */
+/**
+ * Reads a member's own store. Keeps large reads off the applier thread, and leaves the disk to the
+ * reader threads. Thread-safe.
+ */
 final class LocalReads implements Replica {
   /** The maximum number of keys or revisions that a read may visit on the applier thread. */
   private static final int INLINE_VISITS_MAX = 256;
 
+  /** The maximum number of reads that may wait for the disk. */
+  static final int WAITING_MAX = 65_536;
+
   private final RaftNode node;
+  private final Store store;
   private final KeyWatches watches;
   private final ApplicationThreads threads;
+  private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
   /** The store contains every write that was acknowledged before this time. */
   private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
 
-  LocalReads(RaftNode node, KeyWatches watches, ApplicationThreads threads) {
+  LocalReads(RaftNode node, Store store, KeyWatches watches, ApplicationThreads threads) {
     this.node = node;
+    this.store = store;
     this.watches = watches;
     this.threads = threads;
   }
@@ -42,12 +57,12 @@ final class LocalReads implements Replica {
             ? !node.status().witness()
             : freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax);
     if (isFresh && !watches.isClosed()) {
-      return CompletableFuture.completedFuture(watches.view().range(range));
+      return cachedOrOnReader(store.view(), view -> view.range(range));
     }
     // The node rejects the read if it is a witness or has stopped.
     Consistency level =
         staleMillisMax == ANY_AGE ? Consistency.LOCAL : Consistency.bounded(staleMillisMax);
-    return node.read(level, watches::view)
+    return node.read(level, store::view)
         .thenCompose(read -> {
           if (staleMillisMax != ANY_AGE) {
             long asOfNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(read.staleMillis());
@@ -58,17 +73,53 @@ final class LocalReads implements Replica {
         .thenApply(response -> response.responses().getFirst().as(RangeResponse.class));
   }
 
-  /** Executes a read-only transaction, on another thread if it is large. */
+  /** Executes a read-only transaction, on another thread if it is large or needs the disk. */
   CompletableFuture<TxnResponse> execute(StoreView view, TxnRequest ranges) {
+    Function<StoreView, TxnResponse> read = from -> from.txn(ranges, RequestBudget.unlimited());
+    long visits;
+    try {
+      visits = TableReads.cachedOnly(() -> visits(view, ranges));
+    } catch (NotCachedException miss) {
+      return onReader(read);
+    }
+    return CompletableFuture.supplyAsync(
+            () -> cachedOrOnReader(view, read),
+            visits <= INLINE_VISITS_MAX ? Runnable::run : threads.callbacks())
+        .thenCompose(result -> result);
+  }
+
+  private <T> CompletableFuture<T> cachedOrOnReader(StoreView view, Function<StoreView, T> read) {
+    try {
+      return CompletableFuture.completedFuture(TableReads.cachedOnly(() -> read.apply(view)));
+    } catch (NotCachedException miss) {
+      return onReader(read);
+    }
+  }
+
+  /** Reads the latest view, whose files exist, and which is as fresh as any earlier one. */
+  private <T> CompletableFuture<T> onReader(Function<StoreView, T> read) {
+    if (!waiting.tryAcquire()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              RejectedException.Reason.OVERLOADED,
+              WAITING_MAX + " reads are waiting for the disk; start fewer at a time"));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          waiting.release();
+          return store.read(read);
+        },
+        threads.readers());
+  }
+
+  private static long visits(StoreView view, TxnRequest ranges) {
     long visits = 0;
     for (var branch : List.of(ranges.success(), ranges.failure())) {
       for (var operation : branch) {
         visits += operation instanceof RangeRequest range ? visits(view, range) : 0;
       }
     }
-    return CompletableFuture.supplyAsync(
-        () -> view.txn(ranges, RequestBudget.unlimited()),
-        visits <= INLINE_VISITS_MAX ? Runnable::run : threads.callbacks());
+    return visits;
   }
 
   private static long visits(StoreView view, RangeRequest range) {

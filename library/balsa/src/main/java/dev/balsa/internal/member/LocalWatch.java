@@ -10,6 +10,7 @@ import dev.balsa.kv.watch.WatchRequest;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.log.files.CorruptFileException;
 
 /** A watch on a member's own store. Its state is guarded by the {@link KeyWatches}. */
 final class LocalWatch implements Watch, WatchSink {
@@ -29,10 +30,14 @@ final class LocalWatch implements Watch, WatchSink {
       if (watches.isClosed()) {
         fail();
       } else {
-        stream.create(WatchRequest.of(keys, afterRevision + 1));
+        create(afterRevision);
         watches.drain();
       }
     }
+  }
+
+  private void create(long afterRevision) {
+    stream.create(WatchRequest.of(keys, afterRevision + 1, WatchRequest.Option.PREV_KV));
   }
 
   private void fail() {
@@ -61,8 +66,17 @@ final class LocalWatch implements Watch, WatchSink {
     } else if (response instanceof WatchResponse.Events
         || response instanceof WatchResponse.Compacted) {
       stream.cancel(response.watchId());
-      stream.create(WatchRequest.of(keys, view.revision() + 1));
+      create(view.revision());
       listener.onGap(view.revision());
+    }
+  }
+
+  /** The member repairs a corrupt table or stops, so the watch only has to wait. */
+  @Override
+  public void onReadFailure(Throwable failure) {
+    if (!isClosed && !(failure instanceof CorruptFileException)) {
+      close();
+      listener.onFailure(new IllegalStateException("cannot read the watched changes", failure));
     }
   }
 

@@ -10,27 +10,25 @@ import dev.balsa.kv.watch.WatchStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link WatchHub} for a member's data structures. The applier thread drives it and only wakes
- * other threads. The hub is created on first use. Thread-safe: this object is the lock for the hub
- * and its streams.
+ * other threads; a reader thread does so after it has loaded events from disk. The hub is created
+ * on first use. Thread-safe: this object is the lock for the hub and its streams.
  */
 public final class KeyWatches {
   private final Store store;
+  private final Executor readers;
   private final Map<WatchStream, Runnable> closeActions = new LinkedHashMap<>();
   private @Nullable WatchHub hub;
   private boolean isDraining;
   private volatile boolean isClosed;
 
-  public KeyWatches(Store store) {
+  public KeyWatches(Store store, Executor readers) {
+    this.readers = readers;
     this.store = store;
-  }
-
-  /** Returns the current local state. A caller that watches before reading misses no change. */
-  public StoreView view() {
-    return store.view();
   }
 
   public synchronized WatchStream open(WatchSink sink, Runnable onClose) {
@@ -48,7 +46,7 @@ public final class KeyWatches {
   public synchronized WatchHub hub() {
     if (hub == null) {
       store.addListener(this::advance);
-      hub = new WatchHub(store.view(), WatchLimits.DEFAULT);
+      hub = new WatchHub(store.view(), WatchLimits.DEFAULT, readers, this::drain);
     }
     return hub;
   }

@@ -50,6 +50,14 @@ public interface ApplicationThreads extends NanoClock {
     return callbacks();
   }
 
+  /**
+   * Returns the executor for reads of the store that need the disk. It has few threads and rejects
+   * nothing, so each user must limit the number of its tasks.
+   */
+  default Executor readers() {
+    return callbacks();
+  }
+
   /** Interrupts a thread of {@link #callbacks}. */
   default void interrupt(Thread thread) {
     thread.interrupt();

@@ -7,7 +7,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,12 @@ public final class RealThreads implements ApplicationThreads {
    */
   static final int PLATFORM_THREADS_MAX = 256;
 
+  /** The maximum number of threads in the process that read tables. */
+  static final int READERS_MAX = 16;
+
+  private static final long READER_IDLE_SECONDS = 10;
+
+  private final Executor readers = newReaders();
   private final Executor completions =
       new CompletionExecutor("balsa-completion", PLATFORM_THREADS_MAX);
   private final Semaphore callbackThreads = new Semaphore(PLATFORM_THREADS_MAX);
@@ -31,6 +39,23 @@ public final class RealThreads implements ApplicationThreads {
   private final SecureRandom random = new SecureRandom();
 
   private RealThreads() {}
+
+  private static Executor newReaders() {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            READERS_MAX,
+            READERS_MAX,
+            READER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform()
+                .name("balsa-reader")
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
 
   @Override
   public long nanos() {
@@ -85,6 +110,11 @@ public final class RealThreads implements ApplicationThreads {
   @Override
   public Executor completions() {
     return completions;
+  }
+
+  @Override
+  public Executor readers() {
+    return readers;
   }
 
   @Override

@@ -1,0 +1,88 @@
+package dev.balsa.server;
+
+import dev.balsa.kv.Store;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.StateFiles;
+import dev.balsa.node.FileJob;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** A store whose tables a test writes, and whose reads it can delay or fail. Thread-safe. */
+final class ManualTables {
+  final Store store = new Store(TableSettings.of(0, new BlockCache(1 << 20)));
+  final Set<StateFiles.Pin> pins = ConcurrentHashMap.newKeySet();
+  volatile Runnable beforeRead = () -> {};
+  private final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
+
+  /** Moves everything to tables. No command may be applied meanwhile. */
+  void spill() throws IOException {
+    store.freeze();
+    FileJob job = Objects.requireNonNull(store.fileState().spill());
+    boolean more = true;
+    while (more) {
+      more = job.step(this::create);
+    }
+    store.fileState().use(new Files(List.copyOf(contents.keySet())), job);
+  }
+
+  private OutputStream create(String name) {
+    return new ByteArrayOutputStream() {
+      @Override
+      public void close() {
+        contents.put(name, toByteArray());
+      }
+    };
+  }
+
+  private final class Files implements StateFiles {
+    private final List<String> names;
+
+    Files(List<String> names) {
+      this.names = names;
+    }
+
+    @Override
+    public List<String> names() {
+      return names;
+    }
+
+    @Override
+    public long sizeBytes(String name) {
+      return Objects.requireNonNull(contents.get(name)).length;
+    }
+
+    @Override
+    public void read(String name, long position, ByteBuffer into) {
+      beforeRead.run();
+      into.put(Objects.requireNonNull(contents.get(name)), (int) position, into.remaining());
+    }
+
+    @Override
+    public CorruptFileException corrupt(String name, String problem) {
+      return new CorruptFileException(name, problem);
+    }
+
+    @Override
+    public Pin pin() {
+      Pin pin =
+          new Pin() {
+            @Override
+            public void close() {
+              pins.remove(this);
+            }
+          };
+      pins.add(pin);
+      return pin;
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.GrpcTestServer.ALL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.core.Bytes;
+import dev.balsa.etcd.client.BlockingStream;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.kv.KeyValue;
+import dev.balsa.etcd.rpc.DeleteRangeRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeResponse;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.etcd.rpc.RequestOp;
+import dev.balsa.etcd.rpc.TxnRequest;
+import dev.balsa.etcd.rpc.WatchCreateRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.kv.table.NotCachedException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.testing.Await;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** A server whose store has tables, on a disk that a test controls. */
+class ReadsFromDiskTest {
+  private static final Duration WAIT = Await.TIMEOUT;
+  private static final int MEMORY_BYTES = 4 << 20;
+
+  private final ManualTables tables = new ManualTables();
+  private final SteppedCluster cluster = cluster(tables);
+  private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+
+  @AutoClose
+  private final GrpcTestServer port =
+      new GrpcTestServer(
+          new TestServer(cluster, TestSettings.SERVER.withMemoryBytes(MEMORY_BYTES)));
+
+  private static SteppedCluster cluster(ManualTables tables) {
+    SteppedCluster cluster = new SteppedCluster(2 << 20, 1);
+    cluster.start(1, tables.store);
+    cluster.elect(1);
+    return cluster;
+  }
+
+  @AfterEach
+  void releasesAllPins() {
+    unblocked.complete(true);
+    Await.until("no file is pinned", tables.pins::isEmpty);
+  }
+
+  @Test
+  void blockedDiskDelaysNoCachedReadNoWriteAndNoOtherWatch() throws IOException {
+    fill(20, 2000, "");
+    assertThat(get(0).getKvs(0).getValue().size()).isEqualTo(2000);
+    List<String> blocked = new CopyOnWriteArrayList<>();
+    tables.beforeRead =
+        () -> {
+          blocked.add(Thread.currentThread().getName());
+          unblocked.join();
+        };
+    List<CompletableFuture<RangeResponse>> cold =
+        IntStream.range(2, 20)
+            .mapToObj(i -> port.client.callAsync(Rpc.RANGE, key(i), WAIT))
+            .toList();
+    var withPrevious = watch(WatchCreateRequest.newBuilder().setPrevKv(true));
+    var plain = watch(WatchCreateRequest.newBuilder());
+    port.put("k1", 1);
+    Await.until("eight gets and the watcher wait for the disk", () -> blocked.size() == 9);
+
+    assertThat(next(plain).getEvents(0).getKv().getValue().size()).isOne();
+    assertThat(get(0).getKvs(0).getValue().size()).isEqualTo(2000);
+    assertThat(get(1).getKvs(0).getValue().size()).isOne();
+    assertThat(cold).noneMatch(CompletableFuture::isDone);
+    unblocked.complete(true);
+    assertThat(cold).allMatch(each -> each.join().getKvs(0).getValue().size() == 2000);
+    assertThat(next(withPrevious).getEvents(0).getPrevKv().getValue().size()).isEqualTo(2000);
+    assertThat(blocked).containsOnly("balsa-reader");
+  }
+
+  @Test
+  void eventLoopsMayNotReadTables() throws IOException {
+    fill(1, 2000, "");
+    CompletableFuture<Throwable> onLoop = new CompletableFuture<>();
+    port.local.beforeProposal(
+        _ -> onLoop.complete(catchThrowable(() -> tables.store.view().get(Bytes.utf8("k0")))));
+    port.put("a", 1);
+    assertThat(onLoop.join()).isInstanceOf(NotCachedException.class);
+  }
+
+  @Test
+  void valuesLargerThanTheMemoryBudgetAreLoadedAsTheyAreSent() throws IOException {
+    int count = 30;
+    fill(count, MEMORY_BYTES / 25, "");
+    List<KeyValue> pairs = port.range(ALL).getKvsList();
+    assertThat(pairs).hasSize(count).allMatch(each -> each.getValue().size() == MEMORY_BYTES / 25);
+
+    TxnRequest.Builder gets = TxnRequest.newBuilder();
+    for (KeyValue pair : pairs) {
+      RangeRequest.Builder get = RangeRequest.newBuilder().setKey(pair.getKey());
+      gets.addSuccess(RequestOp.newBuilder().setRequestRange(get));
+    }
+    assertThat(port.client.call(Rpc.TXN, gets.build(), WAIT).getResponsesList())
+        .map(each -> each.getResponseRange().getKvs(0))
+        .isEqualTo(pairs);
+
+    DeleteRangeRequest.Builder all =
+        DeleteRangeRequest.newBuilder().setKey(ALL.getKey()).setRangeEnd(ALL.getRangeEnd());
+    var deleted = port.client.call(Rpc.DELETE_RANGE, all.setPrevKv(true).build(), WAIT);
+    assertThat(deleted.getPrevKvsList()).isEqualTo(pairs);
+  }
+
+  @Test
+  void keysLargerThanTheMemoryBudgetNeedLimitOrStream() throws IOException {
+    fill(40, 1, "x".repeat(50_000));
+    assertThatThrownBy(() -> port.range(ALL))
+        .cause()
+        .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the keys of the range do not fit");
+    assertThat(port.range(ALL.toBuilder().setLimit(10).build()).getKvsList()).hasSize(10);
+    assertThat(streamAll().getKvsList()).hasSize(40);
+  }
+
+  @Test
+  void corruptTableFailsCallsAsUnavailable() throws IOException {
+    fill(1, 2000, "");
+    tables.beforeRead =
+        () -> {
+          throw new CorruptFileException("keys", "rot");
+        };
+    String error = "UNAVAILABLE: balsa: the state file keys is corrupt: rot";
+    assertThatThrownBy(() -> get(0)).cause().hasMessageContaining(error);
+    assertThatThrownBy(this::streamAll).cause().hasMessageContaining(error);
+    assertThatThrownBy(() -> next(watch(WatchCreateRequest.newBuilder().setStartRevision(1))))
+        .cause()
+        .hasMessageContaining(error);
+    tables.beforeRead = () -> {};
+    assertThat(get(0).getKvsList()).hasSize(1);
+  }
+
+  @Test
+  void readOfDeletedTableIsRepeatedWithPinButStreamIsCompacted() throws IOException {
+    fill(2, 2000, "");
+    AtomicBoolean pinsHold = new AtomicBoolean(true);
+    tables.beforeRead =
+        () -> {
+          if (tables.pins.isEmpty() || !pinsHold.get()) {
+            throw new DeletedFileException("changes");
+          }
+        };
+    assertThat(get(0).getKvsList()).hasSize(1);
+    pinsHold.set(false);
+    assertThatThrownBy(this::streamAll).hasMessageContaining("revision has been compacted");
+    pinsHold.set(true);
+    assertThat(streamAll().getKvsList()).hasSize(2);
+  }
+
+  private void fill(int count, int valueBytes, String keySuffix) throws IOException {
+    for (int i = 0; i < count; i++) {
+      Bytes value = Bytes.utf8(Integer.toString(i % 10).repeat(valueBytes));
+      cluster.await(port.local.propose(PutRequest.of(Bytes.utf8("k" + i + keySuffix), value)));
+    }
+    synchronized (cluster) {
+      tables.spill();
+    }
+  }
+
+  private static RangeRequest key(int number) {
+    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + number)).build();
+  }
+
+  private RangeResponse get(int number) {
+    return port.range(key(number));
+  }
+
+  private RangeResponse streamAll() {
+    RangeResponse.Builder whole = RangeResponse.newBuilder();
+    try (var stream = port.client.stream(Rpc.RANGE_STREAM, ALL)) {
+      for (RangeStreamResponse chunk; (chunk = stream.next(WAIT)) != null; ) {
+        whole.mergeFrom(chunk.getRangeResponse());
+      }
+    }
+    return whole.build();
+  }
+
+  private BlockingStream<WatchRequest, WatchResponse> watch(WatchCreateRequest.Builder create) {
+    BlockingStream<WatchRequest, WatchResponse> stream = port.client.stream(Rpc.WATCH);
+    create.setKey(ALL.getKey()).setRangeEnd(ALL.getRangeEnd());
+    stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+    assertThat(next(stream).getCreated()).isTrue();
+    return stream;
+  }
+
+  private static WatchResponse next(BlockingStream<WatchRequest, WatchResponse> stream) {
+    return Objects.requireNonNull(stream.next(WAIT));
+  }
+}

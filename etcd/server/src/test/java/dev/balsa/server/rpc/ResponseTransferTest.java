@@ -1,0 +1,54 @@
+package dev.balsa.server.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.RangeStreamResponse;
+import dev.balsa.kv.Store;
+import dev.balsa.kv.codec.Origin;
+import dev.balsa.server.DirectCall;
+import dev.balsa.server.TestSettings;
+import dev.balsa.server.encoding.LazyMessage;
+import dev.balsa.server.limits.ClientLimits;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ResponseTransferTest {
+  private final ClientLimits limits =
+      new ClientLimits(TestSettings.SERVER.rates(), () -> 0, line -> {});
+  private final Queue<Runnable> pieces = new ArrayDeque<>();
+  private final WorkerPool pool = WorkerPool.ofReaders(pieces::add, limits.tracker(), () -> 0);
+  private final EmbeddedChannel loop = new EmbeddedChannel();
+
+  @Test
+  void filesStayPinnedOnlyWhileTheTransferProgresses() {
+    loop.freezeTime();
+    MethodTable methods = new MethodTable(pool, pool);
+    methods.add("KV/RangeStream", RangeRequest.getDefaultInstance(), (_, _) -> {});
+    RpcMethod method = methods.methods().getFirst();
+    Call call = new DirectCall(method, null, Origin.UNKNOWN, limits.of("test"), loop.eventLoop());
+    AtomicBoolean released = new AtomicBoolean();
+    ResponseTransfer transfer = new ResponseTransfer(call);
+    transfer.readTables(new Readers(new Store(), pool), () -> released.set(true));
+    LazyMessage message = LazyMessage.of(RangeStreamResponse.getDefaultInstance());
+    transfer.start(Stream.generate(() -> message).iterator(), 0);
+
+    pieces.remove().run();
+    loop.runPendingTasks();
+    passStallTime();
+    assertThat(released).isFalse();
+    passStallTime();
+    assertThat(released).isTrue();
+    assertThat(call.isOpen()).isTrue();
+  }
+
+  private void passStallTime() {
+    loop.advanceTimeBy(ResponseTransfer.STALL_SECONDS, TimeUnit.SECONDS);
+    loop.runPendingTasks();
+  }
+}
