@@ -9,7 +9,9 @@ import dev.balsa.cli.server.InProcessMember;
 import dev.balsa.internal.backup.Backups;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.listing.LogScanner;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -135,6 +137,31 @@ class BackupCommandsTest {
       imported.run("set", "k", "new");
       JsonNode pair = JsonMapper.shared().readTree(imported.run("get", "k", "--json").out());
       assertThat(pair.get("modRevision").asLong()).isGreaterThan(1_000_000_000);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void backupRecoveryAndExportIncludeTables() throws IOException {
+    try (Fixture member = Fixture.start(directory.resolve("data"), "--store-memory-bytes=0")) {
+      member.run("set", "a", "in a table");
+      assertThat(member.run("snapshot").code()).isZero();
+      Await.until("the snapshot", () -> LogScanner.of(member.directory).files().sizeBytes() > 0);
+      member.run("set", "b", "later");
+      assertThat(done("backup", path("backup"), "--data-dir", path("data")))
+          .contains("bytes of state files");
+      done("import", "--from=127.0.0.1:" + member.ports.get(1), "--data-dir", path("imported"));
+    }
+    done("log", "verify", path("backup"));
+    done("restore", path("backup"), "--data-dir", path("restored"));
+    done("recover", "--id=1", "--as=recovered", "--yes", "--data-dir", path("data"));
+    try (Fixture restored = Fixture.start(directory.resolve("restored"));
+        Fixture imported = Fixture.start(directory.resolve("imported"));
+        Fixture recovered = Fixture.start(directory.resolve("data"), "--cluster=recovered")) {
+      for (Fixture each : List.of(restored, imported, recovered)) {
+        assertThat(each.run("get", "a").out()).isEqualTo("in a table\n");
+        assertThat(each.run("get", "b").out()).isEqualTo("later\n");
+      }
     }
   }
 

@@ -189,7 +189,6 @@ final class NodeMirrors implements MemberConfig.Observing, NodeObserver, AutoClo
     Store state = new Store();
     SegmentedLog opened = Objects.requireNonNull(log, "not started");
     try (SnapshotReader reader = opened.snapshots().openNewest()) {
-      state.fileState().open(reader.files().files());
       SnapshotContent.restore(reader.content(), new Sessions(state));
       long index = reader.meta().index();
       mirrors().restored(index, state.range(EVERYTHING).kvs());
