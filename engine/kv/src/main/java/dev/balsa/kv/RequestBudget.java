@@ -100,11 +100,6 @@ public final class RequestBudget {
     return heldBytes;
   }
 
-  /** Returns the memory that the request keeps, as if it shared none with the store, in bytes. */
-  public long heldBytes() {
-    return heldBytes;
-  }
-
   /** Returns a budget without limits. */
   public static RequestBudget unlimited() {
     return new RequestBudget(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
