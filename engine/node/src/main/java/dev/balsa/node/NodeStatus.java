@@ -24,6 +24,8 @@ import java.util.Map;
  *     clients
  * @param paused whether the state machine applies no entries until its files have been written; see
  *     {@link FileState.Need#PAUSE}
+ * @param repairing whether the state has a corrupt file, and is not used until another member's
+ *     snapshot has replaced it
  */
 public record NodeStatus(
     long member,
@@ -35,7 +37,8 @@ public record NodeStatus(
     Map<Long, Long> pendingVotesMillis,
     long messagesDropped,
     boolean witness,
-    boolean paused) {
+    boolean paused,
+    boolean repairing) {
   /** Copies the mutable parts. */
   public NodeStatus {
     core = core.immutableCopy();

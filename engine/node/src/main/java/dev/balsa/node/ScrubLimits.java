@@ -8,8 +8,9 @@ import dev.balsa.core.Check;
  *
  * @param bytesPerSecond the maximum read rate; 4 KiB to 1 TiB, or 0 to disable scrubbing; the
  *     default is 1 MiB
- * @param roundMillis the minimum interval between the starts of two passes. Startup reads all data
- *     and counts as the first pass; 100 to 2,000,000,000; the default is one hour
+ * @param roundMillis the minimum interval between the starts of two passes. Startup counts as the
+ *     first pass, although it does not read state files; 100 to 2,000,000,000; the default is one
+ *     hour
  */
 public record ScrubLimits(long bytesPerSecond, int roundMillis) {
   private static final int KIB = 1 << 10;

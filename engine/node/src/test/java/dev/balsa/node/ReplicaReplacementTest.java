@@ -98,7 +98,17 @@ class ReplicaReplacementTest {
             List.of());
     NodeStatus status =
         new NodeStatus(
-            1, NodeStatus.Phase.RUNNING, core, 1, 0, followersMillis, Map.of(), 0, false, false);
+            1,
+            NodeStatus.Phase.RUNNING,
+            core,
+            1,
+            0,
+            followersMillis,
+            Map.of(),
+            0,
+            false,
+            false,
+            false);
     replacement.joinRequested(
         status,
         successor,

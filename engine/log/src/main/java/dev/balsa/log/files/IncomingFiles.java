@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -235,9 +236,9 @@ public final class IncomingFiles {
     return true;
   }
 
-  /** Calls {@link #clear} if the files are from before this member's latest snapshot. */
-  public void clearIfBefore(long newestIndex) throws IOException {
-    if (pin != null && index < newestIndex) {
+  /** Calls {@link #clear} if the files are for a snapshot that is no longer needed. */
+  public void clearUnless(LongPredicate isNeededIndex) throws IOException {
+    if (pin != null && !isNeededIndex.test(index)) {
       clear();
     }
   }

@@ -3,11 +3,11 @@ package dev.balsa.node.driver;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.files.CorruptFileException;
-import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
@@ -23,6 +23,7 @@ import dev.balsa.node.files.Prefetcher;
 import dev.balsa.node.requests.PendingProposals;
 import dev.balsa.node.requests.StalenessTracker;
 import dev.balsa.node.requests.WaitingReads;
+import dev.balsa.node.snapshots.Repair;
 import dev.balsa.node.snapshots.SnapshotFetcher;
 import dev.balsa.node.snapshots.SnapshotPolicy;
 import dev.balsa.node.turns.Agent;
@@ -46,6 +47,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,7 @@ final class Applier implements Agent {
   private final SnapshotPolicy policy;
   private final AppliedFiles files;
   private final Prefetcher prefetcher;
+  private final Repair repair;
 
   /** The requests for a snapshot that wait for the files of the previous one. */
   private final Queue<Request.TakeSnapshot> deferred = new ConcurrentLinkedQueue<>();
@@ -95,12 +98,14 @@ final class Applier implements Agent {
    * Creates an applier that starts at the first entry after a snapshot.
    *
    * @param startsFrom the snapshot, or null if there is none
+   * @param status supplies the core's current status
    */
   Applier(
       NodeSettings settings,
       @Nullable SnapshotMeta startsFrom,
       SegmentedLog log,
       StateMachine stateMachine,
+      Supplier<CoreStatus> status,
       NodeContext context) {
     this.settings = settings;
     this.startsFrom = startsFrom;
@@ -123,6 +128,7 @@ final class Applier implements Agent {
     SnapshotFiles stored = log.snapshots().files();
     this.files = new AppliedFiles(stateMachine, stored, settings.files(), context);
     this.prefetcher = new Prefetcher(stateMachine, stored.directory(), settings.files(), clock);
+    this.repair = new Repair(settings, log.snapshots(), status, context);
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
@@ -150,14 +156,30 @@ final class Applier implements Agent {
     }
     messages.clear();
     try {
-      return done + advance();
+      return done + (repair.isActive() ? advanceRepair() : advance());
     } catch (CorruptFileException e) {
       corrupt(e);
       return done + 1;
     }
   }
 
+  private int advanceRepair() {
+    long nowNanos = clock.nanos();
+    SnapshotMeta arrived = repair.step(appliedIndex.get(), commitIndex, nowNanos);
+    if (arrived != null) {
+      restore(arrived);
+    }
+    for (Request<?> request = deferred.poll(); request != null; request = deferred.poll()) {
+      request.fail(repair.rejection());
+    }
+    if (nowNanos >= expiryNanos) {
+      expire();
+    }
+    return repair.isActive() ? 0 : 1;
+  }
+
   private int advance() {
+    repair.checkListed();
     int done = files.step(clock.nanos());
     if (!mustPause() && appliedIndex.get() < commitIndex) {
       long startNanos = clock.nanos();
@@ -196,13 +218,7 @@ final class Applier implements Agent {
    */
   private void corrupt(CorruptFileException e) {
     files.abandonJobs();
-    throw new UncheckedIOException(
-        new IOException(
-            e.getMessage()
-                + ". Its name in the data directory is "
-                + ListedFile.fileName(e.name())
-                + ". Replace this member, or restore a backup if it is the only one.",
-            e));
+    repair.start(e);
   }
 
   private void jobEnded(ApplierMessage.JobEnded ended) {
@@ -232,7 +248,8 @@ final class Applier implements Agent {
       case ApplierMessage.Closing closing ->
           files.snapshotBeforeClose(appliedIndex.get(), closing.ready());
       case ApplierMessage.Ready ready -> {
-        if (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm) {
+        if (!repair.isActive()
+            && (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm)) {
           ready.queries().forEach(this::confirmed);
         } else {
           reads.add(ready.readIndex(), ready.term(), ready.queries());
@@ -265,7 +282,9 @@ final class Applier implements Agent {
    */
   private void readLocally(Query<?> query) {
     long nowNanos = clock.nanos();
-    if (staleness.suffices(query.consistency(), nowNanos)) {
+    if (repair.isActive()) {
+      query.fail(repair.rejection());
+    } else if (staleness.suffices(query.consistency(), nowNanos)) {
       query.execute(staleness.staleMillis(query, nowNanos));
     } else if (!consensus.add(query)) {
       query.drop(lifecycle.reason());
@@ -283,11 +302,12 @@ final class Applier implements Agent {
     try (SnapshotReader reader = log.snapshots().openNewest()) {
       meta = reader.meta();
       Check.that(meta.index() >= wanted.index(), "the snapshot to restore must exist");
-      if (meta.index() <= appliedIndex.get()) {
+      if (meta.index() < appliedIndex.get() + (repair.isActive() ? 0 : 1)) {
         return;
       }
       files.restore(reader);
     } catch (CorruptFileException e) {
+      commitIndex = Math.max(commitIndex, wanted.index());
       corrupt(e);
       return;
     } catch (IOException e) {
@@ -302,6 +322,7 @@ final class Applier implements Agent {
     if (fetching != null) {
       fetching.restored(meta.index());
     }
+    repair.restored(meta.index());
     observers.restored(meta);
     pending.restored(meta.index(), meta.term());
     reads.take(meta.index(), meta.term()).forEach(this::confirmed);
@@ -440,6 +461,11 @@ final class Applier implements Agent {
     return files.isPaused();
   }
 
+  /** Returns whether a corrupt state file is being repaired. May be called from any thread. */
+  boolean isRepairing() {
+    return repair.isActive();
+  }
+
   /** Returns the status of the state files. May be called from any thread. */
   FileStatus fileStatus() {
     return files.status();
@@ -457,17 +483,21 @@ final class Applier implements Agent {
 
   @Override
   public boolean hasWork() {
-    return (appliedIndex.get() < commitIndex && !files.isPaused()) || inbox.hasMessages();
+    return (appliedIndex.get() < commitIndex && !files.isPaused() && !repair.isActive())
+        || inbox.hasMessages();
   }
 
   @Override
   public long deadlineNanos() {
+    if (repair.isActive()) {
+      return Math.min(expiryNanos, repair.deadlineNanos());
+    }
     return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), workNanos());
   }
 
   @Override
   public long idleDeadlineNanos() {
-    boolean noneWaits = pending.count() == 0 && reads.isEmpty();
+    boolean noneWaits = pending.count() == 0 && reads.isEmpty() && !repair.isActive();
     return noneWaits ? Math.min(policy.idleDeadlineNanos(), workNanos()) : deadlineNanos();
   }
 

@@ -130,6 +130,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             recovered.snapshot(),
             log,
             HashedMachine.of(settings, stateMachine, hashes),
+            consensus::status,
             context);
     Snapshotter snapshotter =
         Snapshotter.of(log, settings, stateMachine, context, scheduler.snapshotWriter());
@@ -415,7 +416,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         consensus.voteRequests().pendingMillis(nowNanos),
         messagesDropped.get(),
         witness,
-        applier.isPaused());
+        applier.isPaused(),
+        applier.isRepairing());
   }
 
   /** Returns the status of the state files. Takes time proportional to their number. */

@@ -67,7 +67,10 @@ final class IncomingSnapshots {
   @Nullable SnapshotChunkResponse handle(long from, SnapshotChunk chunk, long nowNanos)
       throws IOException {
     Source offered = new Source(from, chunk.meta(), chunk.sizes());
-    if (!isNeeded(chunk.meta())) {
+    if (!isNeeded(chunk.meta().index())) {
+      if (offered.equals(source)) {
+        abort();
+      }
       return durable(offered);
     }
     try {
@@ -93,11 +96,11 @@ final class IncomingSnapshots {
   }
 
   /** A snapshot of the same entry is needed only to replace a corrupt file. */
-  private boolean isNeeded(SnapshotMeta offered) {
+  private boolean isNeeded(long index) {
     SnapshotMeta newest = snapshots.newest();
     return newest == null
-        || newest.index() < offered.index()
-        || (newest.index() == offered.index() && snapshots.files().isCorrupt());
+        || newest.index() < index
+        || (newest.index() == index && snapshots.files().isCorrupt());
   }
 
   /**
@@ -172,9 +175,8 @@ final class IncomingSnapshots {
     if (nowNanos >= deadlineNanos(stallNanos)) {
       abort();
     }
-    SnapshotMeta newest = snapshots.newest();
-    if (transfer == null && newest != null) {
-      snapshots.files().incoming().clearIfBefore(newest.index());
+    if (transfer == null) {
+      snapshots.files().incoming().clearUnless(this::isNeeded);
     }
   }
 

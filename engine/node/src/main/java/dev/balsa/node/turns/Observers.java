@@ -140,6 +140,10 @@ public final class Observers {
     publish(arrived);
   }
 
+  public void repairStarted() {
+    add(Counter.STATE_REPAIRS, 1);
+  }
+
   public void diskFull(boolean full) {
     add(Counter.DISK_FULL, full ? 1 : 0);
     publish(new NodeEvent.DiskFull(full));

@@ -83,6 +83,9 @@ class ApplierTest {
             null,
             log,
             machine,
+            () -> {
+              throw new AssertionError("only a repair needs the core's status");
+            },
             new NodeContext(mailboxes, new RecordingTransport(), observers, clock, lifecycle));
   }
 

@@ -79,6 +79,11 @@ final class Diagnosis {
           "The disk is full, so this member cannot store new entries. Reads are still "
               + "served. Free some space, and it will recover automatically.");
     }
+    if (status.repairing()) {
+      lines.add(
+          "A state file is corrupt or missing; the log names it. This member applies no entries"
+              + " until it has fetched a snapshot from a member with an intact state.");
+    }
     if (status.witness()) {
       lines.add(
           "This member is a witness: it votes and stores the log, but has no state "

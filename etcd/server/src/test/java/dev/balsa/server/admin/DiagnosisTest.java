@@ -53,7 +53,7 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -104,13 +104,22 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
     assertThat(lines).hasSize(3);
     assertThat(lines.get(0)).contains("can reach 1 of 3 voters");
     assertThat(lines.get(1)).startsWith("Member 2 has not responded to vote requests for 4000 ms");
+  }
+
+  @Test
+  void reportsRepair() {
+    CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
+    NodeStatus repairing =
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true);
+    assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
+        .startsWith("A state file is corrupt or missing");
   }
 
   @Test

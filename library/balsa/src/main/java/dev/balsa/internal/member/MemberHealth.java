@@ -89,6 +89,9 @@ final class MemberHealth {
         || node.commitIndex() - node.appliedIndex() > APPLY_LAG_ENTRIES_MAX) {
       problems.add("The member is catching up with the leader.");
     }
+    if (node.repairing()) {
+      problems.add("The member is repairing a corrupt state file; see its log.");
+    }
     if (node.diskFull()) {
       problems.add("The disk is full; free space in the data directory's file system.");
     }

@@ -1,0 +1,265 @@
+package dev.balsa.node.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.files.FileList;
+import dev.balsa.node.Counter;
+import dev.balsa.node.FileMachine;
+import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.driver.SteppedCluster.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests catch-up and repair in a cluster whose state has files. */
+class StateFilesClusterTest {
+  private static final int CHUNK = 1024;
+  private static final SnapshotLimits LIMITS = new SnapshotLimits(8192, 0, CHUNK, 4, 100, 1000);
+
+  @TempDir Path directory;
+
+  private final List<String> proposed = new ArrayList<>();
+  private final Set<Long> indexesSent = new HashSet<>();
+  private SteppedCluster cluster;
+  private long fileBytesSent;
+
+  private void start(int size, SnapshotLimits limits) {
+    cluster = new SteppedCluster(directory, size, 4711, limits, 16, id -> withoutMerges());
+    cluster.network.watch(message -> {
+      if (message instanceof SnapshotChunk chunk) {
+        indexesSent.add(chunk.meta().index());
+        boolean isFile = chunk.position() >= chunk.sizes().filesPosition();
+        fileBytesSent += isFile ? chunk.bytes().length() : 0;
+      }
+    });
+    cluster.leader();
+  }
+
+  private static FileMachine withoutMerges() {
+    FileMachine machine = new FileMachine();
+    machine.filesMax = Integer.MAX_VALUE;
+    return machine;
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void write(Member at, int commands, int bytes) {
+    for (int i = 0; i < commands; i++) {
+      proposed.add(proposed.size() + "x".repeat(bytes));
+      CompletableFuture<Bytes> result = at.propose(proposed.getLast());
+      cluster.until("the command is applied", result::isDone);
+      assertThat(result).isCompleted();
+    }
+  }
+
+  private void write(int commands) {
+    write(cluster.leader(), commands, CHUNK);
+  }
+
+  private static FileList list(Member member) {
+    return member.log().snapshots().files().list();
+  }
+
+  private Path firstFile(Member member) {
+    return directory
+        .resolve("member-" + member.id())
+        .resolve(list(member).files().getFirst().fileName());
+  }
+
+  private static void corrupt(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(file, bytes);
+  }
+
+  private void awaitState(Member member) {
+    cluster.until(
+        "the member has caught up",
+        () ->
+            !member.node().status().repairing()
+                && member.node().status().appliedIndex()
+                    == cluster.leader().node().status().lastIndex());
+    assertThat(member.machine().applied()).isEqualTo(proposed);
+  }
+
+  private void awaitRepair(Member member) {
+    cluster.until("a repair starts", () -> member.node().count(Counter.STATE_REPAIRS) > 0);
+    awaitState(member);
+    assertThat(member.node().count(Counter.STATE_REPAIRS)).isOne();
+    assertThat(cluster.members.values()).allMatch(each -> each.failure() == null);
+  }
+
+  /** Returns a follower whose files came from the leader. */
+  private Member followerWithFilesOfLeader() {
+    long away = cluster.follower().id();
+    cluster.kill(away);
+    write(12);
+    awaitState(cluster.start(away));
+    assertThat(list(cluster.member(away))).isEqualTo(list(cluster.leader()));
+    fileBytesSent = 0;
+    return cluster.member(away);
+  }
+
+  @Test
+  void returningMemberFetchesOnlyNewFiles() {
+    start(3, LIMITS);
+    long away = followerWithFilesOfLeader().id();
+    long oldBytes = list(cluster.leader()).sizeBytes();
+    cluster.kill(away);
+    write(8);
+    Member returned = cluster.start(away);
+    awaitState(returned);
+    assertThat(fileBytesSent).isEqualTo(list(cluster.leader()).sizeBytes() - oldBytes).isPositive();
+    assertThat(returned.node().count(Counter.SNAPSHOT_BYTES_REUSED)).isEqualTo(oldBytes);
+  }
+
+  /** The state takes five seconds to send, but no connection or snapshot lasts a second. */
+  @Test
+  void catchUpConvergesWhileLeaderReplacesItsSnapshot() {
+    start(3, LIMITS.withSendBytesPerSecond(16 * CHUNK));
+    Member leader = cluster.leader();
+    long away = cluster.follower().id();
+    cluster.kill(away);
+    write(leader, 20, 4000);
+    Member returned = cluster.start(away);
+    for (int round = 0; returned.node().status().appliedIndex() <= proposed.size(); round++) {
+      assertThat(round).isLessThan(12);
+      leader.node().disconnected(away);
+      write(leader, FileMachine.SPILL_COMMANDS, CHUNK / 2);
+      cluster.advance(900);
+    }
+    awaitState(returned);
+    assertThat(indexesSent).hasSizeGreaterThan(5);
+    assertThat(fileBytesSent).isLessThan(list(leader).sizeBytes() + 12 * CHUNK);
+  }
+
+  @Test
+  void witnessFetchesEachFileOnceAndRepairsIt() throws IOException {
+    start(3, LIMITS);
+    long id = cluster.follower().id();
+    cluster.kill(id);
+    cluster.witnesses.add(id);
+    Member witness = cluster.start(id);
+    for (int i = 0; i < 3; i++) {
+      write(10);
+      cluster.advance(1_500);
+    }
+    assertThat(indexesSent).hasSizeGreaterThan(2);
+    assertThat(witness.log().start().index()).isGreaterThan(20);
+    assertThat(fileBytesSent).isEqualTo(list(witness).sizeBytes());
+    Path file = firstFile(witness);
+    byte[] intact = Files.readAllBytes(file);
+    corrupt(file);
+    cluster.until("a repair starts", () -> witness.node().count(Counter.STATE_REPAIRS) > 0);
+    cluster.until("the repair ends", () -> !witness.node().status().repairing());
+    assertThat(file).hasBinaryContent(intact);
+  }
+
+  @Test
+  void scrubFindsCorruptFileAndOnlyThatFileIsFetched() throws IOException {
+    start(3, LIMITS);
+    Member follower = followerWithFilesOfLeader();
+    corrupt(firstFile(follower));
+    awaitRepair(follower);
+    assertThat(fileBytesSent).isEqualTo(Files.size(firstFile(follower)));
+  }
+
+  @Test
+  void scrubFindsMissingFileThatIsStillOpen() throws IOException {
+    start(3, LIMITS);
+    write(6);
+    Member follower = cluster.follower();
+    awaitState(follower);
+    Files.delete(firstFile(follower));
+    // No member has a snapshot of the last two commands yet.
+    awaitRepair(follower);
+    assertThat(firstFile(follower)).exists();
+  }
+
+  @Test
+  void repairsFileThatIsMissingAtStartup() throws IOException {
+    start(3, LIMITS);
+    write(6);
+    Member follower = cluster.follower();
+    Path file = firstFile(follower);
+    cluster.kill(follower.id());
+    Files.delete(file);
+    awaitRepair(cluster.start(follower.id()));
+  }
+
+  @Test
+  void leaderThatFailsInCommandTransfersLeadershipAndAppliesItOnce() throws IOException {
+    start(3, LIMITS);
+    write(6);
+    Member leader = cluster.leader();
+    corrupt(firstFile(leader));
+    proposed.add(FileMachine.SCAN);
+    CompletableFuture<Bytes> scan = cluster.follower().propose(FileMachine.SCAN);
+    awaitRepair(leader);
+    assertThat(scan).isCompletedWithValue(Bytes.utf8("7"));
+    assertThat(cluster.leader().id()).isNotEqualTo(leader.id());
+  }
+
+  @Test
+  void memberUnderRepairAcknowledgesButDoesNotUseItsState() throws IOException {
+    start(3, LIMITS);
+    write(6);
+    Member follower = cluster.follower();
+    cluster.kill(1 + 2 + 3 - follower.id() - cluster.leader().id());
+    cluster.network.lose(SnapshotChunk.class::isInstance);
+    corrupt(firstFile(follower));
+    cluster.until("a repair starts", () -> follower.node().status().repairing());
+    long appliedIndex = follower.node().status().appliedIndex();
+    CompletableFuture<String> read = follower.node().read(() -> "ready");
+    CompletableFuture<String> local = follower.node().readLocal(() -> "ready");
+    CompletableFuture<Long> snapshot = follower.node().takeSnapshot();
+    cluster.settle();
+    write(6);
+    assertThat(read).isNotDone();
+    assertThat(local).isCompletedExceptionally();
+    assertThat(snapshot).isCompletedExceptionally();
+    assertThat(follower.node().status().appliedIndex()).isEqualTo(appliedIndex);
+    assertThat(follower.applier().hasWork()).isFalse();
+    assertThat(follower.applier().deadlineNanos()).isGreaterThan(cluster.clock.nanos());
+    cluster.network.heal();
+    awaitRepair(follower);
+    assertThat(read).isCompletedWithValue("ready");
+  }
+
+  @Test
+  void repairMovesOnFromMemberWhoseFileIsAlsoCorrupt() throws IOException {
+    start(3, LIMITS);
+    write(6);
+    corrupt(firstFile(cluster.member(1)));
+    corrupt(firstFile(cluster.member(2)));
+    awaitRepair(cluster.member(2));
+    awaitRepair(cluster.member(1));
+  }
+
+  @Test
+  void loneMemberStopsAndNamesFile() throws IOException {
+    start(1, LIMITS);
+    write(4);
+    Member member = cluster.member(1);
+    corrupt(firstFile(member));
+    cluster.until("the member stops", () -> member.failure() != null);
+    assertThat(member.failure())
+        .hasMessageContaining(firstFile(member).getFileName().toString())
+        .hasMessageContaining("docs/server/backup.md")
+        .hasCauseInstanceOf(DamagedLogException.class);
+  }
+}
