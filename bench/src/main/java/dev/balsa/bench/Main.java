@@ -1,7 +1,9 @@
 package dev.balsa.bench;
 
+import dev.balsa.bench.etcd.CapacityBench;
 import dev.balsa.bench.etcd.EtcdBench;
 import dev.balsa.bench.etcd.FirstMinuteBench;
+import dev.balsa.bench.etcd.LargeBench;
 import dev.balsa.bench.far.FarBench;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.groups.GroupsBench;
@@ -41,7 +43,9 @@ import picocli.CommandLine.Option;
       GroupsBench.class,
       MemoryBench.class,
       FirstMinuteBench.class,
-      EtcdBench.class
+      EtcdBench.class,
+      LargeBench.class,
+      CapacityBench.class
     })
 public final class Main {
   @Option(

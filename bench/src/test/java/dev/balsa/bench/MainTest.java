@@ -46,7 +46,6 @@ class MainTest {
   @ParameterizedTest
   @CsvSource({
     "library --members=1 --outstanding=4 --seconds=0.1 --warm-up=0, writesPerSecond",
-    "store --keys=1000, oldReadMicros",
     "groups --groups=1 --settle=0 --seconds=1, idleFramesPerSecond",
   })
   void benchmarkRunsAtMinimumSize(String command, String key) {
@@ -54,6 +53,14 @@ class MainTest {
     assertThat(new JsonMapper().readTree(out.toString()).path(key).isNumber())
         .as("%s", out)
         .isTrue();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @SystemTest
+  @Test
+  void storeBenchmarkMeasuresBothKindsOfStore() {
+    assertThat(run("store --stores=1000x16 --queue=1000")).as("%s", err).isZero();
+    assertThat(out.toString()).contains("\"oldReadMicros\"", "\"inMemory\"", "\"tables\"");
     assertThat(directory).isEmptyDirectory();
   }
 

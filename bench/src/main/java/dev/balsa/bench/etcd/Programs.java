@@ -4,6 +4,7 @@ import dev.balsa.bench.etcd.Comparison.Server;
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.faults.MemberCommand;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that name the executables of the two servers. */
@@ -25,9 +26,20 @@ final class Programs {
 
   /** Returns the command of a member. BALSA_JAVA_OPTS overrides the given JVM options. */
   MemberCommand command(Server server, String... javaOptions) {
+    return command(server, List.of(), javaOptions);
+  }
+
+  /** Returns the command of a member with additional flags. */
+  MemberCommand command(Server server, List<String> flags, String... javaOptions) {
+    List<String> program = server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd");
+    return command(program, flags, javaOptions);
+  }
+
+  /** Returns the command of a member that the given words start. */
+  static MemberCommand command(List<String> program, List<String> flags, String... javaOptions) {
     return MemberCommand.etcd(
-        server == Server.ETCD ? List.of(etcd) : List.of(balsa, "etcd"),
-        FLAGS,
+        program,
+        Stream.concat(FLAGS.stream(), flags.stream()).toList(),
         (process, _) ->
             process
                 .environment()

@@ -23,6 +23,14 @@ public final class ProcessUsage {
   }
 
   /**
+   * Returns the resident memory in MiB that no file backs, or NaN on systems other than Linux. It
+   * excludes mapped files, which the kernel can evict like the rest of the page cache.
+   */
+  public static double anonymousMebibytes(ProcessHandle process) throws IOException {
+    return mebibytes(process, "status", "RssAnon:") + mebibytes(process, "status", "RssShmem:");
+  }
+
+  /**
    * Returns the total proportional set size (PSS) in MiB, or NaN on systems other than Linux.
    * Unlike resident memory, it counts a page that the processes share only once.
    */

@@ -1,6 +1,7 @@
 package dev.balsa.bench.memory;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.bench.etcd.CountingWatch;
 import dev.balsa.bench.etcd.KvRequests;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;

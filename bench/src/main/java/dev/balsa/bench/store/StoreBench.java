@@ -1,7 +1,10 @@
 package dev.balsa.bench.store;
 
+import static dev.balsa.bench.store.StoreDriver.threadCpuNanos;
+
 import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.Row;
+import dev.balsa.bench.framework.StoreShape;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
@@ -19,6 +22,7 @@ import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -28,52 +32,71 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures the key-value store alone: no log, no network, one thread. */
 @Command(
     name = "store",
     description = {
-      "Measures the store's CPU, memory and snapshot cost per key.",
-      "Times are the CPU time of the single worker thread. For comparison, a java.util.TreeMap,"
-          + " which keeps no history, receives the same puts."
+      "Measures the store's CPU, memory and snapshot cost, in memory and with tables.",
+      "The first table has the costs per key of a store in memory, as CPU time of the single"
+          + " worker thread. A java.util.TreeMap, which keeps no history, receives the same puts.",
+      "The second table compares a store in memory with one in tables, during random overwrites"
+          + " with 64 MiB of history. Its times include snapshots, merges, cleaning and garbage"
+          + " collection."
     })
 public final class StoreBench extends Benchmark {
   private static final StoreLimits LIMITS =
       StoreLimits.DEFAULT.withStoreBytes(1L << 50).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
   private static final int BATCH = 1000;
 
-  @Option(
-      names = "--keys",
-      defaultValue = "1000000",
-      description = "Number of keys, at least 1000 (default: ${DEFAULT-VALUE}).")
-  private int keys;
+  @Mixin private final StoreShape.Options shapes = new StoreShape.Options();
 
   @Option(
-      names = "--bytes",
-      defaultValue = "256",
-      description = "Value size in bytes, 0 to 65536 (default: ${DEFAULT-VALUE}).")
-  private int bytes;
+      names = "--queue",
+      paramLabel = "N",
+      description = "Number of elements in the queue, at least 1000 (default: ${DEFAULT-VALUE}).")
+  private int queueLength = 1_000_000;
 
   @Option(
       names = "--kubernetes",
       description = "Use 42-byte keys with long common prefixes instead of random 8-byte keys.")
   private boolean kubernetes;
 
-  private final Row results = new Row();
+  private Row results = new Row();
   private Store store = new Store();
 
   @Override
   protected boolean run(Path directory) throws IOException {
-    Check.range("--bytes", bytes, 0, 65_536);
-    Check.range(
-        "--keys, with this heap,",
-        keys,
-        BATCH,
-        Runtime.getRuntime().maxMemory() / (3L * bytes + 700));
+    Check.range("--queue", queueLength, BATCH, 10_000_000);
+    for (StoreShape shape : shapes.list()) {
+      long fitting = Runtime.getRuntime().maxMemory() / (3L * shape.valueBytes() + 700);
+      Check.range("the number of keys, with this heap,", shape.keys(), BATCH, fitting);
+    }
+    List<Row> costs = new ArrayList<>();
+    List<Row> comparison = new ArrayList<>();
+    for (StoreShape shape : shapes.list()) {
+      results = new Row().add("store", "store", shape.toString());
+      measureCosts(shape.keys(), shape.valueBytes(), directory);
+      costs.add(results);
+      store = new Store();
+      progress("overwriting " + shape + " in memory and in tables");
+      comparison.addAll(StoreComparison.overwrites(shape, this::key, directory));
+    }
+    progress("emptying a queue in memory and in tables");
+    comparison.addAll(StoreComparison.queue(queueLength, directory));
+    printTransposed(costs);
+    if (!json()) {
+      print("");
+    }
+    print(comparison);
+    return true;
+  }
+
+  private void measureCosts(int keys, int bytes, Path directory) throws IOException {
     Bytes value = Bytes.wrap(new byte[bytes]);
-    results.add("keys", "keys", keys);
-    measureTreeMap(value);
+    measureTreeMap(keys, value);
     double emptyBytes = heapBytes();
     IntFunction<Bytes> put = number -> Commands.encode(PutRequest.of(key(number), value), LIMITS);
     report("createMicros", "put of a new key, µs", micros(keys, put, this::apply));
@@ -102,11 +125,9 @@ public final class StoreBench extends Benchmark {
             keys / 20,
             number -> key(20 * number),
             key -> store.range(RangeRequest.of(key).at(filled))));
-    printTransposed(List.of(results));
-    return true;
   }
 
-  private void measureTreeMap(Bytes value) {
+  private void measureTreeMap(int keys, Bytes value) {
     Map<Bytes, byte[]> map = new TreeMap<>();
     Consumer<Bytes> put = key -> map.put(key, value.toArray());
     report("treeMapCreateMicros", "TreeMap: put of a new key, µs", micros(keys, this::key, put));
@@ -120,13 +141,13 @@ public final class StoreBench extends Benchmark {
   private void measureSnapshot(Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file);
         InputStream in = Files.newInputStream(file)) {
-      long start = cpuNanos();
+      long start = threadCpuNanos();
       store.freeze().writeTo(out);
-      report("snapshotSeconds", "writing a snapshot, s", (cpuNanos() - start) / 1e9);
+      report("snapshotSeconds", "writing a snapshot, s", (threadCpuNanos() - start) / 1e9);
       store = new Store();
-      start = cpuNanos();
+      start = threadCpuNanos();
       store.restore(in);
-      report("restoreSeconds", "restoring it, s", (cpuNanos() - start) / 1e9);
+      report("restoreSeconds", "restoring it, s", (threadCpuNanos() - start) / 1e9);
     }
   }
 
@@ -136,9 +157,9 @@ public final class StoreBench extends Benchmark {
     for (int done = 0; done < steps; done += BATCH) {
       List<Bytes> batch =
           IntStream.range(done, Math.min(steps, done + BATCH)).mapToObj(input).toList();
-      long start = cpuNanos();
+      long start = threadCpuNanos();
       batch.forEach(step);
-      nanos += cpuNanos() - start;
+      nanos += threadCpuNanos() - start;
     }
     return nanos / 1e3 / steps;
   }
@@ -163,12 +184,8 @@ public final class StoreBench extends Benchmark {
     results.add(key, heading, value, 2);
   }
 
-  private static long cpuNanos() {
-    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-  }
-
   /** The serial collector leaves some garbage in place in three of four full collections. */
-  private static long heapBytes() {
+  static long heapBytes() {
     for (int i = 0; i < 4; i++) {
       System.gc();
     }

@@ -1,6 +1,5 @@
-package dev.balsa.bench.memory;
+package dev.balsa.bench.etcd;
 
-import dev.balsa.bench.etcd.KvRequests;
 import dev.balsa.etcd.client.AsyncStream;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
@@ -13,13 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A stream with one watcher of a prefix. It reads no events until {@link #read} is called. */
-final class CountingWatch {
+public final class CountingWatch {
   private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
   private final AtomicLong events = new AtomicLong();
   private final AsyncStream<WatchRequest> stream;
   private long revision;
 
-  CountingWatch(EtcdClient client, String prefix, long startRevision) {
+  /** Creates the watcher, which asks for previous values. */
+  public CountingWatch(EtcdClient client, String prefix, long startRevision) {
     RangeRequest.Builder keys = KvRequests.prefix(prefix);
     WatchRequest.Builder request = WatchRequest.newBuilder();
     request
@@ -33,12 +33,14 @@ final class CountingWatch {
     stream.send(request.build());
   }
 
-  CompletableFuture<?> created() {
+  /** Returns a future that completes when the member has created the watcher. */
+  public CompletableFuture<?> created() {
     return CompletableFuture.anyOf(created, stream.completion())
         .orTimeout(LocalCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  void read() {
+  /** Starts reading events. */
+  public void read() {
     stream.request(Integer.MAX_VALUE);
   }
 
@@ -46,7 +48,7 @@ final class CountingWatch {
    * Returns the number of events so far. Throws if the stream failed or delivered revisions out of
    * order.
    */
-  long events() {
+  public long events() {
     if (stream.completion().isDone()) {
       stream.completion().join();
     }
