@@ -84,7 +84,8 @@ public final class RestoreCommand implements Callable<Integer> {
       result.number("lastIndex", last);
       restored = "the backup of " + backup.time() + " up to entry " + last;
     } else if (toIndex == null) {
-      NewMemberArguments.Importer file = (_, store) -> EtcdImport.read(source, true, store).finish();
+      NewMemberArguments.Importer file =
+          (_, store) -> EtcdImport.read(source, true, store).finish();
       StoreView view = target.importStore(file, /* keepsRevisions= */ false).store().view();
       result.number("revision", view.revision());
       restored = view.keyCount() + " keys as of revision " + view.revision();

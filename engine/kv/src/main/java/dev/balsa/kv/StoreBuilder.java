@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a store offline, for an import, from changes that already have revisions. Changes must be
- * added in order of revision and sub-revision; leases may be added at any time. It writes and merges
- * tables as a member does, but in the caller's thread. Not thread-safe.
+ * added in order of revision and sub-revision; leases may be added at any time. It writes and
+ * merges tables as a member does, but in the caller's thread. Not thread-safe.
  */
 public final class StoreBuilder {
   /** The largest imported revision or version. Later writes can never make it overflow. */
