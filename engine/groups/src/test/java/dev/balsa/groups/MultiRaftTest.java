@@ -12,6 +12,7 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.net.FencedException;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.tcp.Members;
+import dev.balsa.node.FileMachine;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,24 @@ class MultiRaftTest {
         .isInstanceOfSatisfying(
             FencedException.class, e -> assertThat(e.isDirectoryGone()).isTrue());
     assertThat(node.isTerminated()).isTrue();
+  }
+
+  @Test
+  void groupsKeepTheirFilesAndSnapshotWhenClosed() throws Exception {
+    List<String> commands = IntStream.range(0, 30).mapToObj(i -> "command " + i).toList();
+    MultiRaft member = start(open("one", 1));
+    for (int group = 7; group <= 8; group++) {
+      RaftNode node = startGroup(member, 1, group, new FileMachine());
+      Await.result(node.proposeAll(commands.stream().map(Bytes::utf8).toList()).getLast());
+    }
+    member.close();
+    member = start(open("one", 1));
+    for (int group = 7; group <= 8; group++) {
+      FileMachine machine = new FileMachine();
+      assertThat(Await.result(startGroup(member, 1, group, machine).read(machine::applied)))
+          .isEqualTo(commands);
+      assertThat(machine.inMemory()).isZero();
+    }
   }
 
   @Test

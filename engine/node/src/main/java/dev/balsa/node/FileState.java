@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a {@link StateMachine}'s state that is stored in immutable files. A snapshot consists
  * of the stream that {@link FrozenState#writeTo} writes and a list of such files. Members with
- * equal states may have different files.
+ * equal states may have different files, but their streams must be interchangeable: a crash can
+ * combine the stream of one snapshot with the list of another at the same index.
  *
  * <p>Unless stated otherwise, all methods are called on the applier's thread.
  */

@@ -63,8 +63,8 @@ public record NodeLimits(Queues queues, int applyBytesMax, Timeouts timeouts) {
    *     the change itself may continue; 10 to 86,400,000; the default is 60,000
    * @param retryMillis the delay before retrying a request that the leader rejected; 1 to 10,000;
    *     the default is 50
-   * @param closeTimeoutMillis how long closing waits for the threads to exit; 10 to 600,000; the
-   *     default is 5,000
+   * @param closeTimeoutMillis how long closing waits for the threads to exit, and before that for
+   *     the last snapshot of a state with files; 10 to 600,000; the default is 5,000
    * @param transferTimeoutMillis how long a closing leader waits for leadership transfer; 0 (no
    *     transfer) to 60,000; the default is 2,000
    */

@@ -101,7 +101,7 @@ public class FileMachine extends ListMachine implements FileState {
   }
 
   @Override
-  public synchronized FrozenState freeze() {
+  public synchronized @Nullable FrozenState freeze() {
     int count = spilled + memory.size();
     return out -> new DataOutputStream(out).writeInt(count);
   }

@@ -40,7 +40,7 @@ public class ListMachine implements StateMachine {
   }
 
   @Override
-  public FrozenState freeze() {
+  public @Nullable FrozenState freeze() {
     List<String> frozen = applied();
     return out -> {
       DataOutputStream data = new DataOutputStream(out);

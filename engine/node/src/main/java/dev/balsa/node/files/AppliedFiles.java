@@ -152,6 +152,8 @@ public final class AppliedFiles {
         inUse = result;
         Objects.requireNonNull(state).use(result.files(), task.job());
       }
+      // A new file may have been reported before it was in use.
+      mayBeCorrupt.set(true);
       durableIndex = wasSpill ? frozenIndex : durableIndex;
       maintenanceNanos = clock.nanos();
     } else if (wasSpill) {
@@ -243,7 +245,8 @@ public final class AppliedFiles {
 
   /** Called if {@link StateMachine#freeze} returned null. */
   public void freezeFailed() {
-    if (state != null && (exist() || retryNanos != NEVER || state.need() != FileState.Need.NOTHING)) {
+    if (state != null
+        && (exist() || retryNanos != NEVER || state.need() != FileState.Need.NOTHING)) {
       snapshotFailed(RETRY_NANOS);
     }
     releaseClosers();
@@ -256,7 +259,7 @@ public final class AppliedFiles {
     releaseClosers();
   }
 
-  /** Completes a future when the applied entries are in a snapshot, or if the state has no files. */
+  /** Completes a future once the applied entries are in a snapshot, or cannot be. */
   public void snapshotBeforeClose(long appliedIndex, CompletableFuture<?> done) {
     closers.add(done);
     closeIndex = appliedIndex;

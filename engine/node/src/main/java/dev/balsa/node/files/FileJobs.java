@@ -83,7 +83,7 @@ public final class FileJobs {
     spill = new Running(task, files.newFiles(mayUseReserve));
   }
 
-  /** Returns whether a spill has started, and has neither failed nor been {@link #endSpill ended}. */
+  /** Returns whether a spill has started, and has neither failed nor {@link #endSpill ended}. */
   public boolean isSpilling() {
     return spill != null;
   }
@@ -216,12 +216,21 @@ public final class FileJobs {
     if (nowNanos < deleteNanos || !directory.hasUnlisted()) {
       return 0;
     }
-    if (directory.deleteUnused(nowNanos, wasFull || log.isFull() ? 0 : idleNanos)) {
+    if (directory.deleteUnused(nowNanos, isScarce() ? 0 : idleNanos)) {
       deleteNanos = nowNanos;
       return 1;
     }
     deleteNanos = nowNanos + Math.clamp(idleNanos / 10, CHECK_NANOS_MIN, CHECK_NANOS_MAX);
     return 0;
+  }
+
+  private boolean isScarce() {
+    try {
+      return wasFull || log.isFull() || log.snapshots().freeBytes() < directory.unlistedBytes();
+    } catch (IOException unknown) {
+      // If the disk has failed, the next write reports it.
+      return false;
+    }
   }
 
   /** Returns whether a job can make a step. */

@@ -7,11 +7,14 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.log.files.FileDrafts;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateFiles;
+import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotWriter;
 import dev.balsa.node.FileMachine;
+import dev.balsa.node.FrozenState;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster;
@@ -22,7 +25,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,8 +84,7 @@ class FileStateTest {
     cluster.start(1);
     cluster.until(
         "the member has caught up or failed",
-        () -> member().failure() != null || member().node().status().commitIndex() > proposed.size()
-            && member().node().status().leader() == 1);
+        () -> member().failure() != null || member().node().status().leader() == 1);
     cluster.advance(100);
   }
 
@@ -113,6 +117,55 @@ class FileStateTest {
     cluster.advance(12_000);
     assertThat(stored()).hasSize(2);
     assertThatThrownBy(first::pin).isInstanceOf(DeletedFileException.class);
+  }
+
+  @Test
+  void deletesReplacedFilesEarlyIfSpaceIsScarce() throws IOException {
+    commit(12);
+    member().disk().freeBytes = 1;
+    cluster.advance(1_100);
+    assertThat(stored()).hasSize(2);
+  }
+
+  @Test
+  void keepsSpaceFreeForAMerge() throws IOException {
+    commit(4);
+    long before = freeBytesNeeded();
+    SnapshotFiles files = member().log().snapshots().files();
+    try (FileDrafts drafts = files.newFiles(false)) {
+      drafts.create("large").write(new byte[100_000]);
+      files.replace(list(), list().replace(List.of(), drafts.finish()));
+    }
+    assertThat(freeBytesNeeded() - before).isBetween(100_000L + 500, 200_000L);
+  }
+
+  private long freeBytesNeeded() throws IOException {
+    for (long free = 0; ; free += 500) {
+      member().disk().freeBytes = free;
+      if (member().log().tryAllocate()) {
+        member().disk().freeBytes = Long.MAX_VALUE;
+        return free;
+      }
+    }
+  }
+
+  @Test
+  void resumesWhenTheStateCanBeFrozenAgain() {
+    AtomicBoolean failing = new AtomicBoolean(true);
+    machines =
+        () ->
+            new FileMachine() {
+              @Override
+              public synchronized @Nullable FrozenState freeze() {
+                return failing.get() ? null : super.freeze();
+              }
+            };
+    restart();
+    commit(FileMachine.PAUSE_COMMANDS);
+    assertThat(member().node().status().paused()).isTrue();
+    failing.set(false);
+    cluster.until("the pause ends", () -> !member().node().status().paused());
+    assertThat(machine().inMemory()).isZero();
   }
 
   @Test

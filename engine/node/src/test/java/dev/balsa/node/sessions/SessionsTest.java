@@ -298,7 +298,7 @@ class SessionsTest {
   void restoresSnapshotWithoutSessions() throws IOException {
     ListMachine alone = new ListMachine();
     alone.apply(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8("a")));
-    Replica one = restored(written(alone.freeze()), 1);
+    Replica one = restored(written(Objects.requireNonNull(alone.freeze())), 1);
     assertThat(one.machine.applied()).containsExactly("a");
     assertThat(one.sessions.openSessions()).isZero();
   }
