@@ -128,7 +128,7 @@ public final class IncomingFiles {
   public record Selection(FileList chosen, FileList missing) {}
 
   /**
-   * Selects the files for an offered snapshot, and releases the arrived files that are not chosen.
+   * Selects the files for an offered snapshot, and releases the arrived ones that are not chosen.
    *
    * @param own the list of this member's snapshot, which must be pinned and not be newer
    * @param choose selects names from those of the local files and those of the offered ones

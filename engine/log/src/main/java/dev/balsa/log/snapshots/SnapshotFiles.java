@@ -1,6 +1,7 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.SpaceClaim;
@@ -120,6 +121,28 @@ public final class SnapshotFiles {
       if (now != null && now.list().equals(expected)) {
         prepare(now.meta(), next, new SpaceClaim(spares, next.sizeBytes() < expected.sizeBytes()));
         installed(now.meta(), next);
+      }
+    }
+  }
+
+  /**
+   * Rereads the latest snapshot's list, and writes it again from memory if it is corrupt or missing.
+   *
+   * @return whether it was intact
+   * @throws DiskFullException if it is corrupt and the disk is full
+   */
+  public boolean scrubList() throws IOException {
+    synchronized (committing) {
+      Listed now = listed;
+      if (now == null) {
+        return true;
+      }
+      try {
+        FileList.read(disk, now.meta(), owner);
+        return true;
+      } catch (DamagedSnapshotException corrupt) {
+        replace(now.list(), now.list());
+        return false;
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.balsa.node.snapshots;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.DiskFullException;
 import dev.balsa.log.files.FileScrub;
 import dev.balsa.log.segments.Scrub;
 import dev.balsa.log.segments.SegmentedLog;
@@ -63,6 +64,18 @@ public final class Scrubber {
     return scrub.isBetweenRounds() && !readingFiles;
   }
 
+  private void readList() throws IOException {
+    try {
+      if (!files.scrubList()) {
+        LOGGER.log(System.Logger.Level.WARNING, "rewrote the corrupt list of state files");
+      }
+    } catch (DiskFullException full) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "the list of state files is corrupt, and there is no space to rewrite it");
+    }
+  }
+
   private int readFiles() {
     int read = fileScrub.step(files.list(), ByteBuffer.allocate(Scrub.BUFFER_BYTES));
     readingFiles = read >= 0;
@@ -83,7 +96,10 @@ public final class Scrubber {
               + "snapshot will replace it: "
               + unneeded.getMessage());
     }
-    readingFiles = scrub.isBetweenRounds() && !files.list().files().isEmpty();
+    if (scrub.isBetweenRounds()) {
+      readList();
+      readingFiles = !files.list().files().isEmpty();
+    }
     return read;
   }
 

@@ -17,9 +17,14 @@ final class SendRate {
     return nowNanos >= freeNanos;
   }
 
-  /** Records that a chunk was sent. */
-  void sent(int bytes, long nowNanos) {
-    freeNanos = nowNanos + (long) (bytes * 1e9 / bytesPerSecond);
+  /**
+   * Records that a chunk was sent.
+   *
+   * @param turnNanos the start of the turn. Counting from there lets a transfer make up for the
+   *     time that the turn spent on other work
+   */
+  void sent(int bytes, long turnNanos) {
+    freeNanos = Math.max(freeNanos, turnNanos) + (long) (bytes * 1e9 / bytesPerSecond);
   }
 
   /** Returns the time at which the next chunk may be sent. */

@@ -142,6 +142,7 @@ public final class Snapshotter implements Agent {
   @Override
   public int doWork() {
     int done = inbox.drain(messages);
+    long turnNanos = clock.nanos();
     try {
       for (int i = 0; i < messages.size(); i++) {
         handle(messages.get(i));
@@ -149,7 +150,7 @@ public final class Snapshotter implements Agent {
       messages.clear();
       write();
       done += stepJobs();
-      return done + advanceTransfers() + scrubber.step(clock.nanos());
+      return done + advanceTransfers(turnNanos) + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
@@ -346,7 +347,7 @@ public final class Snapshotter implements Agent {
     transport.send(from, response);
   }
 
-  private int advanceTransfers() throws IOException {
+  private int advanceTransfers(long turnNanos) throws IOException {
     long nowNanos = clock.nanos();
     int sent = 0;
     List<Long> stalled = new ArrayList<>();
@@ -360,7 +361,7 @@ public final class Snapshotter implements Agent {
     for (long to : stalled) {
       end(to, false);
     }
-    while (sendOne(nowNanos)) {
+    while (sendOne(turnNanos, nowNanos)) {
       sent++;
     }
     receiving.expire(nowNanos, stallNanos());
@@ -368,7 +369,7 @@ public final class Snapshotter implements Agent {
   }
 
   /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */
-  private boolean sendOne(long nowNanos) throws IOException {
+  private boolean sendOne(long turnNanos, long nowNanos) throws IOException {
     OutgoingSnapshot next = null;
     for (OutgoingSnapshot each : transfers.values()) {
       boolean inTurn = next == null || (next.to() <= servedLast && each.to() > servedLast);
@@ -385,7 +386,7 @@ public final class Snapshotter implements Agent {
     }
     servedLast = next.to();
     try {
-      rate.sent(next.send(nowNanos), nowNanos);
+      rate.sent(next.send(nowNanos), turnNanos);
     } catch (CorruptFileException reportedForRepair) {
       end(next.to(), false);
     } catch (DamagedSnapshotException damaged) {

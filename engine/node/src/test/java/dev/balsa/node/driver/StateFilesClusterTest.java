@@ -251,6 +251,17 @@ class StateFilesClusterTest {
   }
 
   @Test
+  void scrubRewritesCorruptList() throws IOException {
+    start(1, LIMITS);
+    write(4);
+    String name = FileList.fileName(cluster.member(1).log().snapshots().newest());
+    corrupt(directory.resolve("member-1").resolve(name));
+    cluster.advance(2_000);
+    cluster.kill(1);
+    awaitState(cluster.start(1));
+  }
+
+  @Test
   void loneMemberStopsAndNamesFile() throws IOException {
     start(1, LIMITS);
     write(4);

@@ -211,6 +211,18 @@ class SnapshotterTest {
     assertThat(events()).containsExactly(new Event.SnapshotSent(2, 2, true));
   }
 
+  /** Otherwise, a leader that is busy with its files would send one chunk per step of a job. */
+  @Test
+  void makesUpForTimeSpentOnOtherWork() {
+    start(FAST.withSendBytesPerSecond(100 * CHUNK));
+    hand(new SnapshotterMessage.Send(2));
+    answer(2, CHUNK, false);
+    assertThat(sentTo(2)).hasSize(1);
+    SnapshotMeta next = new SnapshotMeta(3, 1, META.configuration());
+    hand(new SnapshotterMessage.Take(next, out -> clock.advanceMillis(35), 0));
+    assertThat(sentTo(2)).hasSize(3);
+  }
+
   @Test
   void followersShareRateEqually() {
     start(FAST.withSendBytesPerSecond(40 * CHUNK));

@@ -28,7 +28,7 @@ import java.util.List;
  * must reach the same verdict.
  */
 public final class LogTarget implements FuzzTarget {
-  public static final LogSettings SETTINGS = new LogSettings(4096, 1000, 512, 200, 0, 0, 512, 4);
+  public static final LogSettings SETTINGS = new LogSettings(4096, 1000, 512, 200, 0, 0, 512);
   public static final Configuration MEMBERS =
       new Configuration(
           List.of(1L, 2L),
