@@ -33,8 +33,8 @@ final class MutantsOfNode {
               "M28",
               "read waits for the commit index instead of the applied index",
               NODE + "driver/Applier.java",
-              "if (ready.readIndex() <= appliedIndex.get()",
-              "if (ready.readIndex() <= commitIndex"),
+              "&& (ready.readIndex() <= appliedIndex.get()",
+              "&& (ready.readIndex() <= commitIndex"),
           usual(
               "R12",
               "first applied write of a batch completes all of them",
