@@ -10,6 +10,7 @@ import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.AlarmRequest;
 import dev.balsa.etcd.rpc.AlarmResponse;
 import dev.balsa.etcd.rpc.AlarmType;
+import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.DefragmentRequest;
 import dev.balsa.etcd.rpc.DefragmentResponse;
 import dev.balsa.etcd.rpc.DowngradeRequest;
@@ -17,6 +18,7 @@ import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -168,14 +170,34 @@ class MonitoringTest {
   }
 
   @Test
-  void defragmentSucceedsAndDowngradeIsRejected() throws Exception {
-    a.start();
+  void defragmentShrinksTheTables() throws Exception {
+    a.start("--store-memory-bytes=0", "--snapshot-every=1KiB").ready();
+    for (int i = 0; i < 3; i++) {
+      a.put("k", "v".repeat(100_000));
+    }
+    Await.until("the values are in tables", () -> metric("balsa_tables_bytes") > 300_000);
+    a.put("k", "v");
+    long revision = a.status().getHeader().getRevision();
+    a.grpc().call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+    // Cleaning uses only a compaction that is in a snapshot.
+    a.put("other", "v".repeat(2_000));
     a.grpc()
         .call(
             Rpc.write(
                 "etcdserverpb.Maintenance/Defragment", DefragmentResponse.getDefaultInstance()),
             DefragmentRequest.getDefaultInstance(),
             TIMEOUT);
+    Await.until("the old values are gone", () -> metric("balsa_tables_bytes") < 100_000);
+    assertThat(metric("balsa_tables_written_bytes_total")).isGreaterThan(300_000);
+  }
+
+  private long metric(String name) throws IOException {
+    return Long.parseLong(a.http("GET /metrics").split("\n" + name + " ", 2)[1].split("\n", 2)[0]);
+  }
+
+  @Test
+  void downgradeIsRejected() throws Exception {
+    a.start();
     assertThatThrownBy(() ->
             a.grpc()
                 .call(

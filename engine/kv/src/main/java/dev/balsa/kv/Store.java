@@ -17,6 +17,7 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.ResponseWaiters;
+import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.CorruptFileException;
@@ -47,6 +48,7 @@ public final class Store implements StateMachine {
   private final List<BiConsumer<Request, Response>> resultListeners = new CopyOnWriteArrayList<>();
   private final ResponseWaiters waiters = new ResponseWaiters();
   private final StoreTables tables;
+  private final BlockCache cache;
   private volatile StoreView view = StoreView.EMPTY;
   private volatile @Nullable CommandObserver observer;
 
@@ -58,6 +60,12 @@ public final class Store implements StateMachine {
   /** Creates an empty store that uses tables as the settings specify. */
   public Store(TableSettings settings) {
     this.tables = new StoreTables(settings, this::view, this::publish);
+    this.cache = settings.cache();
+  }
+
+  /** Returns the cache of the tables, for metrics. */
+  public BlockCache cache() {
+    return cache;
   }
 
   /** Returns the callers on this member that wait for responses of unlimited size. */

@@ -84,6 +84,11 @@ final class Diagnosis {
           "A state file is corrupt or missing; the log names it. This member applies no entries"
               + " until it has fetched a snapshot from a member with an intact state.");
     }
+    if (status.paused()) {
+      lines.add(
+          "This member applies no entries until it has written its recent changes to tables. If "
+              + "this lasts, its disk is too slow or full, or a snapshot fails; see its log.");
+    }
     if (status.witness()) {
       lines.add(
           "This member is a witness: it votes and stores the log, but has no state "

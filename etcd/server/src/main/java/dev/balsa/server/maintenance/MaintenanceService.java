@@ -69,11 +69,13 @@ public final class MaintenanceService {
   }
 
   /**
-   * Replaces the log and the previous snapshot with a snapshot of the current state, if this member
-   * or one of its followers has a full disk. Otherwise it does nothing, because operators schedule
-   * this call, and a follower that lags would need a snapshot instead of the discarded log.
+   * Starts a round of cleaning without waiting for it. If this member or one of its followers has a
+   * full disk, also replaces the log and the previous snapshot with a snapshot of the current
+   * state. Otherwise it keeps the log, because operators schedule this call, and a follower that
+   * lags would need a snapshot instead.
    */
   private void defragment(Call call) {
+    member.store().requestCleaning();
     NodeStatus status = member.node().status();
     boolean full =
         status.diskFull() || status.followers().stream().anyMatch(FollowerStatus::diskFull);

@@ -100,6 +100,16 @@ class DiagnosisTest {
   }
 
   @Test
+  void reportsPause() {
+    CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
+    NodeStatus paused =
+        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false);
+
+    assertThat(Diagnosis.lines(paused, List.of()).getFirst())
+        .startsWith("This member applies no entries until");
+  }
+
+  @Test
   void unresponsiveConnectedVoterIsUnreachable() {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);

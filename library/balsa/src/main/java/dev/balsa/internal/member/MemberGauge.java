@@ -4,8 +4,10 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.table.BlockCache;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.telemetry.Metric;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +31,14 @@ public enum MemberGauge {
   LEADER_CONTACT_MILLIS(
       "Milliseconds since the last contact with the leader, or -1 if there has been none."),
   DISK_IS_FULL("1 if the disk is full and writes are rejected."),
+  APPLY_PAUSED("1 while the member applies no entries until its tables are written."),
   MEMBERS_CHANGING("1 while a membership change is in progress."),
   STORE_KEYS("Number of keys in the store."),
   STORE_BYTES("Bytes in the store that count against the quota."),
   STORE_BYTES_MAX("The store quota in bytes."),
-  STORE_REVISION("The current revision of the store.");
+  STORE_REVISION("The current revision of the store."),
+  STORE_LEASES("Number of leases in the store."),
+  STORE_MEMORY_QUOTA_BYTES("The memory quota in bytes, which limits one write and the leases.");
 
   private final String description;
 
@@ -60,6 +65,7 @@ public enum MemberGauge {
       case SNAPSHOT_INDEX -> status.snapshotIndex();
       case LEADER_CONTACT_MILLIS -> status.lastContactMillis();
       case DISK_IS_FULL -> toLong(status.diskFull());
+      case APPLY_PAUSED -> toLong(status.paused());
       case MEMBERS_CHANGING -> toLong(status.members().isChanging());
       case STORE_KEYS -> store.keyCount();
       case STORE_BYTES ->
@@ -68,6 +74,8 @@ public enum MemberGauge {
               : store.liveBytes();
       case STORE_BYTES_MAX -> store.quotaBytes(limits);
       case STORE_REVISION -> store.revision();
+      case STORE_LEASES -> store.leases().size();
+      case STORE_MEMORY_QUOTA_BYTES -> store.memoryQuotaBytes(limits);
     };
   }
 
@@ -82,7 +90,41 @@ public enum MemberGauge {
       LongSupplier value = () -> gauge.read(member.node().status(), member.store().view(), limits);
       metrics.add(new Metric(metricName(gauge), gauge.description, false, value));
     }
+    metrics.addAll(tableMetrics(member.node(), member.store().cache()));
     return List.copyOf(metrics);
+  }
+
+  /** Returns the metrics of the store's tables, of the jobs that write them, and of their cache. */
+  public static List<Metric> tableMetrics(RaftNode node, BlockCache cache) {
+    return List.of(
+        new Metric(
+            "balsa.tables",
+            "Number of tables in the latest snapshot; 0 while the store is on the heap.",
+            false,
+            () -> node.fileStatus().files()),
+        new Metric(
+            "balsa.tables.bytes",
+            "Size of the tables in the latest snapshot.",
+            false,
+            () -> node.fileStatus().sizeBytes()),
+        new Metric(
+            "balsa.tables.unlisted.bytes",
+            "Size of the tables that are unfinished or about to be deleted.",
+            false,
+            () -> node.fileStatus().unlistedBytes()),
+        new Metric(
+            "balsa.tables.written.bytes",
+            "Bytes written to tables by snapshots, merges and cleaning.",
+            true,
+            () -> node.fileStatus().writtenBytes()),
+        new Metric(
+            "balsa.apply.pauses",
+            "Times that the member stopped applying entries until its tables were written.",
+            true,
+            () -> node.fileStatus().pauses()),
+        new Metric("balsa.cache.bytes", "Bytes in the cache of tables.", false, cache::sizeBytes),
+        new Metric("balsa.cache.hits", "Lookups that the cache served.", true, cache::hits),
+        new Metric("balsa.cache.misses", "Lookups that missed the cache.", true, cache::misses));
   }
 
   private static String metricName(Enum<?> metric) {
