@@ -37,7 +37,6 @@ counters() { api /metrics | awk -v name="$1" 'index($0, name "{") == 1'; }
 lists() { counters apiserver_watch_cache_initializations_total; }
 
 run() {
-  export BALSA_JAVA_OPTS=-Xmx2g # the default quota follows from the heap
   export ETCDCTL_CACERT=$pki/etcd/ca.crt ETCDCTL_CERT=$pki/apiserver-etcd-client.crt ETCDCTL_KEY=$pki/apiserver-etcd-client.key
   export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m # all clients of a restarted member reconnect together
   kubeadm_etcd "$work" node 192.0.2.1 >kubeadm.log && start_cluster member "${flags[@]}" && start_apiserver_with_tls || return

@@ -17,7 +17,6 @@ import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Sources;
 import dev.balsa.testing.SystemTest;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -32,21 +31,20 @@ class SmallHeapTest {
   @TempDir Path directory;
 
   @Test
-  void memberAtQuotaKeepsServingAndRestarts() throws Exception {
-    try (LocalCluster cluster = start(128, 24)) {
+  void memberWithMoreDataThanHeapKeepsServingAndRestarts() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, command(128), directory)) {
       EtcdClient client = cluster.client(1);
       int stored = fill(client);
 
-      assertThat((long) stored * VALUE_BYTES).isGreaterThan(23 << 20);
+      assertThat((long) stored * VALUE_BYTES).isGreaterThan(128 << 20);
       Await.until(
           "the member logs the limit",
           () -> Files.readString(cluster.member(1).output()).contains("reached the quota limit"));
       DeleteRangeRequest.Builder delete =
-          DeleteRangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(2)).setPrevKv(true);
+          DeleteRangeRequest.newBuilder().setKey(key(20)).setRangeEnd(key(26)).setPrevKv(true);
       assertThat(client.call(Rpc.DELETE_RANGE, delete.build()).getSerializedSize())
           .isGreaterThan(6_000_000);
-      // Every value is replaced while snapshots retain the old ones.
-      for (int i = 0; i < stored; i++) {
+      for (int i = 20; i < 26; i++) {
         put(client, i);
       }
 
@@ -103,15 +101,6 @@ class SmallHeapTest {
   private static MemberCommand command(int heapMib) {
     String options = "@" + Sources.root().resolve("bin/server.options");
     Launch java = Launch.java(Main.class, options, "-Xmx" + heapMib + "m");
-    return MemberCommand.node(java.with("node"), "--snapshot-every=4MiB");
-  }
-
-  private LocalCluster start(int heapMib, int quotaMib) throws IOException, InterruptedException {
-    LocalCluster cluster = LocalCluster.start(1, command(heapMib), directory);
-    Path log = cluster.member(1).output();
-    Await.until(
-        "the member logs its quota", () -> Files.readString(log).contains("store quota is "));
-    assertThat(log).content().contains("store quota is " + quotaMib + " MiB;");
-    return cluster;
+    return MemberCommand.node(java.with("node"), "--quota-backend-bytes=136MiB");
   }
 }

@@ -152,11 +152,11 @@ public interface MemberBuilder {
   MemberBuilder leaseTtl(Duration ttl);
 
   /**
-   * Sets the maximum size of the stored data, which is kept on the heap. The cluster uses the
-   * smallest quota of any member.
+   * Sets the maximum size of the stored data. The cluster uses the smallest quota of any member.
+   * The volume of the data directory must hold 1.75 times the quota, and 512 MiB. If it is too
+   * small, {@link #start} rejects the quota of a new member, and lowers that of an existing one.
    *
-   * @param bytes at most a third of the maximum heap size, or half of what exceeds 1 GiB if that is
-   *     more; the default is a quarter of the heap, up to 2 GiB
+   * @param bytes 1 KiB to 2<sup>50</sup>; the default is 8 GiB, or the most that the volume holds
    * @return this builder
    * @throws IllegalArgumentException if the quota is out of range
    */
@@ -168,7 +168,7 @@ public interface MemberBuilder {
    * counts as 400 bytes, three times its key, and its new value. The cluster uses the smallest
    * memory quota of any member.
    *
-   * @param bytes at least 1 KiB; the default is a quarter of the heap, up to 256 MiB. The member
+   * @param bytes at least 1 KiB; the default is a sixth of the heap, up to 256 MiB. The member
    *     needs up to 1.5 times as much heap
    * @return this builder
    * @throws IllegalArgumentException if the size is out of range
@@ -253,7 +253,9 @@ public interface MemberBuilder {
    * be changed and used again.
    *
    * @return the running member, which the caller must close
-   * @throws IllegalStateException if a required option is missing, or options contradict each other
+   * @throws IllegalStateException if a required option is missing, options contradict each other,
+   *     or the store's memory settings exceed the heap
+   * @throws IllegalArgumentException if the volume is too small for the quota of a new member
    * @throws BalsaStartException if the directory, the address or the certificates cannot be used
    */
   BalsaMember start();

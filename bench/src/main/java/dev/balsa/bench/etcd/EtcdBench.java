@@ -33,9 +33,6 @@ public final class EtcdBench extends Benchmark {
   private static final int MEMBERS = 3;
   private static final int FAILOVERS = 3;
 
-  /** The quota depends on the heap size and must fit a million keys. */
-  private static final String FULL_MEMBER_HEAP = "-Xmx2200m";
-
   private enum Part {
     CALLS,
     FAILOVER,
@@ -205,7 +202,7 @@ public final class EtcdBench extends Benchmark {
 
   private Map<Metric, Double> restart(Server server, Path data)
       throws IOException, InterruptedException {
-    MemberCommand command = programs.command(server, FULL_MEMBER_HEAP);
+    MemberCommand command = programs.command(server);
     try (LocalCluster cluster = LocalCluster.start(1, command, data);
         Connections connections = new Connections(cluster)) {
       KvLoad.fill(cluster, keys);

@@ -69,9 +69,7 @@ public final class MemoryBench extends Benchmark {
 
   private void runCase(Workload workload, CaseReport report, Path data)
       throws IOException, InterruptedException {
-    // This is about the smallest heap that allows the quota.
-    long quotaMib = Math.ceilDiv(workload.quotaBytes(), 1 << 20);
-    long heapMib = Math.max(512, Math.min(4 * quotaMib, 2 * quotaMib + 1024));
+    long heapMib = 1024;
     MemberCommand command =
         MemberCommand.etcd(
             List.of(CHECKOUT.resolve("balsa").toString(), "etcd"),

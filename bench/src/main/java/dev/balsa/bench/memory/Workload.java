@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** One case of {@link MemoryBench}. */
 interface Workload {
-  /** Returns the member's quota, which determines its heap size. */
+  /** Returns the member's quota. */
   long quotaBytes();
 
   /** Loads a new member and reports the figures. An exception fails the case. */

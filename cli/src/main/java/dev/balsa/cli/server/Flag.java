@@ -188,7 +188,7 @@ enum Flag {
       "N",
       "0",
       "Maximum number of keys that one request reads or compares; 0 for as many as fit in the "
-          + "quota, at least 1000000."),
+          + "quota, from 1000000 to 15000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,
@@ -200,8 +200,8 @@ enum Flag {
       TUNING,
       "BYTES",
       "0",
-      "Maximum size of the store, such as 100MiB; 0 for 2GiB. Lowered if the heap is too "
-          + "small. The cluster uses the smallest quota of any member."),
+      "Maximum size of the store, such as 100MiB; 0 for 8GiB or the most that the volume holds, "
+          + "-1 for no limit. The cluster uses the smallest quota of any member."),
   QUOTA_MEMORY_BYTES(
       TUNING,
       "BYTES",

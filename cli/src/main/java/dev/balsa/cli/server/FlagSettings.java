@@ -8,6 +8,7 @@ import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
@@ -26,6 +27,9 @@ final class FlagSettings {
   private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
   private static final long SIZE_BYTES_MAX = 1L << 50;
 
+  /** A comparison in a transaction delays all writes while it scans. */
+  private static final long SCANNED_KEYS_DEFAULT_MAX = 15_000_000;
+
   private FlagSettings() {}
 
   static MemberSettings member(Flags flags) {
@@ -39,7 +43,11 @@ final class FlagSettings {
     // A member must accept the entries of a peer whose heap allows larger requests.
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
     StoreLimits store = base.store().withCommandBytes(requestBytes(flags));
-    long quotaBytes = quotaBytes(flags, Runtime.getRuntime().maxMemory());
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    long quotaBytes =
+        flags.isLab()
+            ? labQuotaBytes(flags, heapBytes)
+            : quotaBytes(flags, Volume.of(flags.dataDirectory()));
     boolean unlimitedHistory =
         FormDefault.UNLIMITED_HISTORY.of(flags)
             || flags.has(Flag.AUTO_COMPACTION_RETENTION)
@@ -51,7 +59,7 @@ final class FlagSettings {
         .with(unlimitedHistory ? autoCompaction(flags) : base.compaction())
         .with(snapshots(flags, base.snapshots()))
         .with(scrub(flags))
-        .with(storeMemory(flags, Runtime.getRuntime().maxMemory()))
+        .with(storeMemory(flags, heapBytes))
         .with(
             new StoreLimits(
                 FormDefault.KEY_BYTES_MAX.of(flags),
@@ -63,7 +71,7 @@ final class FlagSettings {
                 store.responseBytesMax(),
                 scannedKeys(flags, quotaBytes),
                 unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax(),
-                memoryQuotaBytes(flags, store.memoryQuotaBytes())));
+                memoryQuotaBytes(flags, heapBytes)));
   }
 
   static StoreMemory storeMemory(Flags flags, long heapBytes) {
@@ -84,18 +92,28 @@ final class FlagSettings {
         : memory;
   }
 
-  private static long memoryQuotaBytes(Flags flags, long defaultBytes) {
-    return flags.number(Flag.QUOTA_MEMORY_BYTES) == 0
-        ? defaultBytes
-        : flags.number(Flag.QUOTA_MEMORY_BYTES, 1 << 10, Runtime.getRuntime().maxMemory() / 2);
+  /** Returns the memory quota, and checks that it fits in the heap with the rest of the store. */
+  static long memoryQuotaBytes(Flags flags, long heapBytes) {
+    long asked =
+        flags.number(Flag.QUOTA_MEMORY_BYTES) == 0
+            ? 0
+            : flags.number(Flag.QUOTA_MEMORY_BYTES, 1 << 10, 1L << 40);
+    if (flags.isLab()) {
+      return asked > 0 ? asked : MemberSettings.DEFAULT.store().memoryQuotaBytes();
+    }
+    HeapPlan plan = HeapPlan.fit(heapBytes, entryBytes(flags));
+    long bytes = asked > 0 ? asked : plan.memoryQuotaBytes();
+    plan.checkStoreFits(storeMemory(flags, heapBytes), bytes);
+    return bytes;
   }
 
-  /** By default, a request may scan the whole store once, however small its keys are. */
+  /** By default, a request may scan a small store once, however small its keys are. */
   static long scannedKeys(Flags flags, long quotaBytes) {
-    long most = 1L << 31;
-    long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, most);
+    long asked = flags.number(Flag.MAX_SCANNED_KEYS, 0, 1L << 31);
     long fitting = quotaBytes / KeyValue.OVERHEAD_BYTES;
-    return asked > 0 ? asked : Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), most);
+    return asked > 0
+        ? asked
+        : Math.clamp(fitting, StoreLimits.DEFAULT.visitedKeysMax(), SCANNED_KEYS_DEFAULT_MAX);
   }
 
   /** Returns the value of -Xmx, which is more than the usable heap with some collectors. */
@@ -171,27 +189,29 @@ final class FlagSettings {
     int asked = entryBytes(flags);
     long heapBytes = configuredHeapBytes();
     int fitting = HeapPlan.fit(heapBytes, asked).requestBytes();
-    return fitting < asked ? (int) lower(flags, Flag.MAX_REQUEST_BYTES, fitting, heapBytes) : asked;
+    return fitting < asked ? lower(flags, Flag.MAX_REQUEST_BYTES, fitting, heapBytes) : asked;
   }
 
-  /**
-   * Returns the quota. One that the heap cannot hold is lowered to the largest that is safe, as is
-   * a negative value, which disables the quota in etcd.
-   */
-  static long quotaBytes(Flags flags, long heapBytes) {
-    long asked = flags.number(Flag.QUOTA_BACKEND_BYTES);
-    long safe = HeapPlan.fit(heapBytes, entryBytes(flags)).quotaBytes();
-    if (asked == 0) {
-      return flags.isLab()
-          ? MemberSettings.DEFAULT.store().storeBytesMax()
-          : Math.min(StoreLimits.DEFAULT.storeBytesMax(), safe);
+  /** Returns the quota. A negative value disables it, as in etcd. */
+  static long quotaBytes(Flags flags, Volume volume) {
+    Flag flag = Flag.QUOTA_BACKEND_BYTES;
+    long asked = flags.number(flag);
+    if (asked < 0) {
+      return StoreLimits.STORE_BYTES_MAX;
     }
-    return asked < 0 || asked > MemberSettings.quotaBytesMax(heapBytes)
-        ? lower(flags, Flag.QUOTA_BACKEND_BYTES, safe, heapBytes)
-        : asked;
+    return asked == 0
+        ? Math.min(StoreLimits.DEFAULT.storeBytesMax(), MemberSettings.quotaBytesMax(volume))
+        : MemberSettings.fitQuota(
+            asked, volume, flag.toString(), FormDefault.REJECTS_LARGE_QUOTA.of(flags), flags::warn);
   }
 
-  private static long lower(Flags flags, Flag flag, long bytes, long heapBytes) {
+  /** A lab node holds its store on the heap, twice during a snapshot, and also in its mirrors. */
+  private static long labQuotaBytes(Flags flags, long heapBytes) {
+    long asked = flags.number(Flag.QUOTA_BACKEND_BYTES);
+    return Math.min(asked > 0 ? asked : StoreLimits.DEFAULT.storeBytesMax(), heapBytes / 4);
+  }
+
+  private static int lower(Flags flags, Flag flag, int bytes, long heapBytes) {
     flags.warn(
         ("%s is %s, but a heap of %,d MiB allows only %d (%,d MiB), which this member enforces; "
                 + "add memory, or set -Xmx in BALSA_JAVA_OPTS")

@@ -37,6 +37,12 @@ record FormDefault<T>(T named, T numbered) {
   /** True if compaction is left to clients, rather than keeping a few minutes of history. */
   static final FormDefault<Boolean> UNLIMITED_HISTORY = new FormDefault<>(true, false);
 
+  /**
+   * True if a new member rejects a quota that its volume cannot hold. Charts pass generous quotas
+   * to etcd, so with its flags the quota is lowered instead.
+   */
+  static final FormDefault<Boolean> REJECTS_LARGE_QUOTA = new FormDefault<>(false, true);
+
   static final FormDefault<PeerName> PEER_NAME = new FormDefault<>(PeerName.HOST, PeerName.MEMBER);
 
   static final FormDefault<Revocation> REVOCATION =

@@ -1,6 +1,8 @@
 package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.kv.StoreLimits;
 import dev.balsa.server.config.ServerSettings;
 
 /**
@@ -10,12 +12,12 @@ import dev.balsa.server.config.ServerSettings;
  * @param heapBytes the maximum heap size
  * @param requestBytes the maximum size of a request
  */
-public record HeapPlan(long heapBytes, int requestBytes) {
+record HeapPlan(long heapBytes, int requestBytes) {
   /** The smallest heap with which a server starts. */
-  public static final long HEAP_BYTES_MIN = 128 << 20;
+  static final long HEAP_BYTES_MIN = 128 << 20;
 
-  /** The quota for which the request size must leave room. */
-  private static final long QUOTA_BYTES_MIN = 16 << 20;
+  /** The memory quota for which the request size must leave room. */
+  private static final long MEMORY_QUOTA_BYTES_MIN = 8 << 20;
 
   /** The heap that an idle server needs, including the collector's partly filled pages. */
   private static final long BASE_BYTES = 16 << 20;
@@ -23,27 +25,46 @@ public record HeapPlan(long heapBytes, int requestBytes) {
   /** The clients' memory budget is the heap size divided by this value. */
   private static final int CLIENT_HEAP_DIVISOR = 4;
 
-  /**
-   * The heap that a byte of the quota needs, in percent: 200 while a snapshot is written or
-   * installed, and 25 for what has separate limits or exceeds the quota (users, roles, tokens and
-   * the history of deletions).
-   */
-  private static final int STORE_PERCENT = 225;
-
   private static final long MIB = 1 << 20;
 
   /** Returns the plan in which the request size is lowered until it leaves room for a store. */
   static HeapPlan fit(long heapBytes, int requestBytes) {
     HeapPlan plan = new HeapPlan(heapBytes, requestBytes);
-    return requestBytes > 2 * MIB && plan.quotaBytes() < QUOTA_BYTES_MIN
+    return requestBytes > 2 * MIB && plan.memoryQuotaBytes() < MEMORY_QUOTA_BYTES_MIN
         ? fit(heapBytes, Integer.highestOneBit(requestBytes - 1))
         : plan;
   }
 
-  /** Returns the largest quota for which the other consumers leave room. */
-  long quotaBytes() {
-    long left = heapBytes - heapBytes / CLIENT_HEAP_DIVISOR - BASE_BYTES - queueBytes();
-    return left * 100 / STORE_PERCENT / MIB * MIB;
+  /** Returns the default memory quota, for which the other consumers leave room. */
+  long memoryQuotaBytes() {
+    return Math.min(
+        Math.min(StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / 4),
+        StoreMemory.ofServer(heapBytes).memoryQuotaBytesMax(storeBytes()) / MIB * MIB);
+  }
+
+  /**
+   * Checks that the store fits in its share of the heap.
+   *
+   * @throws IllegalArgumentException if it does not
+   */
+  void checkStoreFits(StoreMemory memory, long memoryQuotaBytes) {
+    long needed = memory.heapBytes(memoryQuotaBytes);
+    if (needed > storeBytes()) {
+      throw new IllegalArgumentException(
+          ("%s, %s and %s need up to %,d MiB, but a heap of %,d MiB leaves %,d MiB for the store;"
+                  + " lower them, or set a larger -Xmx in BALSA_JAVA_OPTS")
+              .formatted(
+                  Flag.STORE_MEMORY_BYTES,
+                  Flag.STORE_CACHE_BYTES,
+                  Flag.QUOTA_MEMORY_BYTES,
+                  Math.ceilDiv(needed, MIB),
+                  heapBytes >> 20,
+                  storeBytes() >> 20));
+    }
+  }
+
+  private long storeBytes() {
+    return heapBytes - heapBytes / CLIENT_HEAP_DIVISOR - BASE_BYTES - queueBytes();
   }
 
   /** Returns the memory for commands on their way to the store, and for session results. */

@@ -166,7 +166,7 @@ public final class ServerCommand implements Callable<Integer> {
       throw new IllegalArgumentException("Identify the member with --node, --id or --name");
     }
     ServerLog log = ServerLog.install(flags);
-    try (var _ = SoftHeapLimit.start()) {
+    try {
       Server.run(ServerFlags.config(flags), new ServerProcess(flags, log));
       return ExitCode.DONE.number();
     } catch (MemberStoppedException stopped) {

@@ -66,20 +66,13 @@ final class ServerProcess implements Server.Lifecycle {
                 flags.text(Flag.LISTEN_PEER_URLS),
                 flags.dataDirectory().toAbsolutePath().normalize(),
                 ProcessHandle.current().pid()));
+    StoreLimits store = member.memberSettings().store();
     ServerLog.info(
-        "maximum heap is %,d MiB, store quota is %,d MiB; see BALSA_JAVA_OPTS and --quota-backend-bytes"
+        "maximum heap is %,d MiB, store quota is %,d MiB, memory quota is %,d MiB"
             .formatted(
                 Runtime.getRuntime().maxMemory() >> 20,
-                member.memberSettings().store().storeBytesMax() >> 20));
-    StoreLimits store = member.memberSettings().store();
-    long safeBytes =
-        new HeapPlan(Runtime.getRuntime().maxMemory(), store.commandBytesMax()).quotaBytes();
-    if (store.storeBytesMax() > safeBytes) {
-      ServerLog.warn(
-          ("a store above %,d MiB may exhaust this heap if it is rewritten during a snapshot while"
-                  + " clients are at their limits; lower %s or increase the heap size")
-              .formatted(safeBytes >> 20, Flag.QUOTA_BACKEND_BYTES));
-    }
+                store.storeBytesMax() >> 20,
+                store.memoryQuotaBytes() >> 20));
   }
 
   private static void notifySystemd() {

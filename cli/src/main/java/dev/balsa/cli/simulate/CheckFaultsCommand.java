@@ -61,7 +61,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   enum Clients {
     /** Members and clients keep all events in memory, which limits the time. */
     BASIC(60, 600, "256m"),
-    /** The keys that detect lost writes must fit in the smallest quota. */
+    /** The keys that detect lost writes must fit in the quota. */
     RANDOM(60, 3600, "256m"),
     /** The time is that of one attack, and the heap is the smallest that is supported. */
     HOSTILE(3, 600, "128m");
@@ -83,6 +83,10 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   }
 
   private static final int MEMBERS = 3;
+
+  /** Small enough for the workloads to fill it, and large enough for the store to have tables. */
+  private static final String QUOTA = "48MiB";
+
   private static final int VIOLATIONS_SHOWN = 5;
 
   @Spec private CommandSpec spec;
@@ -191,7 +195,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
         program == null ? System.getProperty("balsa.launcher", "balsa") : program.toString();
     return MemberCommand.etcd(
         Launch.of(List.of(launcher)).with("etcd"),
-        List.of(),
+        List.of("--quota-backend-bytes=" + QUOTA),
         (process, _) ->
             process
                 .environment()

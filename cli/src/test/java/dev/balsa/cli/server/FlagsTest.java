@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.cli.Run;
+import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
@@ -142,15 +145,42 @@ class FlagsTest {
   }
 
   @Test
-  void quotaFitsHeap() throws IOException {
-    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 128 << 20)).isEqualTo(24 << 20);
-    assertThat(FlagSettings.quotaBytes(flags("--name=a"), 17L << 30)).isEqualTo(2L << 30);
-    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes 8GiB"), 17L << 30))
-        .isEqualTo(8L << 30);
-    for (String tooLarge : List.of("8589934592", "-1", "9223372036854775807")) {
+  void quotaFitsVolume() throws IOException {
+    Volume large = new Volume(100L << 30, false);
+    Volume small = new Volume(4L << 30, false);
+    assertThat(FlagSettings.quotaBytes(flags("--name=a"), large)).isEqualTo(8L << 30);
+    assertThat(FlagSettings.quotaBytes(flags("--name=a"), small)).isEqualTo(2L << 30);
+    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes 50GiB"), large))
+        .isEqualTo(50L << 30);
+    assertThat(FlagSettings.quotaBytes(flags("--quota-backend-bytes=-1"), small))
+        .isEqualTo(StoreLimits.STORE_BYTES_MAX);
+    for (String tooLarge : List.of("8589934592", "9223372036854775807")) {
       Flags flags = flags("--quota-backend-bytes=" + tooLarge);
-      assertThat(FlagSettings.quotaBytes(flags, 768 << 20)).isEqualTo(188 << 20);
-      assertThat(flags.warnings()).singleElement().asString().contains(tooLarge, "188 MiB");
+      assertThat(FlagSettings.quotaBytes(flags, small)).isEqualTo(2L << 30);
+      assertThat(flags.warnings()).singleElement().asString().contains(tooLarge, "4,096 MiB");
+    }
+  }
+
+  @Test
+  void onlyNewNumberedMemberRejectsQuotaThatExceedsVolume() throws IOException {
+    Flags flags = flags("--id=1 --members=1=127.0.0.1:1 --data-dir=d --quota-backend-bytes=8GiB");
+    assertThatThrownBy(() -> FlagSettings.quotaBytes(flags, new Volume(4L << 30, false)))
+        .hasMessageContaining("--quota-backend-bytes is 8589934592")
+        .hasMessageContaining("lower the quota or enlarge the volume");
+    assertThat(FlagSettings.quotaBytes(flags, new Volume(4L << 30, true))).isEqualTo(2L << 30);
+  }
+
+  @Test
+  void storeFitsHeap() throws IOException {
+    assertThat(FlagSettings.storeMemory(flags("--name=a"), 1 << 30))
+        .isEqualTo(new StoreMemory(32 << 20, 32 << 20, 16 << 20));
+    assertThat(FlagSettings.memoryQuotaBytes(flags("--name=a"), 1 << 30)).isEqualTo(256 << 20);
+    assertThat(FlagSettings.memoryQuotaBytes(flags("--name=a"), 128 << 20)).isEqualTo(27 << 20);
+    for (String name : List.of("--store-memory", "--store-cache", "--quota-memory")) {
+      Flags flags = flags(name + "-bytes=512MiB");
+      assertThat(FlagSettings.memoryQuotaBytes(flags, 3L << 30)).isPositive();
+      assertThatThrownBy(() -> FlagSettings.memoryQuotaBytes(flags, 1 << 30))
+          .hasMessageContainingAll(name, "a heap of 1,024 MiB", "-Xmx");
     }
   }
 

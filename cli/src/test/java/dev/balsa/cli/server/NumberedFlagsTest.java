@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.balsa.Member;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.net.Security;
@@ -62,9 +63,7 @@ class NumberedFlagsTest {
   void defaultsMatchLibrary() throws Exception {
     ServerConfig config = numbered("--client 127.0.0.1:2");
     MemberSettings member = config.cluster().memberSettings();
-    long libraryQuota = MemberSettings.DEFAULT.store().storeBytesMax();
-    assertThat(member.with(member.store().withStoreBytes(libraryQuota)))
-        .isEqualTo(MemberSettings.DEFAULT);
+    assertThat(withLibrarySizes(member)).isEqualTo(MemberSettings.DEFAULT);
     assertThat(config.settings()).isEqualTo(ServerSettings.DEFAULT);
     assertThat(config.cluster().name()).isEqualTo(MemberConfig.NAME_DEFAULT);
     assertThat(config.cluster().network().security()).isEqualTo(new Security.LoopbackOnly());
@@ -75,7 +74,30 @@ class NumberedFlagsTest {
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 2),
                 new Security.LoopbackOnly()));
     assertThat(config.advertisement()).isNull();
-    assertThat(FlagSettings.member(Flags.ofLab(List.of()))).isEqualTo(MemberSettings.DEFAULT);
+    MemberSettings lab = FlagSettings.member(Flags.ofLab(List.of()));
+    assertThat(withLibrarySizes(lab)).isEqualTo(MemberSettings.DEFAULT);
+    assertThat(lab.memory().memoryBytes()).isEqualTo(StoreMemory.UNLIMITED);
+    assertThat(lab.store().storeBytesMax()).isLessThan(Runtime.getRuntime().maxMemory() / 2);
+  }
+
+  /** Replaces the sizes of the store, which depend on the volume and on who shares the heap. */
+  private static MemberSettings withLibrarySizes(MemberSettings member) {
+    StoreLimits library = MemberSettings.DEFAULT.store();
+    StoreLimits store = member.store();
+    return member
+        .with(MemberSettings.DEFAULT.memory())
+        .with(
+            new StoreLimits(
+                store.keyBytesMax(),
+                store.valueBytesMax(),
+                store.commandBytesMax(),
+                store.txnOpsMax(),
+                store.txnDepthMax(),
+                library.storeBytesMax(),
+                store.responseBytesMax(),
+                library.visitedKeysMax(),
+                store.historyBytesMax(),
+                library.memoryQuotaBytes()));
   }
 
   @Test

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
  *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
- *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
+ *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 8 GiB
  * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
  *     {@link KeyValue#sizeBytes}. A command that exceeds it is rejected entirely, unless it has a
  *     {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4 MiB
@@ -57,6 +57,9 @@ public record StoreLimits(
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
 
+  /** The maximum value of {@code storeBytesMax}. */
+  public static final long STORE_BYTES_MAX = 1L << 50;
+
   /** The maximum value of {@code txnOpsMax}. */
   public static final int TXN_OPS_MAX = 1_000_000;
 
@@ -78,11 +81,11 @@ public record StoreLimits(
   private static final long MEMORY_QUOTA_BYTES_DEFAULT = 256L * MIB;
 
   /**
-   * The default limits, which match etcd's where it has one: 1.5 MiB per request, 128 operations
-   * and a 2 GiB quota.
+   * The default limits, which match etcd's where it has one: 1.5 MiB per request and 128
+   * operations. The quota of 8 GiB is the largest that etcd recommends.
    */
   public static final StoreLimits DEFAULT =
-      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 2048L * MIB);
+      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 8192L * MIB);
 
   /**
    * Validates the limits.
@@ -95,7 +98,7 @@ public record StoreLimits(
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, TXN_OPS_MAX);
     Check.range("txnDepthMax", txnDepthMax, 1, 64);
-    Check.range("storeBytesMax", storeBytesMax, 0, 1L << 50);
+    Check.range("storeBytesMax", storeBytesMax, 0, STORE_BYTES_MAX);
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);

@@ -80,7 +80,7 @@ class StoreLimitsTest {
     RequestOp[] tooMany =
         IntStream.range(0, 129).mapToObj(i -> put("k" + i, "")).toArray(RequestOp[]::new);
     assertThat(StoreLimits.DEFAULT.check(txn(tooMany))).isEqualTo(KvError.TOO_MANY_OPS);
-    assertThat(StoreLimits.DEFAULT.storeBytesMax()).isEqualTo(2L << 30);
+    assertThat(StoreLimits.DEFAULT.storeBytesMax()).isEqualTo(8L << 30);
   }
 
   @Test

@@ -8,8 +8,12 @@ import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.MemberBuilder;
 import dev.balsa.core.Check;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.log.AsyncLogger;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The service provider behind {@link Balsa#builder}. */
 public final class EmbeddedMemberBuilder implements MemberBuilder {
+  private static final System.Logger LOG = AsyncLogger.of(EmbeddedMemberBuilder.class);
+
   /** An election timeout spans at least this many heartbeats. */
   private static final int HEARTBEATS_MIN = 3;
 
   private MemberConfig config;
   private boolean hasMembers;
+  private boolean hasQuota;
   private long id;
   private int electionMillis;
 
@@ -151,8 +158,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
 
   @Override
   public MemberBuilder quotaBytes(long bytes) {
-    Check.range("quotaBytes", bytes, 1 << 10, Long.MAX_VALUE);
-    MemberSettings.checkQuota(bytes, Runtime.getRuntime().maxMemory());
+    Check.range("quotaBytes", bytes, 1 << 10, StoreLimits.STORE_BYTES_MAX);
+    hasQuota = true;
     MemberSettings settings = config.memberSettings();
     return set(config.settings(settings.with(settings.store().withStoreBytes(bytes))));
   }
@@ -204,7 +211,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
 
   @Override
   public BalsaMember start() {
-    if (config.directory() == null) {
+    Path directory = config.directory();
+    if (directory == null) {
       throw new IllegalStateException("no data directory is set; call directory(path)");
     }
     if (statefulSet != null) {
@@ -212,7 +220,8 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
         throw new IllegalStateException(
             "statefulSet() derives the members and the ID; do not also call members() or id()");
       }
-      return statefulSet.start(config(), statefulSet.pod(StatefulSet.hostName()));
+      return statefulSet.start(
+          config(Volume.of(directory)), statefulSet.pod(StatefulSet.hostName()));
     }
     if (!hasMembers) {
       throw new IllegalStateException("no members are set; call members() or statefulSet()");
@@ -225,16 +234,31 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
               + "; call id() with one of "
               + ids);
     }
-    return config().start(self);
+    return config(Volume.of(directory)).start(self);
+  }
+
+  /** Returns the configuration with a quota that fits the volume. */
+  MemberConfig config(Volume volume) {
+    MemberConfig checked = config();
+    MemberSettings settings = checked.memberSettings();
+    long asked = settings.store().storeBytesMax();
+    long bytes =
+        hasQuota
+            ? MemberSettings.fitQuota(
+                asked, volume, "quotaBytes", true, line -> LOG.log(Level.WARNING, line))
+            : Math.min(asked, MemberSettings.quotaBytesMax(volume));
+    return checked.settings(settings.with(settings.store().withStoreBytes(bytes)));
   }
 
   /**
-   * Returns the configuration that {@link #start} would use.
+   * Returns the configuration that {@link #start} would use on a large volume.
    *
-   * @throws IllegalStateException if the heartbeat interval is too long for the election timeout
+   * @throws IllegalStateException if the heartbeat interval is too long for the election timeout,
+   *     or the store does not fit in the heap
    */
   public MemberConfig config() {
     MemberSettings settings = config.memberSettings();
+    settings.checkStoreFits(Runtime.getRuntime().maxMemory());
     int heartbeatMax = electionMillis / HEARTBEATS_MIN;
     if (heartbeatMillis > heartbeatMax) {
       throw new IllegalStateException(

@@ -82,8 +82,7 @@ public record MemberConfig(
   /**
    * Validates the configuration.
    *
-   * @throws IllegalArgumentException if the name, the members or the listen address are invalid, or
-   *     the quota does not fit the heap
+   * @throws IllegalArgumentException if the name, the members or the listen address are invalid
    */
   public MemberConfig {
     if (name.isEmpty() || name.length() > NAME_LENGTH_MAX) {
@@ -93,8 +92,6 @@ public record MemberConfig(
     }
     members = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();
     observers = List.copyOf(observers);
-    MemberSettings.checkQuota(
-        memberSettings.store().storeBytesMax(), Runtime.getRuntime().maxMemory());
     Set<String> addresses = new HashSet<>();
     Set<Long> ids = new HashSet<>();
     for (Member member : members) {

@@ -5,11 +5,13 @@ import dev.balsa.core.Settings;
 import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.net.NetLimits;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.sessions.SessionLimits;
+import java.util.function.Consumer;
 
 /**
  * The timeouts and limits of a member, grouped by component. The defaults suit a local network.
@@ -29,21 +31,14 @@ public record MemberSettings(
     ScrubLimits scrub,
     SessionLimits sessions,
     int leaseSeconds) {
-  /*
-   * A stored byte uses one byte of heap, as counted by KeyValue.heapBytes, and two while a snapshot
-   * is written or restored, because the snapshot's state stays in memory while all of it may be
-   * overwritten. A store of a quarter of the heap may therefore need half of it. Each kind of queue
-   * (entries, commands, messages, results) gets 1/32 of the heap, and at least 2 MiB.
-   */
+  /** The default memory quota is at most the heap size divided by this value. */
+  private static final int MEMORY_QUOTA_HEAP_DIVISOR = 6;
 
-  /** The default store quota is the heap size divided by this value. */
-  private static final int STORE_HEAP_DIVISOR = 4;
+  /** The disk space for the log, and for tables that are being written. */
+  private static final long DISK_RESERVE_BYTES = 512 << 20;
 
-  /**
-   * On a small heap, the quota is limited to the heap size divided by this value, so that snapshots
-   * fit.
-   */
-  private static final int STORE_HEAP_DIVISOR_MIN = 3;
+  /** The disk space that a byte of the quota needs, in percent, because cleaning lags behind. */
+  private static final int DISK_PERCENT = 175;
 
   /** Each kind of queue is limited to the heap size divided by this value. */
   private static final int QUEUE_HEAP_DIVISOR = 32;
@@ -105,11 +100,10 @@ public record MemberSettings(
         NetLimits.DEFAULT,
         SnapshotLimits.DEFAULT.limitedTo(waitingBytes / arrayInflation(heapBytes)),
         StoreLimits.DEFAULT
-            .withStoreBytes(
-                Math.min(StoreLimits.DEFAULT.storeBytesMax(), heapBytes / STORE_HEAP_DIVISOR))
             .withHistoryBytes(Math.min(StoreLimits.DEFAULT.historyBytesMax(), 2 * waitingBytes))
             .withMemoryQuotaBytes(
-                Math.min(StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / STORE_HEAP_DIVISOR)),
+                Math.min(
+                    StoreLimits.DEFAULT.memoryQuotaBytes(), heapBytes / MEMORY_QUOTA_HEAP_DIVISOR)),
         StoreMemory.ofLibrary(heapBytes),
         AutoCompaction.DEFAULT,
         ScrubLimits.DEFAULT,
@@ -127,25 +121,54 @@ public record MemberSettings(
   }
 
   /**
-   * Returns the largest quota for a heap. The queues stop growing with the heap, so a large heap
-   * must hold only two copies of the state and 1 GiB.
+   * Returns the largest quota for a volume, in whole MiB. It ignores the used space, so that it
+   * does not change when the disk fills up.
    */
-  public static long quotaBytesMax(long heapBytes) {
-    return Math.max(heapBytes / STORE_HEAP_DIVISOR_MIN, (heapBytes - (1L << 30)) / 2);
+  public static long quotaBytesMax(Volume volume) {
+    long bytes = volume.totalBytes() - Math.min(DISK_RESERVE_BYTES, volume.totalBytes() / 2);
+    long mebibytes = (bytes >> 20) * 100 / DISK_PERCENT;
+    return Math.clamp(mebibytes, 1, StoreLimits.STORE_BYTES_MAX >> 20) << 20;
   }
 
   /**
-   * Checks the quota of the store against a heap.
+   * Returns the given quota if the volume can hold it, or else the largest that it can hold.
    *
-   * @throws IllegalArgumentException if it is above {@link #quotaBytesMax}
+   * @param option the name of the setting, for messages
+   * @param rejects whether a member that has no data yet rejects a quota that is too large
+   * @param warn receives a warning if the quota is lowered
+   * @throws IllegalArgumentException if the quota is rejected
    */
-  public static void checkQuota(long storeBytesMax, long heapBytes) {
-    long most = quotaBytesMax(heapBytes);
-    if (storeBytesMax > most) {
-      throw new IllegalArgumentException(
-          "the store quota is %,d bytes, but a heap of %,d bytes can hold at most %,d; lower the quota"
-                  .formatted(storeBytesMax, heapBytes, most)
-              + " or increase the heap size with -Xmx");
+  public static long fitQuota(
+      long bytes, Volume volume, String option, boolean rejects, Consumer<String> warn) {
+    long most = quotaBytesMax(volume);
+    if (bytes <= most) {
+      return bytes;
+    }
+    String problem =
+        ("%s is %d, but the data directory's volume of %,d MiB can hold a quota of only %d (%,d"
+                + " MiB); lower the quota or enlarge the volume")
+            .formatted(option, bytes, volume.totalBytes() >> 20, most, most >> 20);
+    if (rejects && !volume.hasMember()) {
+      throw new IllegalArgumentException(problem);
+    }
+    warn.accept(problem + ". Until then, this member enforces the lower quota");
+    return most;
+  }
+
+  /**
+   * Checks that the store of an embedded member fits in the heap. The queues need a quarter of it,
+   * and stop growing at 1 GiB.
+   *
+   * @throws IllegalStateException if it does not
+   */
+  void checkStoreFits(long heapBytes) {
+    long needed = memory.heapBytes(store.memoryQuotaBytes());
+    long available = heapBytes - Math.min(heapBytes / 4, 1L << 30);
+    if (needed > available) {
+      throw new IllegalStateException(
+          ("storeMemoryBytes, storeCacheBytes and memoryQuotaBytes need up to %,d MiB, but a heap"
+                  + " of %,d MiB leaves %,d MiB; lower them or increase the heap size with -Xmx")
+              .formatted(needed >> 20, heapBytes >> 20, available >> 20));
     }
   }
 

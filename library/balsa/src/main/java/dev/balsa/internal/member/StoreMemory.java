@@ -33,12 +33,12 @@ public record StoreMemory(long memoryBytes, long cacheBytes, long spillBytes) {
 
   /** Returns the defaults of a member that is embedded in an application. */
   public static StoreMemory ofLibrary(long heapBytes) {
-    return of(UNLIMITED, heapBytes);
+    return of(Math.min(256 * MIB, heapBytes / 8), heapBytes);
   }
 
   /** Returns the defaults of a server. */
   public static StoreMemory ofServer(long heapBytes) {
-    return of(UNLIMITED, heapBytes);
+    return of(Math.min(32 * MIB, heapBytes / 32), heapBytes);
   }
 
   private static StoreMemory of(long memoryBytes, long heapBytes) {
@@ -55,15 +55,19 @@ public record StoreMemory(long memoryBytes, long cacheBytes, long spillBytes) {
   }
 
   /**
-   * Returns the most heap that the store needs with a memory quota. A snapshot retains its state
-   * while all of it may be overwritten. Leases, users and roles use half of the memory quota at
-   * most, in addition to one write.
+   * Returns the most heap that the store needs with a memory quota. Without tables, a snapshot
+   * retains its state while all of it may be overwritten. Leases, users and roles use at most half
+   * of the memory quota, in addition to one write.
    */
   public long heapBytes(long memoryQuotaBytes) {
     return memoryBytes
-        + Math.max(memoryBytes, SPILLS_MAX * spillBytes)
-        + cacheBytes
+        + Math.max(memoryBytes, SPILLS_MAX * spillBytes + cacheBytes)
         + memoryQuotaBytes * 3 / 2;
+  }
+
+  /** Returns the largest memory quota with which the store fits in the given part of the heap. */
+  public long memoryQuotaBytesMax(long availableBytes) {
+    return (availableBytes - heapBytes(0)) * 2 / 3;
   }
 
   /** Returns the settings of a store, with a new cache. */

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.Member;
+import dev.balsa.log.directory.Volume;
 import dev.balsa.net.Security;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedMemberBuilderTest {
   private final EmbeddedMemberBuilder builder = new EmbeddedMemberBuilder();
@@ -62,6 +65,32 @@ class EmbeddedMemberBuilderTest {
   }
 
   @Test
+  void storeMustFitInHeap() {
+    builder.storeMemoryBytes(Runtime.getRuntime().maxMemory() / 2);
+    assertThatIllegalStateException()
+        .isThrownBy(builder::config)
+        .withMessageContainingAll("storeMemoryBytes", "-Xmx");
+  }
+
+  @Test
+  void quotaMustFitVolumeButNeverPreventsRestart(@TempDir Path root) throws IOException {
+    assertThat(quotaBytes(new Volume(100L << 30, false))).isEqualTo(8L << 30);
+    assertThat(quotaBytes(new Volume(4L << 30, false))).isEqualTo(2L << 30);
+
+    Path directory = root.resolve("not/yet");
+    builder.members("127.0.0.1:1").directory(directory).quotaBytes(1L << 50);
+    assertInvalid(builder::start, "enlarge the volume");
+    assertThat(root).isEmptyDirectory();
+
+    MemberAssembly.openDirectory(builder.config(), 1).close();
+    assertThat(quotaBytes(Volume.of(directory))).isLessThan(root.toFile().getTotalSpace());
+  }
+
+  private long quotaBytes(Volume volume) {
+    return builder.config(volume).memberSettings().store().storeBytesMax();
+  }
+
+  @Test
   void plaintextDoesNotTurnOffTls() {
     builder.tls(Path.of("crt"), Path.of("key"), Path.of("ca")).insecurePlaintext();
 
@@ -81,7 +110,7 @@ class EmbeddedMemberBuilderTest {
     assertInvalid(() -> builder.electionTimeout(Duration.ZERO), "electionTimeout is 0 ms");
     assertInvalid(() -> builder.requestTimeout(ofSeconds(Long.MAX_VALUE)), "requestTimeout");
     assertInvalid(() -> builder.leaseTtl(ofMillis(2500)), "whole number of seconds");
-    assertInvalid(() -> builder.quotaBytes(Long.MAX_VALUE), "-Xmx");
+    assertInvalid(() -> builder.quotaBytes(Long.MAX_VALUE), "quotaBytes");
     assertInvalid(() -> builder.storeMemoryBytes(-1), "storeMemoryBytes");
     assertInvalid(() -> builder.maxRequestBytes(10), "maxRequestBytes");
     assertInvalid(() -> builder.statefulSet("orders:2380", 2380, 3), "not a service domain");

@@ -1,7 +1,6 @@
 package dev.balsa.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.ThreeMembers;
@@ -24,9 +23,9 @@ class MemberSettingsTest {
   void memoryLimitsFitInHeap() {
     for (long heapBytes = 64 * MIB; heapBytes <= 64 * 1024 * MIB; heapBytes *= 2) {
       MemberSettings memberSettings = MemberSettings.forHeap(heapBytes);
-      // A snapshot may hold a second copy of the store.
+      memberSettings.checkStoreFits(heapBytes);
       long bytes =
-          2 * memberSettings.store().storeBytesMax()
+          memberSettings.memory().heapBytes(memberSettings.store().memoryQuotaBytes())
               + memberSettings.node().queues().proposalBytesMax()
               + memberSettings.node().queues().peerBytesMax()
               + memberSettings.consensus().recentBytesMax()
@@ -52,22 +51,9 @@ class MemberSettingsTest {
   void largeHeapUsesDefaultLimits() {
     MemberSettings memberSettings = MemberSettings.forHeap(8 * 1024 * MIB);
     assertThat(memberSettings.store()).isEqualTo(StoreLimits.DEFAULT);
+    assertThat(memberSettings.memory()).isEqualTo(new StoreMemory(256 * MIB, 32 * MIB, 16 * MIB));
     assertThat(memberSettings.node()).isEqualTo(NodeLimits.DEFAULT);
     assertThat(memberSettings.snapshots()).isEqualTo(SnapshotLimits.DEFAULT);
-  }
-
-  @Test
-  void rejectsQuotaThatExceedsHeap() {
-    MemberSettings.checkQuota(21 * MIB, 64 * MIB);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> MemberSettings.checkQuota(22 * MIB, 64 * MIB))
-        .withMessageContaining("the store quota is 23,068,672 bytes")
-        .withMessageContaining("-Xmx");
-    StoreLimits large =
-        MemberSettings.DEFAULT.store().withStoreBytes(Runtime.getRuntime().maxMemory());
-    MemberConfig cluster = MemberConfig.at("127.0.0.1:8000");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> cluster.settings(MemberSettings.DEFAULT.with(large)));
   }
 
   @Test

@@ -30,7 +30,6 @@ final class Messages {
     return DeleteRangeRequest.newBuilder()
         .setKey(range.getKey())
         .setRangeEnd(range.getRangeEnd())
-        .setPrevKv(true)
         .build();
   }
 

@@ -175,7 +175,8 @@ final class Operator implements AutoCloseable {
   }
 
   private void delete(String prefix) {
-    client.call(Rpc.DELETE_RANGE, Messages.delete(prefix).toBuilder().setPrevKv(false).build());
+    var range = Messages.delete(prefix);
+    Requests.deleteRange(client, range.getKey(), range.getRangeEnd());
   }
 
   /** Some leases have expired in the meantime, so failures are expected. */

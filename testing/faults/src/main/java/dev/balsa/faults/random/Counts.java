@@ -3,6 +3,7 @@ package dev.balsa.faults.random;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.faults.history.CheckResult;
 import dev.balsa.faults.workload.ClientThreads;
+import dev.balsa.faults.workload.Requests;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ public final class Counts {
           "required revision has been compacted",
           "response is too large",
           "request scans too many keys",
+          Requests.WRITE_TOO_LARGE,
           "too many watchers");
 
   private static final int MAX_ERROR_LENGTH = 120;

@@ -10,7 +10,6 @@ import dev.balsa.etcd.rpc.AlarmType;
 import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.DefragmentRequest;
 import dev.balsa.etcd.rpc.DefragmentResponse;
-import dev.balsa.etcd.rpc.DeleteRangeRequest;
 import dev.balsa.faults.workload.Requests;
 
 /** Frees a full store as etcd's documentation describes. Not thread-safe. */
@@ -29,12 +28,9 @@ final class Operator {
    * @throws ClientException if a request fails
    */
   static void recover(EtcdClient member, boolean all) {
-    DeleteRangeRequest delete =
-        DeleteRangeRequest.newBuilder()
-            .setKey(Generator.prefix(all ? "" : "8").getKey())
-            .setRangeEnd(Generator.prefix("").getRangeEnd())
-            .build();
-    long revision = member.call(Rpc.DELETE_RANGE, delete).getHeader().getRevision();
+    long revision =
+        Requests.deleteRange(
+            member, Generator.prefix(all ? "" : "8").getKey(), Generator.prefix("").getRangeEnd());
     try {
       member.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
     } catch (ClientException.Rejected e) {
