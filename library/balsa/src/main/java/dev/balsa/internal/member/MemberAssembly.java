@@ -278,7 +278,8 @@ public record MemberAssembly(
                 : cluster.memberSettings().consensus())
         .withLimits(cluster.memberSettings().node())
         .withSnapshots(cluster.memberSettings().snapshots())
-        .withScrub(cluster.memberSettings().scrub());
+        .withScrub(cluster.memberSettings().scrub())
+        .withFiles(NodeSettings.Files.DEFAULT.withPrefetch(RealThreads.INSTANCE.readers()));
   }
 
   /**
