@@ -105,7 +105,7 @@ final class StoreTables implements FileState {
         view.tree().afterSpill(spilled.tree(), tables.of(Kind.KEYS)),
         attachments.afterSpill(spilled.leases().attachments(), tables.of(Kind.LEASED)),
         view.history().spilled(spilled.revision(), tables),
-        spilled.hasTables() ? unspilledBytes(spilled) : spilled.sizeBytes());
+        spilled.heapBytes());
   }
 
   private static StoreView afterMaintenance(StoreView view, TableSet tables) {
@@ -115,10 +115,6 @@ final class StoreTables implements FileState {
         view.leases().attachments().withTables(tables.of(Kind.LEASED)),
         view.history().withTables(tables),
         0);
-  }
-
-  private static long unspilledBytes(StoreView view) {
-    return view.tree().writtenBytes() + view.leases().attachments().writtenBytes();
   }
 
   @Override
@@ -152,7 +148,7 @@ final class StoreTables implements FileState {
    * all leases again, so the changes must at least be as large as those.
    */
   private long distances(StoreView view) {
-    long bytes = unspilledBytes(view);
+    long bytes = view.heapBytes();
     long streamBytes = 1 + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
     return Math.min(
         Math.max(view.changesInMemory() / settings.spillChanges(), bytes / settings.spillBytes()),

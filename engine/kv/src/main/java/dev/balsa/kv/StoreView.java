@@ -149,7 +149,14 @@ public final class StoreView implements FrozenState {
 
   /** Returns an upper bound for the memory of this view's tree nodes, in bytes. */
   public long nodeBytes() {
-    return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY + control.sizeBytes();
+    long leaseBytes =
+        hasTables() ? (long) leases().size() * Leases.LEASE_BYTES : control.sizeBytes();
+    return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY + leaseBytes;
+  }
+
+  /** Returns the size of the pairs and changes that this view keeps on the heap, in bytes. */
+  public long heapBytes() {
+    return hasTables() ? tree.writtenBytes() + leases().attachments().writtenBytes() : sizeBytes();
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.balsa.kv.requests.RequestOp;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
+import dev.balsa.testing.TinyTables;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,9 @@ class LargeResponseTest {
 
   @Test
   void readWaitsForMemoryOfStalledConnections() {
-    for (int batch = 0; batch < 160; batch++) {
+    // A key from a table takes 20 times the memory of a reference to one in the store.
+    int batches = TinyTables.ENABLED ? 8 : 160;
+    for (int batch = 0; batch < batches; batch++) {
       List<RequestOp> puts = new ArrayList<>();
       for (int key = 0; key < 128; key++) {
         puts.add(PutRequest.of(Bytes.utf8("ks" + batch + "/" + key), Bytes.EMPTY));
@@ -132,7 +135,7 @@ class LargeResponseTest {
     // Each response needs 160 kB for its list, so they cannot all start before one is closed.
     Stream.generate(() -> stall("/v3/kv/range")).limit(16).toList().forEach(RawHttp::receive);
     assertThat(metric("balsa_limit_reached_total")).isGreaterThan(reached);
-    assertThat(port.range(RANGE).getKvsCount()).isEqualTo(KEYS + 160 * 128);
+    assertThat(port.range(RANGE).getKvsCount()).isEqualTo(KEYS + batches * 128);
   }
 
   @Test
@@ -177,6 +180,12 @@ class LargeResponseTest {
         port.open("etcdserverpb.KV/RangeStream", RANGE, RangeStreamResponse.getDefaultInstance());
     assertThat(stream.next(WAIT)).isNotNull();
     port.served.post("/v3/kv/compaction", "{\"revision\":" + rewrite() + "}");
+    if (TinyTables.ENABLED) {
+      // The compacted data is on disk, so it takes no memory.
+      assertThat(Stream.generate(() -> stream.next(WAIT)).takeWhile(it -> it != null)).isNotEmpty();
+      assertThat(new RawHttp.Reply(200, Map.of(), json.chunks()).json().get("kvs")).hasSize(KEYS);
+      return;
+    }
     assertThatThrownBy(() -> Stream.generate(() -> stream.next(WAIT)).allMatch(it -> it != null))
         .hasMessageContaining("retained compacted data")
         .hasMessageContaining("--memory-budget-bytes");

@@ -43,20 +43,13 @@ class ReadsFromDiskTest {
   private static final int MEMORY_BYTES = 4 << 20;
 
   private final ManualTables tables = new ManualTables();
-  private final SteppedCluster cluster = cluster(tables);
+  private final SteppedCluster cluster = TestServer.alone(tables.store);
   private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
   @AutoClose
   private final GrpcTestServer port =
       new GrpcTestServer(
           new TestServer(cluster, TestSettings.SERVER.withMemoryBytes(MEMORY_BYTES)));
-
-  private static SteppedCluster cluster(ManualTables tables) {
-    SteppedCluster cluster = new SteppedCluster(2 << 20, 1);
-    cluster.start(1, tables.store);
-    cluster.elect(1);
-    return cluster;
-  }
 
   @AfterEach
   void releasesAllPins() {
@@ -133,6 +126,25 @@ class ReadsFromDiskTest {
         .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the keys of the range do not fit");
     assertThat(port.range(ALL.toBuilder().setLimit(10).build()).getKvsList()).hasSize(10);
     assertThat(streamAll().getKvsList()).hasSize(40);
+  }
+
+  @Test
+  void slowStreamIsNotChargedForLaterSpills() throws IOException {
+    int valueBytes = MEMORY_BYTES / 25;
+    fill(30, valueBytes, "");
+    CompletableFuture<Boolean> reading = new CompletableFuture<>();
+    tables.beforeRead =
+        () -> {
+          if (Thread.currentThread().getName().equals("balsa-reader")) {
+            reading.complete(true);
+            unblocked.join();
+          }
+        };
+    CompletableFuture<RangeResponse> streamed = CompletableFuture.supplyAsync(this::streamAll);
+    reading.join();
+    fill(30, valueBytes, "");
+    unblocked.complete(true);
+    assertThat(streamed.join().getKvsList()).hasSize(30).allMatch(each -> each.getVersion() == 1);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Bytes;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.kv.RequestBudget;
+import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.RangeRequest.SortOrder;
@@ -36,7 +37,7 @@ class StoreReadsTest {
   private final ClientLimits limits =
       new ClientLimits(TestSettings.SERVER.rates(), () -> 0, line -> {});
   private final DefaultEventExecutor loop = new DefaultEventExecutor();
-  @AutoClose private final TestServer served = new TestServer();
+  @AutoClose private final TestServer served = new TestServer(TestServer.alone(new Store()));
   @AutoClose private final WorkerPool workers = new WorkerPool("w", 2, limits.tracker(), () -> 0);
   private final Readers readers = new Readers(served.member().store(), workers);
   private final StoreReads reads =

@@ -7,6 +7,7 @@ import dev.balsa.core.Effect;
 import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
+import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerConnectionStatus;
@@ -154,6 +155,14 @@ public final class TestServer implements AutoCloseable {
       leader.heal();
       cluster.elect(1);
     }
+    return cluster;
+  }
+
+  /** Returns a cluster of one member; see {@link SteppedCluster#start(long, Store)}. */
+  static SteppedCluster alone(Store store) {
+    SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1);
+    cluster.start(1, store);
+    cluster.elect(1);
     return cluster;
   }
 

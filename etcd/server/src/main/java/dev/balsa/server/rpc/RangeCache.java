@@ -6,7 +6,6 @@ import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.log.files.DeletedFileException;
 import dev.balsa.server.limits.ClientAccount;
 import dev.balsa.server.memory.MemoryBudget;
 import dev.balsa.server.memory.Reservation;
@@ -35,15 +34,9 @@ public final class RangeCache {
 
   /** Reads a range like {@link StoreView#range(RangeRequest, RequestBudget)}. */
   public RangeResponse range(StoreView view, RangeRequest request, RequestBudget budget) {
-    try {
-      return recent.range(view, request, budget, System.nanoTime());
-    } catch (DeletedFileException outdated) {
-      // Otherwise the next attempt might find the same revision in the same tables.
-      recent.clear();
-      throw outdated;
-    } finally {
-      charge();
-    }
+    RangeResponse response = recent.range(view, request, budget, System.nanoTime());
+    charge();
+    return response;
   }
 
   private void charge() {

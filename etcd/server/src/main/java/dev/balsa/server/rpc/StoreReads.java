@@ -149,7 +149,7 @@ public final class StoreReads {
           }
           StoreView view = member.store().view();
           Pinning large = new Pinning(call);
-          large.pin.hold(since, pairBytes, 0);
+          large.pin.hold(since, view.hasTables() ? shared(view, 0, readsTables) : pairBytes, 0);
           if (readsTables) {
             large.transfer.readTables(readers, view.pin());
           }
@@ -164,6 +164,14 @@ public final class StoreReads {
   /** Pairs that were read from tables belong to the response alone. */
   private static long unshared(StoreView view, long pairBytes) {
     return view.hasTables() ? pairBytes : 0;
+  }
+
+  /** Returns how much of the store's memory a response retains. Loading values takes a view. */
+  private static long shared(StoreView view, long pairBytes, boolean readsTables) {
+    if (view.hasTables()) {
+      return readsTables ? view.heapBytes() : 0;
+    }
+    return Math.min(pairBytes, view.heapBytes());
   }
 
   private RequestBudget budget(Call call, long keysMax, LongConsumer beforeHolding) {
@@ -236,7 +244,7 @@ public final class StoreReads {
 
     private @Nullable Void attempt(StoreView view) {
       call.checkAccess(view);
-      pin.hold(view.discarded(), view.sizeBytes(), view.nodeBytes());
+      pin.hold(view.discarded(), view.heapBytes(), view.nodeBytes());
       RequestBudget budget = budget(call, Long.MAX_VALUE, view.hasTables() ? this::hold : _ -> {});
       R result;
       try {
@@ -274,8 +282,7 @@ public final class StoreReads {
     /** Starts the transfer, or drops the messages and reads again once it has the memory. */
     final void start(StoreView view, Stream stream, long nodeBytes, boolean readsTables) {
       if (transfer.reserve(stream.ownBytes(), this::queueLater)) {
-        long storeBytes = Math.min(stream.storeBytes(), view.sizeBytes());
-        pin.hold(view.discarded(), storeBytes, nodeBytes);
+        pin.hold(view.discarded(), shared(view, stream.storeBytes(), readsTables), nodeBytes);
         if (readsTables) {
           transfer.readTables(readers, view.pin());
         }

@@ -25,6 +25,7 @@ import dev.balsa.server.RunningMember;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.encoding.JsonParts;
 import dev.balsa.testing.SystemTest;
+import dev.balsa.testing.TinyTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -182,7 +183,10 @@ class WatchServiceTest {
           "etcdserverpb.KV/Compact",
           CompactionRequest.newBuilder().setRevision(client.put("later", "", 0)),
           CompactionResponse.getDefaultInstance());
-      assertThat(new String(in.readAllBytes(), UTF_8).contains("]}}")).isFalse();
+      // Tables keep the compacted values for a while, so their message may be whole.
+      int valueChars = 20 * MEGABYTE.length() / 3 * 4;
+      byte[] rest = TinyTables.ENABLED ? in.readNBytes(valueChars - 2000) : in.readAllBytes();
+      assertThat(new String(rest, UTF_8).contains("]}}")).isFalse();
     }
   }
 
