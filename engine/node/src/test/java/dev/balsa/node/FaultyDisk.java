@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.files.ListedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,6 +20,9 @@ public final class FaultyDisk implements Disk {
   /** If true, creating or extending a file fails for lack of space. */
   public volatile boolean full;
 
+  /** If true, only the creation of state files fails for lack of space. */
+  public volatile boolean fullForStateFiles;
+
   /** The number of file syncs started. */
   public final AtomicInteger syncs = new AtomicInteger();
 
@@ -33,7 +37,7 @@ public final class FaultyDisk implements Disk {
 
   @Override
   public Disk.File create(String name) throws IOException {
-    checkRoom(full);
+    checkRoom(full || (fullForStateFiles && ListedFile.isStateFile(name)));
     return new FaultyFile(disk.create(name));
   }
 

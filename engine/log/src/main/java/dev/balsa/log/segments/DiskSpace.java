@@ -61,7 +61,8 @@ final class DiskSpace implements SpaceClaim.SpareSpace {
   /** Called when the log has grown. */
   void wrote(long bytes, Snapshots snapshots) {
     bytesUntilCheck -= bytes;
-    if (bytesUntilCheck <= 0) {
+    // Writes must stop soon after a spill fails, or they make the applier pause.
+    if (bytesUntilCheck <= 0 || snapshots.files().pollLackedSpace()) {
       check(snapshots);
     }
   }

@@ -16,6 +16,7 @@ import dev.balsa.log.files.StateFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The state files of a member's latest snapshot, and their durable list. Thread-safe. */
@@ -28,6 +29,7 @@ public final class SnapshotFiles {
   private final Object committing;
   private final StateDirectory directory;
   private final IncomingFiles incoming;
+  private final AtomicBoolean lackedSpace = new AtomicBoolean();
   private volatile @Nullable Listed listed;
   private volatile SpaceClaim spillSpace = SpaceClaim.none();
 
@@ -83,7 +85,13 @@ public final class SnapshotFiles {
    *     allocate the reserve again until {@link #releaseReserve} is called
    */
   public FileDrafts newFiles(boolean mayUseReserve) {
-    SpaceClaim space = new SpaceClaim(spares, mayUseReserve);
+    SpaceClaim space =
+        new SpaceClaim(
+            includingReserve -> {
+              lackedSpace.set(true);
+              spares.release(includingReserve);
+            },
+            mayUseReserve);
     if (mayUseReserve) {
       spillSpace = space;
     }
@@ -93,6 +101,11 @@ public final class SnapshotFiles {
   /** Called when the job that was allowed to use the reserve has ended. */
   public void releaseReserve() {
     spillSpace = SpaceClaim.none();
+  }
+
+  /** Returns whether a job has found the disk full since the last call. */
+  public boolean pollLackedSpace() {
+    return lackedSpace.get() && lackedSpace.getAndSet(false);
   }
 
   boolean isUsingReserve() {

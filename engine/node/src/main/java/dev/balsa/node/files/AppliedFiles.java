@@ -191,13 +191,13 @@ public final class AppliedFiles {
         break;
       }
       jobs.add(new Started(job, NEVER));
-      snapshotter.add(new SnapshotterMessage.Maintain(task(job)));
+      snapshotter.add(new SnapshotterMessage.Maintain(task(job, false)));
     }
     return jobs.size() - before;
   }
 
-  private FileTask task(FileJob job) {
-    return new FileTask(job, scope, inUse.files().pin());
+  private FileTask task(FileJob job, boolean endsPause) {
+    return new FileTask(job, scope, inUse.files().pin(), endsPause);
   }
 
   /** Returns whether the state machine uses any files. Thread-safe. */
@@ -236,7 +236,7 @@ public final class AppliedFiles {
     frozenIndex = index;
     snapshotNanos = NEVER;
     retryNanos = NEVER;
-    spill = job == null ? null : task(job);
+    spill = job == null ? null : task(job, isPaused());
     if (job == null) {
       releaseClosers();
     }

@@ -92,7 +92,7 @@ final class SnapshotWriteTask {
     if (!progress.compareAndSet(Progress.PENDING, Progress.RUNNING)) {
       return;
     }
-    try (SnapshotWriter writer = snapshots.create(take.meta(), !take.requests().isEmpty(), files)) {
+    try (SnapshotWriter writer = snapshots.create(take.meta(), take.mayUseReserve(), files)) {
       take.state().writeTo(way.apply(writer));
       writer.commit();
     } catch (Throwable thrown) {

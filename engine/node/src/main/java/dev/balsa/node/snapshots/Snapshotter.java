@@ -189,7 +189,7 @@ public final class Snapshotter implements Agent {
       if (spill != null) {
         // The state machine waits for these files even if a newer snapshot exists.
         spilling = next;
-        jobs.startSpill(spill, !next.requests().isEmpty());
+        jobs.startSpill(spill, next.mayUseReserve());
       } else if (newest == null || newest.index() < next.meta().index()) {
         startWriting(next, null);
       } else if (!next.requests().isEmpty()) {

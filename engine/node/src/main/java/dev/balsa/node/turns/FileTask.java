@@ -10,8 +10,9 @@ import dev.balsa.node.FileJob;
  * @param job the job
  * @param scope the state to which it belongs
  * @param input the pin on the files that it may read, which the snapshotter closes
+ * @param endsPause whether the applier cannot continue without this job
  */
-public record FileTask(FileJob job, Scope scope, StateFiles.Pin input) {
+public record FileTask(FileJob job, Scope scope, StateFiles.Pin input, boolean endsPause) {
   /** The time between two restores, during which each job builds on the results of earlier ones. */
   public static final class Scope {
     private FileList list;

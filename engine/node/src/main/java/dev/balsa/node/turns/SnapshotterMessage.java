@@ -28,6 +28,11 @@ public sealed interface SnapshotterMessage {
       this(meta, state, keptBytes, List.of(), null);
     }
 
+    /** Returns whether the snapshot may use the disk's reserve, because others wait for it. */
+    public boolean mayUseReserve() {
+      return !requests.isEmpty() || (spill != null && spill.endsPause());
+    }
+
     /** Returns this message in place of an older one, which has not been started. */
     public Take replacing(Take older) {
       List<Request.TakeSnapshot> all = new ArrayList<>(older.requests);

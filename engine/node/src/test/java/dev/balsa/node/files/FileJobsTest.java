@@ -85,7 +85,8 @@ class FileJobsTest {
   }
 
   private FileTask task(String name, int length, String... replaced) {
-    return new FileTask(new Job(name, length, List.of(replaced)), scope, () -> unpinned.add(name));
+    Job job = new Job(name, length, List.of(replaced));
+    return new FileTask(job, scope, () -> unpinned.add(name), false);
   }
 
   private void spill(long index, String name, int length) {

@@ -27,11 +27,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lone member whose state has files. */
 class FileStateTest {
@@ -188,6 +191,29 @@ class FileStateTest {
     assertThat(member().node().fileStatus().pauses()).isEqualTo(1);
     restart();
     assertThat(machine().applied()).isEqualTo(proposed);
+  }
+
+  @Test
+  void rejectsWritesBeforeAFullDiskCausesAPause() {
+    commit(4);
+    member().disk().fullForStateFiles = true;
+    member().disk().freeBytes = 0;
+    commit(FileMachine.PAUSE_COMMANDS);
+    assertThat(member().node().status().diskFull()).isTrue();
+    assertThat(member().node().fileStatus().pauses()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void usesTheReserveOnlyToEndAPause(boolean pauses) throws IOException {
+    commit(4);
+    member().disk().full = true;
+    int commands = FileMachine.PAUSE_COMMANDS - (pauses ? 0 : 1);
+    List<CompletableFuture<Bytes>> results =
+        Stream.generate(this::propose).limit(commands).toList();
+    cluster.advance(1_100);
+    assertThat(results.getLast()).isCompleted();
+    assertThat(member().disk().list().contains("reserve")).isEqualTo(!pauses);
   }
 
   @Test
