@@ -139,7 +139,7 @@ public final class SnapshotFiles {
   }
 
   /**
-   * Rereads the latest snapshot's list, and writes it again from memory if it is corrupt or missing.
+   * Rereads the latest snapshot's list, and rewrites it from memory if it is corrupt or missing.
    *
    * @return whether it was intact
    * @throws DiskFullException if it is corrupt and the disk is full
