@@ -5,6 +5,7 @@ import static dev.balsa.cli.server.EtcdFixture.initialCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.cli.Run;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.AlarmRequest;
@@ -16,6 +17,7 @@ import dev.balsa.etcd.rpc.DefragmentResponse;
 import dev.balsa.etcd.rpc.DowngradeRequest;
 import dev.balsa.etcd.rpc.DowngradeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.faults.workload.Requests;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -121,6 +123,18 @@ class MonitoringTest {
         .containsPattern("Cluster/MemberAdd.*\"address\":\"127.0.0.1\"")
         .contains("\"learners\":[\"%x\"]".formatted(b.id()))
         .doesNotContain("secret");
+  }
+
+  @Test
+  void deletionAboveTheMemoryQuotaIsCountedAndSucceedsInParts() throws Exception {
+    a.start("--quota-memory-bytes=4KiB").ready();
+    for (int i = 0; i < 30; i++) {
+      a.put("k" + i, "v");
+    }
+    Requests.deleteRange(a.grpc(), ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
+    assertThat(metric("balsa_store_keys")).isZero();
+    assertThat(a.http("GET /metrics"))
+        .containsPattern("balsa_limit_reached_total\\{limit=\"write_size\"} [1-9]");
   }
 
   @Test
