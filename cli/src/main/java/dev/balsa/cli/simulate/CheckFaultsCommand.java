@@ -85,7 +85,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
 
   /** Small enough for the workloads to fill it, and large enough for the store to have tables. */
-  private static final String QUOTA = "48MiB";
+  private static final String QUOTA = "24MiB";
 
   private static final int VIOLATIONS_SHOWN = 5;
 
@@ -195,7 +195,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
         program == null ? System.getProperty("balsa.launcher", "balsa") : program.toString();
     return MemberCommand.etcd(
         Launch.of(List.of(launcher)).with("etcd"),
-        List.of("--quota-backend-bytes=" + QUOTA),
+        workload == Clients.BASIC ? List.of() : List.of("--quota-backend-bytes=" + QUOTA),
         (process, _) ->
             process
                 .environment()

@@ -267,7 +267,7 @@ class KvGatewayTest {
                   + "\"revision\":\"2\",\"raft_term\":\"3\"},\"version\":\"3.7.4\","
                   + "\"dbSize\":\"202\",\"leader\":\"1\",\"raftIndex\":\"5\",\"raftTerm\":\"3\","
                   + "\"raftAppliedIndex\":\"4\",\"dbSizeInUse\":\"202\","
-                  + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"2147483648\","
+                  + "\"storageVersion\":\"3.7.0\",\"dbSizeQuota\":\"8589934592\","
                   + "\"downgradeInfo\":{}}");
       served.local.heal();
       assertThat(served.get("/version").body())
