@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
       "Compares the memory, restart time and CPU time of a large store with etcd's.",
       "Runs one member at a time: etcd, 'balsa etcd' with a heap that holds the whole store, and"
           + " 'balsa etcd' with its defaults, which keep the store in tables. Keys have 48 bytes"
-          + " and are written in random order. Memory excludes mapped files and the page cache."
+          + " and are written in random order; the first half warms up the member."
+          + " Memory excludes mapped files and the page cache."
           + " A run takes about 6 minutes and requires Linux and 6 GB of memory."
     })
 public final class LargeBench extends Benchmark {
@@ -169,10 +170,11 @@ public final class LargeBench extends Benchmark {
       report(EMPTY_MEMORY, memory());
       try (Connections connections = new Connections(cluster)) {
         EtcdClient client = connections.open(1);
-        Histogram nanos = new SynchronizedHistogram(3);
+        int warmUp = shape.keys() / 2;
+        write(client, 0, warmUp);
         double before = cpuSeconds();
-        write(client, shape.keys(), nanos);
-        report(PUT, (cpuSeconds() - before) * 1e6 / shape.keys());
+        Histogram nanos = write(client, warmUp, shape.keys());
+        report(PUT, (cpuSeconds() - before) * 1e6 / (shape.keys() - warmUp));
         report(PUT_P99, nanos.getValueAtPercentile(99) / 1e6);
         report(GET, readMicros(connections, CLIENTS, 1));
         int count = largeValues ? 100 : 500;
@@ -189,17 +191,21 @@ public final class LargeBench extends Benchmark {
       report(RESTART_RATIO, restart / emptyRestart);
     }
 
-    private void write(EtcdClient client, int count, Histogram nanos) {
+    /** Writes a range of positions, and returns the latencies in nanoseconds. */
+    private Histogram write(EtcdClient client, int from, int to) {
+      Histogram nanos = new SynchronizedHistogram(3);
       int batch = largeValues ? 1 : 10;
       LoadGenerator.sendAll(
-          Math.ceilDiv(count, batch),
+          Math.ceilDiv(to - from, batch),
           CLIENTS,
           i -> {
             long start = System.nanoTime();
+            int first = from + i * batch;
             return dataset
-                .write(client, i * batch, Math.min(count, (i + 1) * batch), position -> position)
+                .write(client, first, Math.min(to, first + batch), position -> position)
                 .thenRun(() -> nanos.recordValue(System.nanoTime() - start));
           });
+      return nanos;
     }
 
     private double readMicros(Connections connections, int clients, int count)
@@ -229,7 +235,7 @@ public final class LargeBench extends Benchmark {
       }
       int count = shape.keys() / 10;
       double before = cpuSeconds();
-      write(client, count, new SynchronizedHistogram(3));
+      write(client, 0, count);
       long written = System.nanoTime();
       cluster.await(
           "the watchers have all events",
