@@ -44,9 +44,11 @@ import picocli.CommandLine.Option;
           + " with status 1 if one differs. Requires 2.3 times the size in free disk space."
     })
 public final class CapacityBench extends Benchmark {
-  private static final int TXN_BYTES = 1 << 20;
+  /** A request of 1 MiB would be a humongous object for the member's collector. */
+  private static final int TXN_BYTES = 400 << 10;
+
   private static final int TXN_PUTS_MAX = 128;
-  private static final int TXNS_OUTSTANDING = 8;
+  private static final int TXNS_OUTSTANDING = 16;
   private static final int CATCH_UP_PUTS_PER_SECOND = 100;
   private static final long LOG_BYTES_MAX = 256 << 20;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);

@@ -113,7 +113,9 @@ final class Dataset {
     for (int number = first; number < first + count; number++) {
       KeyValue pair = response.getKvs(number - first);
       int version = versions.get(number);
-      boolean sameValue = value(number, version).equals(pair.getValue());
+      // Unlike ByteString, a buffer compares many bytes at a time.
+      ByteBuffer expected = ByteBuffer.wrap(value(number, version).toByteArray());
+      boolean sameValue = expected.equals(pair.getValue().asReadOnlyByteBuffer());
       if (!pair.getKey().equals(key(number)) || pair.getVersion() != version || !sameValue) {
         throw new IllegalStateException(
             "expected version %d of %s, but received version %d of %s with %s value"
