@@ -1,8 +1,8 @@
 package dev.balsa.internal.member;
 
-import dev.balsa.exception.RejectedException;
 import dev.balsa.internal.backend.Replica;
 import dev.balsa.internal.requests.KeyWatches;
+import dev.balsa.internal.requests.ReaderQueue;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.Store;
@@ -17,7 +17,6 @@ import dev.balsa.node.Consistency;
 import dev.balsa.node.driver.RaftNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -30,14 +29,11 @@ final class LocalReads implements Replica {
   /** The maximum number of keys or revisions that a read may visit on the applier thread. */
   private static final int INLINE_VISITS_MAX = 256;
 
-  /** The maximum number of reads that may wait for the disk. */
-  static final int WAITING_MAX = 65_536;
-
   private final RaftNode node;
   private final Store store;
   private final KeyWatches watches;
   private final ApplicationThreads threads;
-  private final Semaphore waiting = new Semaphore(WAITING_MAX);
+  private final ReaderQueue readers;
 
   /** The store contains every write that was acknowledged before this time. */
   private final AtomicLong freshNanos = new AtomicLong(Long.MIN_VALUE);
@@ -47,6 +43,7 @@ final class LocalReads implements Replica {
     this.store = store;
     this.watches = watches;
     this.threads = threads;
+    this.readers = new ReaderQueue(store, threads.readers());
   }
 
   @Override
@@ -57,7 +54,7 @@ final class LocalReads implements Replica {
             ? !node.status().witness()
             : freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax);
     if (isFresh && !watches.isClosed()) {
-      return cachedOrOnReader(store.view(), view -> view.range(range));
+      return readers.read(store.view(), view -> view.range(range));
     }
     // The node rejects the read if it is a witness or has stopped.
     Consistency level =
@@ -80,36 +77,12 @@ final class LocalReads implements Replica {
     try {
       visits = TableReads.cachedOnly(() -> visits(view, ranges));
     } catch (NotCachedException miss) {
-      return onReader(read);
+      return readers.submit(read);
     }
     return CompletableFuture.supplyAsync(
-            () -> cachedOrOnReader(view, read),
+            () -> readers.read(view, read),
             visits <= INLINE_VISITS_MAX ? Runnable::run : threads.callbacks())
         .thenCompose(result -> result);
-  }
-
-  private <T> CompletableFuture<T> cachedOrOnReader(StoreView view, Function<StoreView, T> read) {
-    try {
-      return CompletableFuture.completedFuture(TableReads.cachedOnly(() -> read.apply(view)));
-    } catch (NotCachedException miss) {
-      return onReader(read);
-    }
-  }
-
-  /** Reads the latest view, whose files exist, and which is as fresh as any earlier one. */
-  private <T> CompletableFuture<T> onReader(Function<StoreView, T> read) {
-    if (!waiting.tryAcquire()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              RejectedException.Reason.OVERLOADED,
-              WAITING_MAX + " reads are waiting for the disk; start fewer at a time"));
-    }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          waiting.release();
-          return store.read(read);
-        },
-        threads.readers());
   }
 
   private static long visits(StoreView view, TxnRequest ranges) {
