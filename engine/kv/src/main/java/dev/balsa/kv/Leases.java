@@ -82,6 +82,12 @@ public final class Leases {
     return keys(id, Bytes.EMPTY, keyCount(id));
   }
 
+  /** Like {@link #keys(long)}, but first counts the memory of the list toward a budget. */
+  public List<Bytes> keys(long id, RequestBudget budget) {
+    budget.hold((long) keyCount(id) * ATTACHMENT_BYTES + keyBytes(id));
+    return keys(id);
+  }
+
   private List<Bytes> keys(long id, Bytes from, int limit) {
     List<Bytes> keys = new ArrayList<>();
     if (limit > 0) {

@@ -18,6 +18,9 @@ final class OldRevisions {
   /** The number of changes that count as one visited key in an indexed single-key lookup. */
   private static final int INDEXED_PER_VISIT = 256;
 
+  /** The same for a command, which may scan tables while all other commands wait. */
+  private static final int SCANNED_PER_VISIT_OF_COMMAND = 4;
+
   private OldRevisions() {}
 
   /** Returns the compaction revision as etcd represents it: -1 before the first compaction. */
@@ -45,8 +48,8 @@ final class OldRevisions {
     }
     KeyValue pair = view.tree().find(request.key());
     if (pair == null || pair.modRevision() > request.revision()) {
-      budget.visit(view.history().countFrom(request.revision() + 1) / INDEXED_PER_VISIT);
-      pair = view.history().pairAt(request.revision(), request.key(), pair);
+      scan(view.history(), request.revision(), INDEXED_PER_VISIT, budget);
+      pair = view.history().pairAt(request.revision(), request.key(), pair, budget::poll);
     }
     return pair == null ? KeyIndex.EMPTY : KeyIndex.EMPTY.with(null, pair);
   }
@@ -57,10 +60,11 @@ final class OldRevisions {
    */
   static KeyIndex undo(
       KeyIndex tree, History history, long revision, KeyRange keys, RequestBudget budget) {
-    budget.visit(history.countFrom(revision + 1) / SCANNED_PER_VISIT);
+    scan(history, revision, SCANNED_PER_VISIT, budget);
     KeyIndex undone = tree;
     ChangeCursor changes = history.backwardTo(revision + 1);
     for (Change change = changes.next(); change != null; change = changes.next()) {
+      budget.poll();
       KeyValue before = change.before();
       // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {
@@ -75,5 +79,10 @@ final class OldRevisions {
       }
     }
     return undone;
+  }
+
+  private static void scan(History history, long revision, int perVisit, RequestBudget budget) {
+    int divisor = budget.isOfCommand() ? SCANNED_PER_VISIT_OF_COMMAND : perVisit;
+    budget.visit(history.countFrom(revision + 1) / divisor);
   }
 }

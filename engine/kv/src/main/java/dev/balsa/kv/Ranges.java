@@ -96,7 +96,7 @@ final class Ranges {
         request.sortTarget() == SortTarget.KEY
             ? request.sortOrder() != SortOrder.DESCEND
             : request.sortOrder() == SortOrder.NONE && !bounded;
-    TopPairs best = new TopPairs(order(request, loader), limit, budget);
+    TopPairs best = new TopPairs(order(request), byValue, limit, budget);
     tree.scan(
         request.keys(),
         pair -> {
@@ -106,7 +106,7 @@ final class Ranges {
             budget.visit();
           }
           if (!bounded || isWithin(pair, request)) {
-            best.offer(pair);
+            best.offer(byValue ? loader.apply(pair) : pair);
           }
           return !firstKeysSuffice || best.offered() <= limit;
         });
@@ -130,15 +130,14 @@ final class Ranges {
   }
 
   /** Ties remain in ascending key order, even in a descending sort. */
-  private static Comparator<KeyValue> order(RangeRequest request, UnaryOperator<KeyValue> loader) {
+  private static Comparator<KeyValue> order(RangeRequest request) {
     Comparator<KeyValue> order =
         switch (request.sortTarget()) {
           case KEY -> Comparator.<KeyValue, Bytes>comparing(KeyValue::key);
           case VERSION -> Comparator.comparingLong(KeyValue::version);
           case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
           case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-          // Loading the values for each comparison keeps the memory of a sort small.
-          case VALUE -> (one, other) -> loader.apply(one).compareValueTo(loader.apply(other));
+          case VALUE -> KeyValue::compareValueTo;
         };
     return request.sortOrder() == SortOrder.DESCEND ? order.reversed() : order;
   }

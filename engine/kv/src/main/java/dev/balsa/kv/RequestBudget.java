@@ -47,6 +47,8 @@ public final class RequestBudget {
   private long heldBytes;
   private long heldItems;
   private long visitedKeys;
+  private long polls;
+  private boolean isOfCommand;
   private long responseBytes;
   private long nextCancellationCheck = KEYS_PER_CANCELLATION_CHECK;
 
@@ -71,6 +73,7 @@ public final class RequestBudget {
             ? Long.MAX_VALUE
             : Math.min(command.responseBytesMax(), StoreLimits.RESPONSE_BYTES_MAX);
     var budget = new RequestBudget(command.visitedKeysMax(), responseBytesMax, () -> false);
+    budget.isOfCommand = true;
     budget.memoryQuotaBytes =
         Math.min(command.memoryQuotaBytes(), before.control().memoryQuotaBytes());
     return command.waiterId() != 0 ? budget.deferringValues(bytes -> {}) : budget;
@@ -127,9 +130,20 @@ public final class RequestBudget {
     }
     if (visitedKeys >= nextCancellationCheck) {
       nextCancellationCheck = visitedKeys + KEYS_PER_CANCELLATION_CHECK;
-      if (isCanceled.getAsBoolean()) {
-        throw new CancellationException("the request was canceled or has already completed");
-      }
+      checkCanceled();
+    }
+  }
+
+  /** Counts work that was charged in advance toward the next cancellation check. */
+  void poll() {
+    if (++polls % KEYS_PER_CANCELLATION_CHECK == 0) {
+      checkCanceled();
+    }
+  }
+
+  private void checkCanceled() {
+    if (isCanceled.getAsBoolean()) {
+      throw new CancellationException("the request was canceled or has already completed");
     }
   }
 
@@ -151,6 +165,10 @@ public final class RequestBudget {
     responseBytes += bytes;
     checkResponseSize(responseBytes);
     hold(defersValues() ? keyBytes : bytes);
+  }
+
+  boolean isOfCommand() {
+    return isOfCommand;
   }
 
   boolean defersValues() {
@@ -213,9 +231,9 @@ public final class RequestBudget {
    *
    * @throws KvException if the response would be too large even with the smallest pairs
    */
-  void expectPairs(int pairs, long keyBytes) {
+  void expectPairs(int pairs, long dataBytes) {
     checkResponseSize(responseBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
-    checkMemory(heldItems + pairs, heldBytes + keyBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
+    checkMemory(heldItems + pairs, heldBytes + dataBytes + (long) pairs * KeyValue.OVERHEAD_BYTES);
   }
 
   private void checkResponseSize(long bytes) {

@@ -165,6 +165,14 @@ public final class Store implements StateMachine {
     return tables;
   }
 
+  /**
+   * Sets the size of the other state that each snapshot of this store includes. A store with tables
+   * lets that many bytes of changes accumulate between snapshots. Called on the applier's thread.
+   */
+  public void setOtherSnapshotBytes(long bytes) {
+    tables.otherSnapshotBytes = bytes;
+  }
+
   /** Starts a round of cleaning in the background, even if little space is wasted. */
   public void requestCleaning() {
     tables.requestCleaning();

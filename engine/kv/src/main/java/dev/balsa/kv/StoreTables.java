@@ -49,6 +49,9 @@ final class StoreTables implements FileState {
   /** The applied index of the last restore. The member cannot take another snapshot there. */
   private long restoredIndex;
 
+  /** See {@link Store#setOtherSnapshotBytes}. */
+  long otherSnapshotBytes;
+
   StoreTables(TableSettings settings, Supplier<StoreView> current, Consumer<StoreView> publisher) {
     this.settings = settings;
     this.current = current;
@@ -145,11 +148,11 @@ final class StoreTables implements FileState {
 
   /**
    * Returns how many times memory holds the changes that are worth a snapshot. Each snapshot writes
-   * all leases again, so the changes must at least be as large as those.
+   * its stream again, so the changes must at least be as large as that.
    */
   private long distances(StoreView view) {
     long bytes = view.heapBytes();
-    long streamBytes = 1 + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
+    long streamBytes = 1 + otherSnapshotBytes + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
     return Math.min(
         Math.max(view.changesInMemory() / settings.spillChanges(), bytes / settings.spillBytes()),
         bytes / streamBytes);

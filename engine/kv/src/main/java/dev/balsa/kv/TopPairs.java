@@ -14,17 +14,23 @@ final class TopPairs {
   /** The minimum number of pairs that is worth sorting and trimming. */
   private static final int TRIM_SIZE_MIN = 64;
 
+  /** Long keys and values are trimmed when their size has doubled, but not below this size. */
+  private static final int TRIM_BYTES_MIN = 1 << 20;
+
   private final Comparator<KeyValue> order;
+  private final boolean keepsValues;
   private final long limit;
   private final RequestBudget budget;
   private final List<KeyValue> kept = new ArrayList<>();
   private long offered;
-  private long keyBytes;
+  private long keptBytes;
+  private long trimBytes = TRIM_BYTES_MIN;
 
   /** The last of the current top pairs. Pairs that do not precede it are discarded. */
   private @Nullable KeyValue last;
 
-  TopPairs(Comparator<KeyValue> order, long limit, RequestBudget budget) {
+  TopPairs(Comparator<KeyValue> order, boolean keepsValues, long limit, RequestBudget budget) {
+    this.keepsValues = keepsValues;
     this.order = order;
     this.limit = limit;
     this.budget = budget;
@@ -36,12 +42,16 @@ final class TopPairs {
       return;
     }
     kept.add(pair);
-    if (kept.size() <= limit) {
-      keyBytes += pair.key().length();
-      budget.expectPairs(kept.size(), keyBytes);
-    } else if (kept.size() >= Math.max(2 * limit, TRIM_SIZE_MIN)) {
+    keptBytes += bytes(pair);
+    budget.expectPairs((int) Math.min(kept.size(), limit), keptBytes);
+    if (kept.size() >= Math.max(2 * limit, TRIM_SIZE_MIN)
+        || (kept.size() > limit && keptBytes > trimBytes)) {
       sortAndTrim();
     }
+  }
+
+  private long bytes(KeyValue pair) {
+    return pair.key().length() + (keepsValues ? (long) pair.valueLength() : 0);
   }
 
   private void sortAndTrim() {
@@ -49,6 +59,8 @@ final class TopPairs {
     if (kept.size() > limit) {
       kept.subList((int) limit, kept.size()).clear();
       last = kept.getLast();
+      keptBytes = kept.stream().mapToLong(this::bytes).sum();
+      trimBytes = Math.max(2 * keptBytes, TRIM_BYTES_MIN);
     }
   }
 
@@ -62,6 +74,9 @@ final class TopPairs {
 
   List<KeyValue> sorted() {
     sortAndTrim();
+    if (keepsValues) {
+      budget.hold(keptBytes);
+    }
     return kept;
   }
 }

@@ -149,7 +149,7 @@ class RequestBudgetTest {
     Comparator<KeyValue> order = Comparator.comparingLong(KeyValue::version);
     for (int round = 0; round < 300; round++) {
       int limit = 1 + random.nextInt(round % 2 == 0 ? 5 : 200);
-      TopPairs best = new TopPairs(order, limit, RequestBudget.unlimited());
+      TopPairs best = new TopPairs(order, false, limit, RequestBudget.unlimited());
       List<KeyValue> all = new ArrayList<>();
       for (int i = random.nextInt(1_000); i > 0; i--) {
         KeyValue pair = new KeyValue(bytes("k" + i), Bytes.EMPTY, 0, 0, random.nextInt(50), 0);

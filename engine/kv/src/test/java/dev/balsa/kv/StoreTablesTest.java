@@ -9,6 +9,8 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.LeaseGrantRequest;
+import dev.balsa.kv.requests.RangeRequest.SortOrder;
+import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
@@ -22,6 +24,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,7 +175,7 @@ class StoreTablesTest {
   }
 
   @Test
-  void manyLeasesLengthenTheDistanceBetweenSnapshots() {
+  void leasesAndOtherStateLengthenTheDistanceBetweenSnapshots() {
     for (int id = 1; id <= 200; id++) {
       apply(new LeaseGrantRequest(id, 60));
     }
@@ -180,6 +184,8 @@ class StoreTablesTest {
     assertThat(need()).isEqualTo(Need.NOTHING);
     put(30, 1);
     assertThat(need()).isEqualTo(Need.SNAPSHOT);
+    member.store.setOtherSnapshotBytes(100_000);
+    assertThat(need()).isEqualTo(Need.NOTHING);
   }
 
   @Test
@@ -219,6 +225,66 @@ class StoreTablesTest {
     other.fileState().open(new MemoryFiles().list());
     assertThatThrownBy(() -> other.restore(new ByteArrayInputStream(stream)))
         .hasMessageContaining("has 1 keys, but its tables have 0");
+  }
+
+  private static RangeRequest sorted(SortTarget target, long limit) {
+    Bytes all = KeyRange.NO_END;
+    return new RangeRequest(
+        all, all, limit, 0, SortOrder.ASCEND, target, false, true, false, 0, 0, 0, 0);
+  }
+
+  private long heldBytes(RangeRequest request) {
+    AtomicLong most = new AtomicLong();
+    RequestBudget budget =
+        RequestBudget.unlimited().deferringValues(bytes -> most.accumulateAndGet(bytes, Math::max));
+    assertThat(member.store.view().range(request, budget)).isEqualTo(inMemory.range(request));
+    return most.get();
+  }
+
+  @Test
+  void sortCountsTheLongKeysThatItKeepsBeyondItsLimit() {
+    put(10, 1);
+    for (int i = 0; i < 9; i++) {
+      apply(Fixtures.put("z" + i + "z".repeat(10_000), ""));
+    }
+    snapshot();
+
+    assertThat(heldBytes(sorted(SortTarget.MOD, 10))).isGreaterThan(90_000);
+  }
+
+  @Test
+  void sortByValueLoadsEachValueOnceAndCountsIt() {
+    member = new TableMember(TableSettings.of(0, new BlockCache(0)));
+    for (int i = 0; i < 100; i++) {
+      apply(Fixtures.put("k" + i, (i * 37 % 100) + "v".repeat(2000)));
+    }
+    snapshot();
+
+    assertThat(heldBytes(sorted(SortTarget.VALUE, 0))).isGreaterThan(200_000);
+    assertThat(member.files.reads()).as("at most two blocks and a value each").isLessThan(310);
+  }
+
+  @Test
+  void keysOfALeaseAreCountedBeforeTheyAreRead() {
+    apply(new LeaseGrantRequest(1, 60));
+    apply(Fixtures.put("k".repeat(10_000), "").withLease(1));
+    snapshot();
+    RequestBudget budget = RequestBudget.unlimited();
+
+    assertThat(member.store.view().leases().keys(1, budget)).hasSize(1);
+    assertThat(budget.heldBytes()).isGreaterThan(10_000);
+  }
+
+  @Test
+  void scanOfTheHistoryStopsWhenTheRequestIsCanceled() {
+    put(3000, 1);
+    snapshot();
+    RequestBudget canceled = new RequestBudget(1000, 1000, () -> true);
+
+    for (RangeRequest absent : List.of(Fixtures.range("a", ""), Fixtures.range("a", "b"))) {
+      assertThatThrownBy(() -> member.store.view().range(absent.at(1), canceled))
+          .isInstanceOf(CancellationException.class);
+    }
   }
 
   @Test

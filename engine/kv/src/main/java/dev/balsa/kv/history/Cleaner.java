@@ -28,6 +28,9 @@ public final class Cleaner {
   private final Queue<Plan> plans = new ArrayDeque<>();
   private @Nullable FileJob job;
 
+  /** The compaction revision of the round that made the plans. */
+  private long plannedRevision;
+
   /** The compaction revision of the last complete round. Only compactions create garbage. */
   private long cleanedRevision;
 
@@ -69,6 +72,9 @@ public final class Cleaner {
       String input = plans.element().replaced().getFirst();
       if (tables.stream().noneMatch(table -> table.fileName().equals(input))) {
         plans.remove();
+      } else if (job instanceof TableCopy && durable.compactRevision() > plannedRevision) {
+        // The copy failed. If the disk is full, a new round may find tables to drop instead.
+        plans.clear();
       }
     }
     job = plans.isEmpty() ? round(durable, pairBytes, pairs) : copy(plans.element());
@@ -80,6 +86,7 @@ public final class Cleaner {
     CleaningRound.Result result = round.result();
     if (result != null) {
       plans.addAll(result.plans());
+      plannedRevision = round.compactRevision();
       if (result.isComplete()) {
         cleanedRevision = round.compactRevision();
         servedRevision = round.removesAllGarbage() ? cleanedRevision : servedRevision;

@@ -220,8 +220,10 @@ public final class History {
    * Returns a key's pair at a revision that is not compacted, or null if it had none.
    *
    * @param current the key's current pair, if any, which must be newer than the revision
+   * @param onScan runs for each change that is read from a table, and may throw an exception
    */
-  public @Nullable KeyValue pairAt(long revision, Bytes key, @Nullable KeyValue current) {
+  public @Nullable KeyValue pairAt(
+      long revision, Bytes key, @Nullable KeyValue current, Runnable onScan) {
     if (!isInMemory(revision + 1)) {
       // Following the replaced pairs is fast for a rarely written key, and scanning for a busy one.
       KeyValue newer = current;
@@ -235,6 +237,7 @@ public final class History {
         } else if (newer != null && scanned % SCANNED_PER_LOOKUP == 0) {
           newer = tables().changeOf(newer).before();
         }
+        onScan.run();
         Change change = changes.next();
         if (change == null) {
           break;

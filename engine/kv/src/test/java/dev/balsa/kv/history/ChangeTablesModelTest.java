@@ -150,7 +150,7 @@ class ChangeTablesModelTest {
       Bytes key = Bytes.utf8("k" + i);
       KeyValue current = member.pairs.get(key);
       if (current == null || current.modRevision() > revision) {
-        KeyValue pair = actual.pairAt(revision, key, current);
+        KeyValue pair = actual.pairAt(revision, key, current, () -> {});
         assertThat(pair == null ? null : actual.load(pair)).isEqualTo(replaced(revision, key));
       }
     }

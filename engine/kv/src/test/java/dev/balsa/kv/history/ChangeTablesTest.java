@@ -78,6 +78,23 @@ class ChangeTablesTest {
   }
 
   @Test
+  void copyThatKeepsFailingYieldsToALaterCompaction() {
+    fill(100);
+    member.spill(member.freeze());
+    fill(3);
+    compactAndSpill();
+    member.cleaner.requestRound(member.revision);
+    member.files.run(Objects.requireNonNull(member.nextJob()));
+    assertThat(member.nextJob()).isInstanceOf(TableCopy.class);
+    assertThat(member.nextJob()).as("the retry").isInstanceOf(TableCopy.class);
+
+    fill(100);
+    compactAndSpill();
+
+    assertThat(member.nextJob()).isInstanceOf(CleaningRound.class);
+  }
+
+  @Test
   void noJobStartsWhileThePreviousOneRuns() {
     fill(100);
     compactAndSpill();
@@ -134,7 +151,7 @@ class ChangeTablesTest {
     member.put("rare", "new");
     member.spill(member.freeze());
     Bytes key = Bytes.utf8("rare");
-    KeyValue pair = member.history.pairAt(2, key, member.pairs.get(key));
+    KeyValue pair = member.history.pairAt(2, key, member.pairs.get(key), () -> {});
     assertThat(pair).isNotNull().extracting(KeyValue::modRevision).isEqualTo(2L);
     assertThat(member.files.reads()).isLessThan(15);
   }

@@ -63,6 +63,7 @@ public final class FileJobs {
 
   private long deleteNanos = Long.MIN_VALUE;
   private boolean wasFull;
+  private boolean spillWentLast;
 
   /** Creates a runner without jobs. */
   public FileJobs(SegmentedLog log, NodeSettings.Files settings, Mailbox<ApplierMessage> applier) {
@@ -80,6 +81,7 @@ public final class FileJobs {
 
   /** Adds the job of a snapshot. There must be no other. */
   public void startSpill(FileTask task, boolean mayUseReserve) {
+    spillWentLast = false;
     spill = new Running(task, files.newFiles(mayUseReserve));
   }
 
@@ -128,7 +130,8 @@ public final class FileJobs {
   }
 
   private @Nullable Running next() {
-    if (spill != null && spilled == null) {
+    // If spills always went first, continuous writes would starve cleaning and fill the disk.
+    if (spill != null && spilled == null && (!spillWentLast || maintenance.isEmpty())) {
       return spill;
     }
     return maintenance.isEmpty()
@@ -146,6 +149,7 @@ public final class FileJobs {
 
   @SuppressWarnings("ReferenceEquality") // There is one object for each job.
   private void step(Running job) throws IOException {
+    spillWentLast = job == spill;
     PinnedFiles result = null;
     try {
       if (!job.task.scope().isAbandoned() && job.output == null) {

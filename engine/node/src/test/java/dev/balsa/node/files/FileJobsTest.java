@@ -124,13 +124,13 @@ class FileJobsTest {
   }
 
   @Test
-  void runsTheSpillFirstAndThenTheShortestJob() {
+  void spillAlternatesWithTheShortestJob() {
     maintain("long", 3);
     maintain("short", 2);
     spill(5, "spill", 4);
     member.turn();
     assertThat(String.join(" ", steps))
-        .isEqualTo("spill spill spill spill short short long long long");
+        .isEqualTo("spill short spill short spill long spill long long");
   }
 
   @Test
@@ -185,8 +185,8 @@ class FileJobsTest {
     scope.abandon();
     member.turn();
     assertThat(steps).containsExactly("b", "c");
-    assertThat(results()).containsExactly("c: dropped", "b: dropped");
-    assertThat(unpinned).containsExactly("c", "b");
+    assertThat(results()).containsExactly("b: dropped", "c: dropped");
+    assertThat(unpinned).containsExactly("b", "c");
     assertThat(writes).isEmpty();
     assertThat(listed()).containsExactly("a");
     assertThat(member.log().snapshots().files().directory().hasUnlisted()).isFalse();

@@ -13,6 +13,7 @@ import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveResponse;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.Lease;
+import dev.balsa.kv.RequestBudget;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Permission;
 import dev.balsa.kv.responses.RevisionResponse;
@@ -128,16 +129,16 @@ public final class LeaseService {
       reads.respondFromWorker(
           call,
           false,
-          (view, _) -> {
+          (view, budget) -> {
             new Access(view, call.caller()).checkLease(Permission.Type.READ, request.getID());
-            return timeToLive(request, view);
+            return timeToLive(request, view, budget);
           });
     } else {
-      reads.respond(call, false, (view, _) -> timeToLive(request, view));
+      reads.respond(call, false, (view, budget) -> timeToLive(request, view, budget));
     }
   }
 
-  private LazyMessage timeToLive(LeaseTimeToLiveRequest request, StoreView view) {
+  private LazyMessage timeToLive(LeaseTimeToLiveRequest request, StoreView view, RequestBudget budget) {
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
             .setHeader(store.header(view.revision()))
@@ -147,7 +148,7 @@ public final class LeaseService {
       return LazyMessage.of(response.setTTL(-1).build());
     }
     response.setTTL(lease.remainingSeconds(view.logTimeMillis())).setGrantedTTL(lease.ttlSeconds());
-    List<Bytes> keys = request.getKeys() ? view.leases().keys(lease.id()) : List.of();
+    List<Bytes> keys = request.getKeys() ? view.leases().keys(lease.id(), budget) : List.of();
     return LazyMessage.of(
         response,
         LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,

@@ -196,6 +196,8 @@ public final class CombinedMachine implements StateMachine {
       }
     }
     snapshotProblem = null;
+    store.setOtherSnapshotBytes(
+        saved.values().stream().mapToLong(state -> state.bytes().length()).sum());
     List<Map.Entry<Subject, Bytes>> announced = List.copyOf(schemas.entrySet());
     return saved.isEmpty() && announced.isEmpty()
         ? view
