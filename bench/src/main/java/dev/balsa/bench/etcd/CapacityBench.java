@@ -162,7 +162,8 @@ public final class CapacityBench extends Benchmark {
     long bytesMax = storeBytes + storeBytes / 10 + LOG_BYTES_MAX;
     File data = cluster.member(1).dataDirectory().toFile();
     cluster.await(
-        "the member's files have at most " + bytesMax + " bytes", () -> diskBytes(data) <= bytesMax);
+        "the member's files have at most " + bytesMax + " bytes",
+        () -> diskBytes(data) <= bytesMax);
   }
 
   /** Deletes the backup afterward, because its links keep replaced tables on the disk. */
@@ -285,7 +286,8 @@ public final class CapacityBench extends Benchmark {
     ProcessHandle process = cluster.process(id).process().toHandle();
     double peak = ProcessUsage.peakMebibytes(process);
     double disk = diskBytes(cluster.member(id).dataDirectory().toFile()) / 1e9;
-    progress("  %.1f s, at most %,.0f MiB resident, %.2f GB on disk".formatted(seconds, peak, disk));
+    progress(
+        "  %.1f s, at most %,.0f MiB resident, %.2f GB on disk".formatted(seconds, peak, disk));
     rows.add(
         new Row()
             .add("step", "step", name)

@@ -40,7 +40,8 @@ public record TableMetric(String title, double max, double maxOfInMemory, double
         .add("tables", "tables", tables, decimals(tables))
         .add("ofInMemory", "ratio", tables / inMemory, 2);
     if (!Double.isNaN(etcd)) {
-      row.add("etcd", "etcd", etcd, decimals(etcd)).add("ofEtcd", "ratio to etcd", tables / etcd, 2);
+      row.add("etcd", "etcd", etcd, decimals(etcd))
+          .add("ofEtcd", "ratio to etcd", tables / etcd, 2);
     }
     List<String> verdicts = new ArrayList<>();
     judge(verdicts, tables, max, "");

@@ -66,7 +66,10 @@ final class StoreComparison {
 
   /** Unmeasured overwrites first bring the store close to a round of cleaning. */
   private static void overwrite(
-      StoreShape shape, IntFunction<Bytes> key, StoreDriver driver, Map<TableMetric, Double> results)
+      StoreShape shape,
+      IntFunction<Bytes> key,
+      StoreDriver driver,
+      Map<TableMetric, Double> results)
       throws IOException {
     int keys = shape.keys();
     Bytes value = Bytes.wrap(new byte[shape.valueBytes()]);

@@ -23,7 +23,8 @@ class DatasetTest {
     IntStream.range(0, KEYS)
         .mapToObj(dataset::nextPut)
         .sorted(
-            Comparator.comparing(PutRequest::getKey, ByteString.unsignedLexicographicalComparator()))
+            Comparator.comparing(
+                PutRequest::getKey, ByteString.unsignedLexicographicalComparator()))
         .forEach(put ->
             all.addKvsBuilder().setKey(put.getKey()).setValue(put.getValue()).setVersion(version));
     return all.build();

@@ -24,7 +24,12 @@ public final class Leases {
 
   static final Leases EMPTY =
       new Leases(
-          ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), ImmutableTreeMap.empty(), KeyIndex.EMPTY, 0, 0);
+          ImmutableTreeMap.empty(),
+          ImmutableTreeMap.empty(),
+          ImmutableTreeMap.empty(),
+          KeyIndex.EMPTY,
+          0,
+          0);
 
   private record WithKeys(Lease lease, int keyCount, long keyBytes) {}
 

@@ -68,7 +68,11 @@ final class Ranges {
 
   /** The fast path for single-key reads, which need no counting or sorting. */
   private static RangeResponse one(
-      @Nullable KeyValue pair, UnaryOperator<KeyValue> loader, long revision, RangeRequest request, RequestBudget budget) {
+      @Nullable KeyValue pair,
+      UnaryOperator<KeyValue> loader,
+      long revision,
+      RangeRequest request,
+      RequestBudget budget) {
     if (pair == null || request.countOnly() || !isWithin(pair, request)) {
       return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
     }
@@ -89,7 +93,12 @@ final class Ranges {
    * are requested in ascending key order or no order is given. Without an order, etcd takes the
    * first limit + 1 keys and sorts only those.
    */
-  private static TopPairs best(KeyIndex tree, UnaryOperator<KeyValue> loader, RangeRequest request, long limit, RequestBudget budget) {
+  private static TopPairs best(
+      KeyIndex tree,
+      UnaryOperator<KeyValue> loader,
+      RangeRequest request,
+      long limit,
+      RequestBudget budget) {
     boolean bounded = isBounded(request);
     boolean byValue = request.sortTarget() == SortTarget.VALUE;
     boolean firstKeysSuffice =

@@ -1,6 +1,5 @@
 package dev.balsa.kv;
 
-import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.PairCodec;
@@ -142,7 +141,7 @@ public final class Snapshot {
       throws IOException {
     KeyIndex attachments = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED));
     Leases leases = control.leases().readTotals(in).withAttachments(attachments);
-    History history = 
+    History history =
         History.of(
             tables,
             revision,

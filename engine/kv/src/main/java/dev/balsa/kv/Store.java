@@ -203,9 +203,9 @@ public final class Store implements StateMachine {
   }
 
   /**
-   * Replaces the contents with a snapshot that {@link #freeze} wrote. Readers see the old
-   * state until the entire snapshot has been read and verified, and both states are in memory
-   * during that time.
+   * Replaces the contents with a snapshot that {@link #freeze} wrote. Readers see the old state
+   * until the entire snapshot has been read and verified, and both states are in memory during that
+   * time.
    *
    * @throws IOException if the stream cannot be read, or the snapshot is incomplete, has trailing
    *     data or has a different format
@@ -222,7 +222,8 @@ public final class Store implements StateMachine {
 
   /**
    * Adds a listener that is called with each new view, after every command, restore and change of
-   * tables. It runs on the applier thread and must not block. If it throws an exception, the member stops.
+   * tables. It runs on the applier thread and must not block. If it throws an exception, the member
+   * stops.
    */
   public void addListener(Consumer<StoreView> listener) {
     listeners.add(listener);

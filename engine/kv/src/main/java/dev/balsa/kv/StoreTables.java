@@ -1,7 +1,7 @@
 package dev.balsa.kv;
 
-import dev.balsa.kv.history.Cleaner;
 import dev.balsa.kv.history.ChangeTables;
+import dev.balsa.kv.history.Cleaner;
 import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.keys.KeyMerge;
 import dev.balsa.kv.table.TableName.Kind;
@@ -152,7 +152,8 @@ final class StoreTables implements FileState {
    */
   private long distances(StoreView view) {
     long bytes = view.heapBytes();
-    long streamBytes = 1 + otherSnapshotBytes + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
+    long streamBytes =
+        1 + otherSnapshotBytes + (long) STREAM_BYTES_PER_LEASE * view.leases().size();
     return Math.min(
         Math.max(view.changesInMemory() / settings.spillChanges(), bytes / settings.spillBytes()),
         bytes / streamBytes);

@@ -91,7 +91,16 @@ public final class StoreView implements FrozenState {
       long hash,
       History history,
       ControlState control) {
-    this(tree, revision, appliedIndex, pairBytes, hash, history, control, TableSet.NONE, Discarded.NONE);
+    this(
+        tree,
+        revision,
+        appliedIndex,
+        pairBytes,
+        hash,
+        history,
+        control,
+        TableSet.NONE,
+        Discarded.NONE);
   }
 
   StoreView(
@@ -117,7 +126,8 @@ public final class StoreView implements FrozenState {
 
   /** Returns the view after a command that changed nothing. */
   StoreView unchangedAt(long index) {
-    return new StoreView(tree, revision, index, pairBytes, hash, history, control, tables, discarded);
+    return new StoreView(
+        tree, revision, index, pairBytes, hash, history, control, tables, discarded);
   }
 
   StoreView withControl(ControlState changed) {
@@ -141,7 +151,8 @@ public final class StoreView implements FrozenState {
             old.discarded.dataBytes + old.sizeBytes(),
             old.discarded.nodeBytes + old.nodeBytes(),
             old.discarded.restores + 1);
-    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, control, tables, all);
+    return new StoreView(
+        tree, revision, appliedIndex, pairBytes, hash, history, control, tables, all);
   }
 
   /** Returns the memory that the store had discarded when it published this view. */
@@ -318,7 +329,10 @@ public final class StoreView implements FrozenState {
     return tables.pin();
   }
 
-  /** Visits the current pairs of a range in order, until the visitor returns false. See {@link #load}. */
+  /**
+   * Visits the current pairs of a range in order, until the visitor returns false. See {@link
+   * #load}.
+   */
   public void scan(KeyRange keys, Predicate<KeyValue> visitor) {
     tree.scan(keys, visitor);
   }

@@ -30,7 +30,8 @@ public final class KeyMerge implements FileJob {
   private KeyMerge(List<Table> newestFirst, TableSettings settings) {
     TableName oldest = newestFirst.getLast().name();
     this.newestFirst = newestFirst;
-    this.name = settings.newName(oldest.kind(), oldest.first(), newestFirst.getFirst().name().last());
+    this.name =
+        settings.newName(oldest.kind(), oldest.first(), newestFirst.getFirst().name().last());
     this.settings = settings;
     this.remainingBytes = newestFirst.stream().mapToLong(Table::sizeBytes).sum();
   }

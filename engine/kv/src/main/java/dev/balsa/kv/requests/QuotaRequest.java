@@ -5,8 +5,8 @@ package dev.balsa.kv.requests;
  * response is a {@link dev.balsa.kv.responses.RevisionResponse}.
  *
  * @param member the member ID
- * @param quotaBytes see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}; {@link #NONE} deletes
- *     the record
+ * @param quotaBytes see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}; {@link #NONE} deletes the
+ *     record
  * @param memoryQuotaBytes see {@link dev.balsa.kv.StoreLimits#memoryQuotaBytes()}
  */
 public record QuotaRequest(long member, long quotaBytes, long memoryQuotaBytes)

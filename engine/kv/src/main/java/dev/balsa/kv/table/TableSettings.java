@@ -55,7 +55,15 @@ public record TableSettings(
   /** Returns a copy with another distance between snapshots. */
   public TableSettings withSpill(int changes, long bytes) {
     return new TableSettings(
-        memoryBytes, changes, bytes, blockBytes, stepBytes, tableBytes, changeTablesMax, cache, ids);
+        memoryBytes,
+        changes,
+        bytes,
+        blockBytes,
+        stepBytes,
+        tableBytes,
+        changeTablesMax,
+        cache,
+        ids);
   }
 
   /** Returns a new name for a table that covers the given revisions. */

@@ -317,8 +317,7 @@ class LogBackupTest {
         out -> {
           assertThatThrownBy(() -> DataDirectory.open(path, 1, 1, Bootstrap.JOINING))
               .hasMessageContaining("in use");
-          assertThatThrownBy(() -> beginWith(path, other -> {}))
-              .hasMessageContaining("in use");
+          assertThatThrownBy(() -> beginWith(path, other -> {})).hasMessageContaining("in use");
         };
     beginWith(path, meanwhile);
     DataDirectory.open(path, 1, 1, Bootstrap.JOINING).close();

@@ -44,7 +44,8 @@ class LogScannerTest {
             new LogItem.EntryAppended(file, 1092, instead, true));
     assertThat(LogScanner.of(disk).verify())
         .isEqualTo(
-            new LogScanner.Verdict(1, LogId.ORIGIN, 2, new HardState(2, 0), null, FileList.EMPTY, List.of()));
+            new LogScanner.Verdict(
+                1, LogId.ORIGIN, 2, new HardState(2, 0), null, FileList.EMPTY, List.of()));
   }
 
   @Test
@@ -75,7 +76,9 @@ class LogScannerTest {
   @Test
   void emptyDirectoryIsIntact() throws IOException {
     assertThat(LogScanner.of(new MemoryDisk()).verify())
-        .isEqualTo(new LogScanner.Verdict(0, LogId.ORIGIN, 0, HardState.INITIAL, null, FileList.EMPTY, List.of()));
+        .isEqualTo(
+            new LogScanner.Verdict(
+                0, LogId.ORIGIN, 0, HardState.INITIAL, null, FileList.EMPTY, List.of()));
   }
 
   @Test

@@ -353,10 +353,7 @@ class LogStartTest {
     assertThat(items.getLast())
         .isEqualTo(
             new LogItem.SnapshotFound(
-                SnapshotHeader.fileName(meta(60, 1)),
-                0,
-                meta(60, 1),
-                512 + 2 * 16 + LENGTH + 28));
+                SnapshotHeader.fileName(meta(60, 1)), 0, meta(60, 1), 512 + 2 * 16 + LENGTH + 28));
     assertThat(LogScanner.of(disk).verify())
         .isEqualTo(
             new LogScanner.Verdict(

@@ -60,11 +60,11 @@ import org.jspecify.annotations.Nullable;
  * A running member of a cluster, and the entry point for applications.
  *
  * <p>Any member accepts any request and forwards it to the leader. Every future completes within
- * {@link NodeLimits.Timeouts#requestTimeoutMillis()}, provided that the state
- * machine does not block, and at the latest when the node closes or fails. Futures complete on the
- * applier's thread, which also runs their non-async dependent actions. Such actions may call this
- * node, but must be short, because they delay the state machine. They must never wait for another
- * request to this node, which would deadlock. They cannot block consensus, disk or network threads.
+ * {@link NodeLimits.Timeouts#requestTimeoutMillis()}, provided that the state machine does not
+ * block, and at the latest when the node closes or fails. Futures complete on the applier's thread,
+ * which also runs their non-async dependent actions. Such actions may call this node, but must be
+ * short, because they delay the state machine. They must never wait for another request to this
+ * node, which would deadlock. They cannot block consensus, disk or network threads.
  *
  * <p>The node uses daemon threads named {@code balsa-<member>-consensus}, {@code -log}, {@code
  * -applier}, {@code -snapshots} and {@code -segments}, plus {@code -snapshot-writer} while writing
@@ -458,12 +458,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   /**
    * Stops the node. A leader first transfers leadership, waiting up to {@link
-   * NodeLimits.Timeouts#transferTimeoutMillis()}. The node then rejects new
-   * requests, fails pending ones, stops its threads, and closes the transport and the log. This
-   * method waits up to {@link NodeLimits.Timeouts#closeTimeoutMillis()} for that to
-   * finish. If a thread is still stuck in the state machine or on the disk, pending requests fail
-   * anyway, the transport is closed, the log stays open for that thread, and {@link #terminated}
-   * completes exceptionally.
+   * NodeLimits.Timeouts#transferTimeoutMillis()}. The node then rejects new requests, fails pending
+   * ones, stops its threads, and closes the transport and the log. This method waits up to {@link
+   * NodeLimits.Timeouts#closeTimeoutMillis()} for that to finish. If a thread is still stuck in the
+   * state machine or on the disk, pending requests fail anyway, the transport is closed, the log
+   * stays open for that thread, and {@link #terminated} completes exceptionally.
    *
    * <p>Idempotent and thread-safe. Does not wait if called on one of the node's threads.
    */

@@ -148,8 +148,7 @@ final class IncomingTransfer {
     }
     PinnedFiles pinned = snapshots.files().pinListed();
     own = pinned;
-    IncomingFiles.Selection selection =
-        files.select(meta, pinned.list(), offered, choose);
+    IncomingFiles.Selection selection = files.select(meta, pinned.list(), offered, choose);
     chosen = selection.chosen();
     Set<ListedFile> wanted = Set.copyOf(selection.missing().files());
     long start = sizes.filesPosition();

@@ -68,9 +68,7 @@ final class OutgoingSnapshot {
     return meta;
   }
 
-  /**
-   * Handles the follower's response. Chunks that the follower has or does not need are skipped.
-   */
+  /** Handles the follower's response. Chunks that the follower has or does not need are skipped. */
   void handleResponse(PeerMessage.SnapshotChunkResponse response, long nowNanos) {
     List<ByteRange> ranges = response.wanted();
     boolean fits = ranges.isEmpty() || ranges.getLast().to() <= sizeBytes;

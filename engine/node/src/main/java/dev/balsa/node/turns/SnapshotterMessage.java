@@ -65,7 +65,8 @@ public sealed interface SnapshotterMessage {
    *
    * @param others the other members in ascending order; at least one
    */
-  record Fetch(List<Long> others, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}
+  record Fetch(List<Long> others, PeerMessage.SnapshotRequest request)
+      implements SnapshotterMessage {}
 
   /** Another member requested a snapshot. */
   record Requested(long from, PeerMessage.SnapshotRequest request) implements SnapshotterMessage {}

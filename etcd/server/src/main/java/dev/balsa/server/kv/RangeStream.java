@@ -97,7 +97,9 @@ final class RangeStream implements Iterator<LazyMessage> {
     }
     return chunk(
         KvResponses.withPairs(
-            others, RangeResponse.KVS_FIELD_NUMBER, pairs.build(request.keysOnly(), false, view::load)));
+            others,
+            RangeResponse.KVS_FIELD_NUMBER,
+            pairs.build(request.keysOnly(), false, view::load)));
   }
 
   /** Wraps a {@code RangeResponse} in a message of the stream. */

@@ -138,7 +138,8 @@ public final class LeaseService {
     }
   }
 
-  private LazyMessage timeToLive(LeaseTimeToLiveRequest request, StoreView view, RequestBudget budget) {
+  private LazyMessage timeToLive(
+      LeaseTimeToLiveRequest request, StoreView view, RequestBudget budget) {
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
             .setHeader(store.header(view.revision()))

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * returns. They run on the worker pool, stop when the client disconnects, and are charged for the
  * memory that they retain. Thread-safe.
  *
- * <p>The event loop and the workers use only memory and the cache. A read that needs the disk starts
- * again on a reader, and the files of its view are pinned until it ends (decision 0099).
+ * <p>The event loop and the workers use only memory and the cache. A read that needs the disk
+ * starts again on a reader, and the files of its view are pinned until it ends (decision 0099).
  *
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run

@@ -194,9 +194,7 @@ public final class HttpPort implements AutoCloseable {
               loop.run();
             });
     return new MultiThreadIoEventLoopGroup(
-        threads,
-        factory,
-        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+        threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
       @Override
       protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... args) {
         return new SingleThreadIoEventLoop(

@@ -78,7 +78,6 @@ public final class SimMarks {
   public static final String SESSION_UNKNOWN = "session command outcome unknown";
   public static final String SESSIONS_RESTORED = "open sessions restored from a snapshot";
 
-
   public static final String WITNESS_LEADS = "witness leads";
   static final String WITNESS_ASKED = "write rejected by a witness";
   public static final String WITNESS_GOT_SNAPSHOT =
