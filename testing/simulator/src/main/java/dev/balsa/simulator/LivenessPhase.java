@@ -9,11 +9,13 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.MemberChanges;
+import dev.balsa.simulator.faults.TableDamages;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.Fault;
 import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +43,7 @@ final class LivenessPhase {
   private final StaleReads staleReads;
   private final StoreClients storeClients;
   private final MemberChanges changes;
+  private final TableDamages tables;
   private final SeededRandom random;
   private final long electionNanos;
   private final List<Machine> healed = new ArrayList<>();
@@ -53,12 +56,14 @@ final class LivenessPhase {
       Clients clients,
       StaleReads staleReads,
       StoreClients storeClients,
-      MemberChanges changes) {
+      MemberChanges changes,
+      TableDamages tables) {
     this.world = world;
     this.clients = clients;
     this.staleReads = staleReads;
     this.storeClients = storeClients;
     this.changes = changes;
+    this.tables = tables;
     this.random = new SeededRandom(world.plan().seed()).fork("recovery");
     this.electionNanos = world.plan().electionNanos();
   }
@@ -66,6 +71,7 @@ final class LivenessPhase {
   void run() {
     heal();
     waitUntilUp();
+    waitWhileRepairing();
     waitUntilApplied();
     waitWhileCatchingUp();
     world.corruption().uncover(healed, this::write);
@@ -74,6 +80,10 @@ final class LivenessPhase {
     waitWhileChanging();
     awaitRemovalNotices();
     settle();
+    if (world.plan().disk().tables()) {
+      tables.awaitRepairs();
+      SettledFiles.check(world, members());
+    }
     read();
     failOver();
   }
@@ -131,8 +141,10 @@ final class LivenessPhase {
   private void heal() {
     List<Machine> good = new ArrayList<>(world.machines());
     good.removeIf(machine -> !mayHeal(machine));
-    // Completing a membership change may require all remaining members.
-    int least = world.plan().membership().any() ? good.size() : world.size() / 2 + 1;
+    // Completing a membership change or repairing a table may require all remaining members.
+    boolean needsAll =
+        world.plan().membership().any() || world.plan().faults().containsKey(Fault.DAMAGED_TABLE);
+    int least = needsAll ? good.size() : world.size() / 2 + 1;
     int count = random.between(least, good.size());
     while (healed.size() < count) {
       healed.add(good.remove(random.below(good.size())));
@@ -167,6 +179,30 @@ final class LivenessPhase {
     }
     // A hanging disk may need time to recover.
     world.runUntil(world.nowNanos() + 12 * electionNanos);
+  }
+
+  /**
+   * Waits for the repairs that have begun. A repair needs another member's intact state, so members
+   * that have all had a transient read error are restarted, as an operator would do.
+   */
+  private void waitWhileRepairing() {
+    long deadline = world.nowNanos() + SETTLE_TIMEOUTS_MAX * electionNanos;
+    while (members().stream().anyMatch(LivenessPhase::isRepairing)) {
+      if (world.nowNanos() >= deadline) {
+        throw new InvariantViolation("a repair completes", "timed out" + state());
+      }
+      if (members().stream().allMatch(m -> isRepairing(m) || world.plan().isWitness(m.id()))) {
+        members().forEach(Machine::kill);
+        members().forEach(Machine::start);
+        waitUntilUp();
+      }
+      world.runUntil(world.nowNanos() + electionNanos);
+    }
+  }
+
+  private static boolean isRepairing(Machine machine) {
+    Incarnation process = machine.process();
+    return process != null && process.node().status().repairing();
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.core.Mark;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Runs whole clusters under faults. The quick tier uses fixed seeds. The other tiers derive the
  * first seed from the sources, so each change gets new seeds and each commit always the same ones;
- * {@code -Dbalsa.seeds.from=N} overrides it.
+ * {@code -Dbalsa.seeds.from=N} overrides it, and {@code -Dbalsa.seeds.tables=true} skips the seeds
+ * without tables.
  */
 class SeedsTest {
   /** The number of seeds that together must reach every rare event. */
@@ -39,6 +41,7 @@ class SeedsTest {
   private static final int BATCH_SIZE = 100;
 
   private static final double CLUSTER_HOURS_LEAST = 100;
+  private static final boolean ONLY_TABLES = Boolean.getBoolean("balsa.seeds.tables");
   private static final int THREADS = 2;
   private static final int MARKS_LEAST = 40;
   private static final int TIMES_EACH = 10;
@@ -51,6 +54,10 @@ class SeedsTest {
   @FaultsTest
   void previouslyFailingSeedsPass() throws IOException, InterruptedException {
     run(kept().stream().mapToLong(Long::longValue).toArray(), new Report());
+    // Most of the seeds failed before there were tables.
+    LongStream changed = kept().stream().mapToLong(Long::longValue).filter(SeedsTest::hasTables);
+    Swarm withoutTables = new Swarm(THREADS, seed -> Plan.of(seed, false));
+    assertThat(withoutTables.run(changed, outcome -> {}).failures()).isEmpty();
   }
 
   @TestFactory
@@ -67,14 +74,20 @@ class SeedsTest {
       long[] seeds = LongStream.rangeClosed(1, QUICK_SEEDS).toArray();
       tests.add(dynamicTest("the seeds of the quick tier", () -> run(seeds, new Report())));
     }
+    long[] all =
+        LongStream.iterate(first, seed -> seed + 1)
+            .filter(seed -> !ONLY_TABLES || hasTables(seed))
+            .limit(SEEDS)
+            .toArray();
     for (int offset = 0; offset < SEEDS; offset += BATCH_SIZE) {
-      long from = first + offset;
-      long last = first + Math.min(offset + BATCH_SIZE, SEEDS) - 1;
+      long[] batch = Arrays.copyOfRange(all, offset, Math.min(offset + BATCH_SIZE, SEEDS));
+      long from = batch[0];
+      long last = batch[batch.length - 1];
       tests.add(
           dynamicTest(
               "seeds " + from + " to " + last,
               () -> {
-                run(LongStream.rangeClosed(from, last).toArray(), total);
+                run(batch, total);
                 System.out.println(
                     "seeds "
                         + first
@@ -89,7 +102,8 @@ class SeedsTest {
           dynamicTest(
               "rare events",
               () -> {
-                assertThat(total.clusterHours()).isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST);
+                assertThat(total.clusterHours())
+                    .isGreaterThanOrEqualTo(CLUSTER_HOURS_LEAST / (ONLY_TABLES ? 4 : 1));
                 assertThat(tooRare(total))
                     .as(
                         "events seen fewer than %d times with -Dbalsa.seeds.from=%d",
@@ -98,6 +112,10 @@ class SeedsTest {
               }));
     }
     return tests;
+  }
+
+  private static boolean hasTables(long seed) {
+    return Plan.of(seed).disk().tables();
   }
 
   /** Runs the seeds, adds their outcomes to a total, and fails if any of them failed. */
@@ -120,7 +138,7 @@ class SeedsTest {
 
   private static Map<String, Long> tooRare(Report report) {
     Map<String, Long> rare = new TreeMap<>();
-    for (String mark : marks()) {
+    for (String mark : ONLY_TABLES ? SimMarks.OF_TABLES : marks()) {
       if (report.marks().count(mark) < TIMES_EACH) {
         rare.put(mark, report.marks().count(mark));
       }
@@ -130,6 +148,7 @@ class SeedsTest {
 
   private static List<String> marks() {
     List<String> all = new ArrayList<>(SimMarks.ALL);
+    all.addAll(SimMarks.OF_TABLES);
     Arrays.stream(Mark.values()).map(Mark::text).forEach(all::add);
     all.removeAll(OUT_OF_REACH);
     return all;

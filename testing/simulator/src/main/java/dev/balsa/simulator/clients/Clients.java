@@ -12,6 +12,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.RequestException;
 import dev.balsa.node.RequestLifecycle.Outcome;
@@ -266,6 +267,8 @@ public final class Clients {
     }
     if (failure instanceof RequestException.NotDone notDone && pending.fate != null) {
       SimMarks.ofRejectedWrite(notDone.reason()).ifPresent(world::mark);
+    } else if (failure instanceof CorruptFileException corrupt) {
+      world.guard(() -> pending.process.machine().stateFiles().checkJustified(corrupt));
     } else if (failure != null && !(failure instanceof RequestException)) {
       world.guard(() -> {
         throw new InvariantViolation(

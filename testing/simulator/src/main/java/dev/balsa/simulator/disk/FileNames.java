@@ -23,6 +23,17 @@ final class FileNames {
     return durable.values();
   }
 
+  /** Returns the durable names. */
+  Map<String, Inode> durable() {
+    return durable;
+  }
+
+  /** Silently removes a name. */
+  void lose(String name) {
+    seen.remove(name);
+    durable.remove(name);
+  }
+
   /** Replaces all names with the given durable ones. */
   void reset(Map<String, Inode> files) {
     held.clear();

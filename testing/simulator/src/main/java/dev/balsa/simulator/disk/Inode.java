@@ -31,6 +31,7 @@ public final class Inode {
   private byte[] durable = new byte[0];
   private int durableBytes;
   private boolean same;
+  private int unreadableSector = -1;
   private final List<Unsynced> unsynced = new ArrayList<>();
 
   public int sizeBytes() {
@@ -142,7 +143,7 @@ public final class Inode {
   }
 
   /** Returns a copy that contains only the durable bytes. */
-  Inode durableCopy() {
+  public Inode durableCopy() {
     Inode copy = copy();
     copy.forgetUnsynced();
     return copy;
@@ -193,6 +194,27 @@ public final class Inode {
   void replaceDurable(int position, byte[] bytes) {
     System.arraycopy(bytes, 0, durable, position, bytes.length);
     System.arraycopy(bytes, 0, seen, position, bytes.length);
+  }
+
+  /** Damages the contents, which must be durable, at a random position. */
+  void damage(FileDamage kind, SeededRandom random) {
+    int position = random.below(durableBytes);
+    int sector = position / SimDisk.SECTOR_BYTES;
+    int from = sector * SimDisk.SECTOR_BYTES;
+    byte[] bytes = durable(from, Math.min(durableBytes, from + SimDisk.SECTOR_BYTES));
+    switch (kind) {
+      case ROT -> bytes[position - from] ^= (byte) (1 << random.below(Byte.SIZE));
+      case LOST_WRITE -> Arrays.fill(bytes, (byte) 0);
+      case READ_ERROR -> unreadableSector = sector;
+      case MISSING -> {}
+    }
+    replaceDurable(from, bytes);
+  }
+
+  /** Returns whether a nonempty range includes an unreadable sector. */
+  boolean isUnreadable(int from, int length) {
+    return from / SimDisk.SECTOR_BYTES <= unreadableSector
+        && unreadableSector <= (from + length - 1) / SimDisk.SECTOR_BYTES;
   }
 
   public int durableBytes() {

@@ -8,8 +8,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * everything else.
  *
  * <p>One process uses it at a time; {@link #kill} and {@link #cutPower} terminate that process.
+ *
+ * <p>This class is long because it implements the disk and its files together with their faults.
  */
 public final class SimDisk implements Disk {
   /*
@@ -43,6 +47,7 @@ public final class SimDisk implements Disk {
   private final SeededRandom random;
   private final FileNames fileNames = new FileNames();
   private final List<DiskStep> inFlight = new ArrayList<>();
+  private final Set<String> damagedNames = new HashSet<>();
   private @Nullable Fault armed;
   private @Nullable DiskCorruption corruption;
   private @Nullable Consumer<DiskStep> listener;
@@ -79,6 +84,34 @@ public final class SimDisk implements Disk {
     return corruption != null
         && inFlight.isEmpty()
         && corruption.strike(kind, fileNames.durableFiles());
+  }
+
+  /**
+   * Damages one durable file.
+   *
+   * @return the file, or null if steps are in flight or the file is missing
+   */
+  public @Nullable Inode damage(String name, FileDamage kind, SeededRandom own) {
+    Inode file = fileNames.durable().get(name);
+    if (file == null || !inFlight.isEmpty() || fileNames.seen().get(name) != file) {
+      return null;
+    }
+    damagedNames.add(name);
+    file.damage(kind, own);
+    if (kind == FileDamage.MISSING) {
+      fileNames.lose(name);
+    }
+    return file;
+  }
+
+  /** Returns whether a file of this name may ever have been damaged or failed a read. */
+  public boolean wasDamaged(String name) {
+    return damage() != null || damagedNames.contains(name);
+  }
+
+  /** Returns the files whose names would survive a power failure. */
+  public Map<String, Inode> durableFiles() {
+    return fileNames.durable();
   }
 
   /** Returns the corruption applied to this disk, or null. */
@@ -255,17 +288,17 @@ public final class SimDisk implements Disk {
     }
     Inode file = new Inode();
     inFlight.add(fileNames.bind(name, file));
-    return new OpenFile(file, true);
+    return new OpenFile(name, file, true);
   }
 
   @Override
   public File open(String name) throws IOException {
-    return new OpenFile(find(name), false);
+    return new OpenFile(name, find(name), false);
   }
 
   @Override
   public File openForWriting(String name) throws IOException {
-    return new OpenFile(find(name), true);
+    return new OpenFile(name, find(name), true);
   }
 
   private Inode find(String name) throws NoSuchFileException {
@@ -297,12 +330,14 @@ public final class SimDisk implements Disk {
 
   /** A file handle that belongs to one process. */
   private final class OpenFile implements File {
+    private final String name;
     private final Inode file;
     private final boolean writable;
     private final int born = life;
     private boolean open = true;
 
-    OpenFile(Inode file, boolean writable) {
+    OpenFile(String name, Inode file, boolean writable) {
+      this.name = name;
       this.file = file;
       this.writable = writable;
     }
@@ -322,10 +357,11 @@ public final class SimDisk implements Disk {
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
       checkOpen();
-      if (fails(Fault.READ)) {
+      int length = (int) Math.min(into.remaining(), Math.max(0, file.sizeBytes() - position));
+      if (fails(Fault.READ) || (length > 0 && file.isUnreadable((int) position, length))) {
+        damagedNames.add(name);
         throw new InjectedException("injected read error at position " + position);
       }
-      int length = (int) Math.min(into.remaining(), Math.max(0, file.sizeBytes() - position));
       if (length > 0) {
         file.read((int) position, into, length);
       }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Injects the faults of a simulation. The plan gives each {@link Fault} a mean time between
  * occurrences, and {@code strike} applies one to a machine, a disk or the network.
+ *
+ * <p>This class is long because it has a case for every fault.
  */
 public final class Nemesis {
   private static final long MILLI = 1_000_000;
@@ -32,6 +34,7 @@ public final class Nemesis {
   private static final int HAND_OVER_PAUSE_ONE_IN = 4;
   private static final int TAIL_CRASH_ONE_IN = 3;
   private static final int SNAPSHOT_CRASH_ONE_IN = 15;
+  private static final int JOB_CRASH_ONE_IN = 60;
   private static final int UNSYNCED_CRASH_ONE_IN = 30;
   private static final int SUCCESSION_ONE_IN = 2;
   private static final int SUCCESSION_LOOKS = 100;
@@ -49,6 +52,7 @@ public final class Nemesis {
   private final SeededRandom handOvers;
   private final SeededRandom leases;
   private final DataLosses losses;
+  private final TableDamages tables;
   private boolean over;
 
   public Nemesis(World world, SeededRandom random) {
@@ -63,6 +67,7 @@ public final class Nemesis {
     this.leases = random.fork("leases");
     this.electionNanos = world.plan().electionNanos();
     this.losses = new DataLosses(world, this);
+    this.tables = new TableDamages(world, this);
   }
 
   /** Starts injecting faults. */
@@ -76,6 +81,10 @@ public final class Nemesis {
   /** Stops injecting faults; existing faults remain. */
   public void end() {
     over = true;
+  }
+
+  public TableDamages tables() {
+    return tables;
   }
 
   private void strikeLater(Fault fault, long meanNanos, SeededRandom own) {
@@ -145,6 +154,7 @@ public final class Nemesis {
           losses.putBackLater(machine, own);
         }
       }
+      case DAMAGED_TABLE -> tables.damage(machine, own);
       case WIPED -> losses.wipe(machine, own);
       case COPY -> losses.copyBeside(machine);
       case STRANGER -> {
@@ -195,7 +205,8 @@ public final class Nemesis {
 
   /** Like {@link #logTruncated}, but for the more frequent case of writing a snapshot. */
   public void snapshotWritten(Machine machine) {
-    crashSometimes(machine, snapshotCuts, SNAPSHOT_CRASH_ONE_IN);
+    boolean jobs = world.plan().disk().tables();
+    crashSometimes(machine, snapshotCuts, jobs ? JOB_CRASH_ONE_IN : SNAPSHOT_CRASH_ONE_IN);
   }
 
   /** Like {@link #logTruncated}, but for a leader that applies entries before its sync ends. */

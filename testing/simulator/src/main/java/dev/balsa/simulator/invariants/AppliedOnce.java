@@ -11,7 +11,9 @@ final class AppliedOnce implements Property {
 
   @Override
   public void restoring(Member member, SnapshotMeta meta, long stateHash) {
-    if (meta.index() <= member.appliedIndex) {
+    boolean mayRepeat = member.hasCorruptFile;
+    member.hasCorruptFile = false;
+    if (meta.index() < member.appliedIndex + (mayRepeat ? 0 : 1)) {
       throw new InvariantViolation(
           NAME, member + " reverts from entry " + member.appliedIndex + " to " + meta.index());
     }

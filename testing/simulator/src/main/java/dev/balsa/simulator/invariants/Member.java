@@ -38,6 +38,9 @@ public final class Member {
   /** True if the member is a witness, which has no state machine. */
   boolean keepsNoState;
 
+  /** Whether the next restore is a repair, which may be at the applied index. */
+  boolean hasCorruptFile;
+
   /** True if the member's disk is corrupt. */
   boolean damaged;
 
@@ -120,6 +123,11 @@ public final class Member {
 
   public long appliedIndex() {
     return appliedIndex;
+  }
+
+  /** Records that the member has found a corrupt state file. */
+  public void foundCorruptFile() {
+    hasCorruptFile = true;
   }
 
   @Override

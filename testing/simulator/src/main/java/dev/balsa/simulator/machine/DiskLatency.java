@@ -42,6 +42,13 @@ public final class DiskLatency {
     slowUntilNanos = world.nowNanos();
   }
 
+  /** Returns the time that one read of a table takes, which is negligible on a healthy disk. */
+  long readNanos() {
+    Plan.Disk behavior = world.diskBehavior();
+    boolean slow = world.nowNanos() < slowUntilNanos || random.happens(behavior.slow());
+    return slow ? behavior.syncNanos() : 0;
+  }
+
   /** Returns the time needed to complete the steps in flight. */
   public long nanos() {
     Plan.Disk behavior = world.diskBehavior();

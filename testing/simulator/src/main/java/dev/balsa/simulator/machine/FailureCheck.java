@@ -2,6 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.files.ListedFile;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.RemovedException;
@@ -35,6 +36,11 @@ final class FailureCheck {
       world.trace(machine.member(), "detects that it lost entries");
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
+    } else if (root instanceof DamagedLogException damaged
+        && ListedFile.isStateFile(damaged.file())
+        && machine.disk().wasDamaged(damaged.file())
+        && process.raft().configuration().members().size() == 1) {
+      world.trace(machine.member(), "has no other member to repair " + damaged.file());
     } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
         && machine.disk().damage() != null) {
       world.mark(SimMarks.DAMAGE_FOUND_RUNNING);

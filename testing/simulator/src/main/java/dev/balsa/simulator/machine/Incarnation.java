@@ -8,6 +8,8 @@ import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.NodeEvent;
@@ -68,6 +70,7 @@ public final class Incarnation implements NodeObserver {
   private boolean writerTurns;
   private boolean diskWorks;
   private long doneWrite;
+  private boolean repairing;
   private boolean dead;
 
   Incarnation(World world, Machine machine, SegmentedLog log, SimClock clock, long seed) {
@@ -80,7 +83,10 @@ public final class Incarnation implements NodeObserver {
     this.runsInline = new SeededRandom(plan.seed()).fork("visits").below(2) == 0;
     NodeSettings settings =
         plan.settings(machine.id(), machine.member(), machine.directory().initial(), random.next());
-    this.stateMachine = new SimStateMachine(world, machine);
+    this.stateMachine = new SimStateMachine(world, machine, random.fork("table IDs"));
+    if (plan.disk().tables()) {
+      settings = settings.withFiles(stateMachine.tables.files(this::readLater));
+    }
     this.transport = new SimTransport(world, this, this::send);
     this.scheduler = new SimScheduler(world, machine, clock);
     this.node =
@@ -154,6 +160,19 @@ public final class Incarnation implements NodeObserver {
     }
   }
 
+  /** Runs a task on one of this process's reader threads. */
+  public void readLater(Runnable task) {
+    world.at(
+        world.nowNanos() + random.below(world.plan().turnDelayNanos() + 1),
+        () -> {
+          if (!dead) {
+            world.mark(SimMarks.READER_RAN);
+            task.run();
+            wakePendingAgents();
+          }
+        });
+  }
+
   /** Marks the process as dead, so that it produces no further events. */
   void end() {
     dead = true;
@@ -217,16 +236,32 @@ public final class Incarnation implements NodeObserver {
     if (usesDisk(agent)) {
       write(agent);
     } else {
+      long reads = agent == APPLIER ? stateMachine.tableReads() : 0;
       if (agents[agent].doWork() > 0 && agent == CONSENSUS && diskWorks) {
         world.mark(SimMarks.WRITE_OVERTAKEN);
       }
+      if (agent == APPLIER) {
+        machine.applierRead(stateMachine.tableReads() - reads);
+      }
       wakePendingAgents();
+    }
+    if (agent == APPLIER && world.plan().disk().tables()) {
+      checkCorruptFiles();
     }
     Throwable failure = scheduler.failure();
     if (failure != null) {
       machine.failed(failure);
     } else if (!(diskWorks && usesDisk(agent))) {
       setTimer(agent);
+    }
+  }
+
+  /** A repair would hide a bug that makes an intact table seem corrupt. */
+  private void checkCorruptFiles() {
+    for (CorruptFileException corrupt : log.snapshots().files().directory().corruptFiles()) {
+      machine.stateFiles().checkJustified(corrupt);
+      world.checker().cluster().member(machine.member()).foundCorruptFile();
+      repairing = true;
     }
   }
 
@@ -296,6 +331,7 @@ public final class Incarnation implements NodeObserver {
       return;
     }
     machine.disk().settle();
+    machine.stateFiles().settled();
     diskWorks = false;
     for (Effect.Persist write : written) {
       doneWrite = write.sequence();
@@ -403,15 +439,20 @@ public final class Incarnation implements NodeObserver {
     world.digest().mix(entry);
     world.guard(() -> {
       world.checker().applied(machine.member(), entry, stateMachine.hash());
+      StoreView view = stateMachine.applied(machine.member(), entry, result);
       if (!stateMachine.witnesses()) {
         world.corruption().applied(entry);
-        world.observer().applied(entry, result, store().view());
+        world.observer().applied(entry, result, view);
       }
     });
   }
 
   private void restored(SnapshotMeta meta) {
     world.digest().mix(meta.index());
+    if (repairing) {
+      world.mark(SimMarks.STATE_REPAIRED);
+      repairing = false;
+    }
     if (stateMachine.sessions.openSessions() > 0) {
       world.mark(SimMarks.SESSIONS_RESTORED);
     }

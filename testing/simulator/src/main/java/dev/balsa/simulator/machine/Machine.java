@@ -35,6 +35,7 @@ public final class Machine {
   private final SimDataDirectory directory;
   private final DataLoss loss;
   private final ScrubCheck scrubCheck;
+  private final StateFileCheck stateFiles;
   private @Nullable Incarnation process;
   private int starts;
   private boolean starting;
@@ -58,6 +59,7 @@ public final class Machine {
     this.directory = new SimDataDirectory(plan, id, random);
     this.loss = new DataLoss(world, this, directory);
     this.scrubCheck = new ScrubCheck(world, this);
+    this.stateFiles = new StateFileCheck(world, this, random.fork("state files"));
   }
 
   /** Returns the machine's ID, which never changes. */
@@ -139,6 +141,9 @@ public final class Machine {
   private @Nullable OpenedLog open() {
     directory.starts();
     SimDisk disk = disk();
+    if (world.plan().disk().tables()) {
+      disk.listen(stateFiles::performing);
+    }
     boolean existed = OpenedLog.exists(disk, world.plan().journals());
     boolean full = disk.freeBytes() < logSettings().segmentBytes();
     try {
@@ -214,6 +219,10 @@ public final class Machine {
 
   ScrubCheck scrubCheck() {
     return scrubCheck;
+  }
+
+  public StateFileCheck stateFiles() {
+    return stateFiles;
   }
 
   public DataLoss loss() {
@@ -334,6 +343,7 @@ public final class Machine {
   private void ended() {
     Incarnation dead = process;
     scrubCheck.ends();
+    stateFiles.ended();
     process = null;
     starting = false;
     if (dead != null) {
@@ -408,6 +418,15 @@ public final class Machine {
   /** Returns the time that the disk needs to complete the steps in flight. */
   long diskNanos() {
     return pace.nanos();
+  }
+
+  /** Holds up the state machine for the time that the disk needs for its reads of tables. */
+  void applierRead(long reads) {
+    long nanos = reads == 0 ? 0 : reads * pace.readNanos();
+    if (nanos > 0) {
+      world.mark(SimMarks.SLOW_TABLE_READ);
+      pauseApplier(world.nowNanos() + nanos);
+    }
   }
 
   void receive(long from, PeerMessage message) {

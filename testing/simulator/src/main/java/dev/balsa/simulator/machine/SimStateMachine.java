@@ -1,26 +1,44 @@
 package dev.balsa.simulator.machine;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Witness;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.simulator.disk.SeededRandom;
+import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.TablePlan;
 import java.util.List;
 
 /** The state machine of one process. */
 final class SimStateMachine {
-  final Store store = new Store();
+  /** A member stops applying commands when its memory holds the changes for this many spills. */
+  private static final long SPILLS_MAX = 3;
+
+  final Store store;
+  final TablePlan tables;
   final Sessions sessions;
   final CorruptedStateMachine corrupted;
   final StateMachine machine;
   private final World world;
+  private final BlockCache cache;
   private long snapshotIndex;
 
-  SimStateMachine(World world, Machine host) {
+  SimStateMachine(World world, Machine host, SeededRandom tableIds) {
     this.world = world;
+    this.tables = TablePlan.of(world.plan(), host.id());
+    TableSettings settings =
+        world.plan().disk().tables() ? tables.settings(tableIds) : TableSettings.IN_MEMORY;
+    this.cache = settings.cache();
+    this.store = new Store(settings);
     this.sessions = new Sessions(world.program().apply(host.id(), store));
     this.corrupted = new CorruptedStateMachine(sessions, world.corruption(), host);
     boolean witness = world.plan().isWitness(host.id());
@@ -35,9 +53,41 @@ final class SimStateMachine {
     return machine instanceof Witness;
   }
 
+  /** Returns the number of blocks and values that the store has read from its tables. */
+  long tableReads() {
+    return store.view().hasTables() ? cache.misses() : 0;
+  }
+
   /** Returns the combined hash of the store and the sessions. */
   long hash() {
     return store.stateHash() * 31 + sessions.stateHash();
+  }
+
+  /**
+   * Checks an entry that was just applied against the model, in a run with tables.
+   *
+   * @return a view of the resulting state that needs no files
+   */
+  StoreView applied(long member, Entry entry, Bytes result) {
+    if (!world.plan().disk().tables()) {
+      return store.view();
+    }
+    ModelStore model = world.model();
+    model.apply(entry);
+    if (!witnesses()) {
+      model.checkResult(member, entry, result);
+      long added =
+          model.at(entry.index()).changesInMemory()
+              - model.at(entry.index() - 1).changesInMemory();
+      long before = store.view().changesInMemory() - added;
+      if (added > 0 && store.view().hasTables() && before >= SPILLS_MAX * tables.spillChanges()) {
+        throw new InvariantViolation(
+            "memory is bounded",
+            "member %d applies entry %d with %d changes in memory"
+                .formatted(member, entry.index(), before));
+      }
+    }
+    return model.at(entry.index());
   }
 
   /** Called when a snapshot is durable. */

@@ -15,7 +15,9 @@ import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.MarkCounts;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -51,6 +53,8 @@ public final class World {
   private final Observer observer;
   private final FaultAtlas atlas;
   private final StateCorruption corruption = new StateCorruption(this);
+  private final ModelStore model = new ModelStore();
+  private final Set<String> tables = new HashSet<>();
   private final List<Machine> machines = new ArrayList<>();
   private BiFunction<Long, Store, StateMachine> program = (machine, store) -> store;
   private Consumer<Incarnation> startListener = process -> {};
@@ -274,6 +278,16 @@ public final class World {
     return corruption;
   }
 
+  /** Returns the model, which applies entries only in runs with tables. */
+  public ModelStore model() {
+    return model;
+  }
+
+  /** Records the names of listed tables, and returns whether any is new in the cluster. */
+  boolean addTables(List<String> names) {
+    return tables.addAll(names);
+  }
+
   public SimNetwork network() {
     return network;
   }
@@ -313,6 +327,6 @@ public final class World {
 
   /** Disables random slow syncs on all disks. */
   public void calmDisks() {
-    diskBehavior = new Plan.Disk(diskBehavior.syncNanos(), 0, 0, diskBehavior.journaled());
+    diskBehavior = diskBehavior.steady();
   }
 }

@@ -108,6 +108,20 @@ public final class SimMarks {
   public static final String ZEROS_NOTICED = "zeroed page detected";
   public static final String PHANTOM_NOTICED = "lost write detected";
   public static final String MISDIRECTED_NOTICED = "misdirected write detected";
+  public static final String SPILLED = "changes spilled to tables";
+  public static final String TABLES_MERGED = "key tables merged";
+  public static final String TABLES_CLEANED = "change tables cleaned or joined";
+  public static final String TABLES_DROPPED = "change tables dropped without copying";
+  public static final String TABLES_RECEIVED = "tables received from another member";
+  public static final String OWN_TABLES_KEPT = "own change tables kept in a transfer";
+  public static final String TABLE_READ_FAILED = "read of a damaged table failed";
+  public static final String TABLE_DAMAGE_HEALED = "damaged table replaced";
+  public static final String STATE_REPAIRED = "state repaired from another member";
+  public static final String SLOW_TABLE_READ = "state machine waited for a table";
+  public static final String READER_RAN = "reader thread prefetched or read a table";
+  public static final String TABLE_WITHOUT_SPACE = "unfinished table deleted on a full disk";
+  public static final String KILLED_WITH_NEW_TABLE = "process ended during a job or a transfer of tables";
+  public static final String VIEW_EXPIRED = "view outlived its tables";
 
   public static final List<String> ALL =
       List.of(
@@ -205,6 +219,24 @@ public final class SimMarks {
           ZEROS_NOTICED,
           PHANTOM_NOTICED,
           MISDIRECTED_NOTICED);
+
+  /** The events that occur only in runs with tables. They are not in {@link #ALL}. */
+  public static final List<String> OF_TABLES =
+      List.of(
+          SPILLED,
+          TABLES_MERGED,
+          TABLES_CLEANED,
+          TABLES_DROPPED,
+          TABLES_RECEIVED,
+          OWN_TABLES_KEPT,
+          TABLE_READ_FAILED,
+          TABLE_DAMAGE_HEALED,
+          STATE_REPAIRED,
+          SLOW_TABLE_READ,
+          READER_RAN,
+          TABLE_WITHOUT_SPACE,
+          KILLED_WITH_NEW_TABLE,
+          VIEW_EXPIRED);
 
   private SimMarks() {}
 

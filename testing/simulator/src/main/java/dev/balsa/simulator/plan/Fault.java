@@ -58,14 +58,17 @@ public enum Fault {
   /** A machine that was given a member's ID by mistake requests to join. */
   STRANGER(true),
   /** A clone of a data directory is started while the original is running. */
-  COPY(true);
+  COPY(true),
+
+  /** A table is corrupted, unreadable or missing; used only in runs with tables. */
+  DAMAGED_TABLE(true);
 
   /** The faults that corrupt or remove synced data. */
   public static final List<Fault> DAMAGES =
       List.of(FLIPPED_BITS, ZEROED_PAGE, PHANTOM_WRITE, MISDIRECTED_WRITE, OLD_DIRECTORY);
 
   /** The faults that are selected separately from the others. */
-  static final Set<Fault> RARE = Set.of(BENT_STATE, WIPED, STRANGER, COPY);
+  static final Set<Fault> RARE = Set.of(BENT_STATE, WIPED, STRANGER, COPY, DAMAGED_TABLE);
 
   private final boolean needsPeers;
 

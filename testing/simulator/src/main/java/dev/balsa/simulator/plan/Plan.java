@@ -87,8 +87,20 @@ public record Plan(
    * @param slow the fraction of slow syncs
    * @param slowNanos the maximum additional delay of a slow sync
    * @param journaled whether logs share a journal, as in a multi-group host
+   * @param tables whether members may keep their state in tables; see {@link TablePlan}
    */
-  public record Disk(long syncNanos, double slow, long slowNanos, boolean journaled) {}
+  public record Disk(
+      long syncNanos, double slow, long slowNanos, boolean journaled, boolean tables) {
+    /** Creates a disk for members without tables. */
+    public Disk(long syncNanos, double slow, long slowNanos, boolean journaled) {
+      this(syncNanos, slow, slowNanos, journaled, false);
+    }
+
+    /** Returns a copy without slow syncs. */
+    public Disk steady() {
+      return new Disk(syncNanos, 0, 0, journaled, tables);
+    }
+  }
 
   /**
    * The client workload.
@@ -133,7 +145,13 @@ public record Plan(
 
   /** Returns the plan for the given seed. */
   public static Plan of(long seed) {
-    return PlanGenerator.of(seed);
+    return of(seed, PlanGenerator.hasTables(seed));
+  }
+
+  /** Returns the plan for the given seed, overriding its choice of {@link Disk#tables}. */
+  public static Plan of(long seed, boolean tables) {
+    Plan plan = PlanGenerator.of(seed);
+    return tables ? PlanGenerator.withTables(plan) : plan;
   }
 
   /** Returns the number of machines, including spares. */
@@ -259,7 +277,7 @@ public record Plan(
     Network best = Network.reliable(network.delayNanos());
     return with(
         smoothNetwork ? best : network,
-        smoothDisk ? new Disk(disk.syncNanos(), 0, 0, disk.journaled()) : disk,
+        smoothDisk ? disk.steady() : disk,
         workload,
         faults,
         safetyNanos);
@@ -340,7 +358,7 @@ public record Plan(
     return with(network, newDisk, workload, faults, safetyNanos);
   }
 
-  private Plan with(
+  Plan with(
       Network newNetwork,
       Disk newDisk,
       Workload newWorkload,

@@ -33,7 +33,35 @@ final class PlanGenerator {
   /** One in this many seeds has rate-limited links. */
   private static final int SLOW_LINKS_ONE_IN = 4;
 
+  /** One in this many seeds has tables. */
+  private static final int TABLES_ONE_IN = 5;
+
+  /** Runs with tables do more work in a second, so they are shorter by this factor. */
+  private static final int TABLES_SHORTER = 4;
+
   private PlanGenerator() {}
+
+  static boolean hasTables(long seed) {
+    return new SeededRandom(seed).fork("tables").below(TABLES_ONE_IN) == 0;
+  }
+
+  /** Adds tables to a plan, and damage to them if no other fault destroys data. */
+  static Plan withTables(Plan plan) {
+    SeededRandom random = new SeededRandom(plan.seed()).fork("table faults");
+    Map<Fault, Long> faults = new TreeMap<>(plan.faults());
+    // A diverged state machine takes no snapshots here, so one with tables would pause forever.
+    faults.remove(Fault.BENT_STATE);
+    if (!faults.isEmpty() && !plan.damages() && !plan.membership().any() && random.below(4) > 0) {
+      faults.put(Fault.DAMAGED_TABLE, random.logUniform(SECOND / 2, 10 * SECOND));
+    }
+    Plan.Disk disk = plan.disk();
+    return plan.with(
+        plan.network(),
+        new Plan.Disk(disk.syncNanos(), disk.slow(), disk.slowNanos(), disk.journaled(), true),
+        plan.workload(),
+        faults,
+        plan.safetyNanos() / TABLES_SHORTER);
+  }
 
   static Plan of(long seed) {
     SeededRandom random = new SeededRandom(seed).fork("plan");

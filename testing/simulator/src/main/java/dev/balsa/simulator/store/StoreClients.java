@@ -26,6 +26,7 @@ import dev.balsa.simulator.plan.Plan;
  */
 public final class StoreClients {
   private static final int ENABLED_ONE_IN = 6;
+  private static final int ENABLED_WITH_TABLES_ONE_IN = 2;
   private static final long MILLI = 1_000_000;
 
   private final World world;
@@ -49,7 +50,8 @@ public final class StoreClients {
 
   /** Excludes plans with quiescence, because ticks would keep the group active. */
   private static boolean isEnabled(Plan plan) {
-    return new SeededRandom(plan.seed()).fork("store clients").below(ENABLED_ONE_IN) == 0
+    int oneIn = plan.disk().tables() ? ENABLED_WITH_TABLES_ONE_IN : ENABLED_ONE_IN;
+    return new SeededRandom(plan.seed()).fork("store clients").below(oneIn) == 0
         && !QuiescentCore.isEnabled(plan);
   }
 
@@ -61,6 +63,9 @@ public final class StoreClients {
   /** Starts sending requests, if these clients are enabled for the seed. */
   public void begin() {
     enabled = isEnabled(world.plan());
+    if (world.plan().disk().tables()) {
+      new TableClients(world, calls, random.fork("tables")).begin();
+    }
     if (enabled) {
       leases.begin();
       users.begin();

@@ -58,7 +58,7 @@ final class TxnClients {
         () -> {
           Incarnation process = calls.process();
           if (process != null) {
-            action.accept(process.store().view());
+            process.machine().stateFiles().read(() -> action.accept(process.store().view()));
           }
         });
   }

@@ -12,6 +12,7 @@ import dev.balsa.kv.watch.WatchRequest.Option;
 import dev.balsa.kv.watch.WatchResponse;
 import dev.balsa.kv.watch.WatchSink;
 import dev.balsa.kv.watch.WatchStream;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
@@ -50,7 +51,8 @@ final class WatchClient implements WatchSink {
       ViewQueue views,
       Consumer<StoreView> listener,
       WatchHub hub,
-      WatchStream stream) {}
+      WatchStream stream,
+      List<Runnable> reads) {}
 
   WatchClient(World world, StoreCalls calls, ExpectedRevisions expected, SeededRandom random) {
     this.world = world;
@@ -86,7 +88,7 @@ final class WatchClient implements WatchSink {
     for (int turns = random.between(1, 30); turns > 0 && open.hub.hasWork(); turns--) {
       open.hub.turn();
     }
-    if (connection != null && isReady() && !open.hub.hasWork()) {
+    if (connection != null && isReady() && !open.hub.hasWork() && open.reads.isEmpty()) {
       expectNothingUpTo(open.hub.view().revision(), "a ready watcher receives every event");
     }
   }
@@ -112,11 +114,30 @@ final class WatchClient implements WatchSink {
     WatchHub hub =
         new WatchHub(
             view,
-            new WatchLimits(
-                random.logUniform(1, 65_536), random.between(1, 20), 2_000, 0, 1 << 20));
-    connection = new Connection(process, views, views::add, hub, hub.open(this));
+            new WatchLimits(random.logUniform(1, 65_536), random.between(1, 20), 2_000, 0, 1 << 20),
+            task -> readLater(process, task),
+            () -> {});
+    connection = new Connection(process, views, views::add, hub, hub.open(this), new ArrayList<>());
     process.store().addListener(connection.listener);
     connection.stream.create(WatchRequest.of(keys, next, Option.PREV_KV, Option.PROGRESS_NOTIFY));
+  }
+
+  private void readLater(Incarnation process, Runnable task) {
+    Connection reader = Objects.requireNonNull(connection);
+    reader.reads.add(task);
+    process.readLater(() -> {
+      task.run();
+      reader.reads.remove(task);
+    });
+  }
+
+  @Override
+  public void onReadFailure(Throwable failure) {
+    if (!(failure instanceof CorruptFileException corrupt)) {
+      throw new IllegalStateException("a watcher cannot read the history", failure);
+    }
+    Objects.requireNonNull(connection).process.machine().stateFiles().checkJustified(corrupt);
+    disconnect();
   }
 
   private void disconnect() {

@@ -41,7 +41,8 @@ final class MutantSearch {
     Class<?> type = MutantLoader.of(mutant).loadClass(MutantSeeds.class.getName());
     @SuppressWarnings("unchecked")
     LongFunction<@Nullable String> seeds =
-        (LongFunction<@Nullable String>) type.getConstructor().newInstance();
+        (LongFunction<@Nullable String>)
+            type.getConstructor(boolean.class).newInstance(MutantsOfTables.ALL.contains(mutant));
     int tried = 0;
     @Nullable String property = null;
     while (property == null && tried < mutant.seedsMax()) {

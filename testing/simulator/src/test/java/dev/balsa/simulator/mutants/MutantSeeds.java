@@ -16,9 +16,16 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   /** The factor by which corruption is more frequent, so that it still occurs in short runs. */
   private static final int DAMAGE_TIMES = 6;
 
+  private final boolean tables;
+
+  /** Creates a runner in which either all seeds have tables, or none. */
+  public MutantSeeds(boolean tables) {
+    this.tables = tables;
+  }
+
   /** Returns the plan of a seed with a shortened safety phase. */
-  static Plan plan(long seed) {
-    return Plan.of(seed)
+  Plan plan(long seed) {
+    return Plan.of(seed, tables)
         .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
         .moreFrequent(Fault.DAMAGES, DAMAGE_TIMES)
         .moreFrequent(

@@ -8,6 +8,7 @@ import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import dev.balsa.testing.QuickTest;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,15 +28,23 @@ class MutantSeedsTest {
         .map(i -> MutantSearch.FIRST_SEED + i * BATCH_SIZE);
   }
 
+  @Test
+  void unmutatedCodePassesWithTables() throws InterruptedException {
+    run(new MutantSeeds(true), MutantSearch.FIRST_SEED, Effort.choose(1, 5, Mutant.SEEDS_USUAL));
+  }
+
   @ParameterizedTest
   @MethodSource("firstSeeds")
   void unmutatedCodePasses(long first) throws InterruptedException {
+    run(new MutantSeeds(false), first, BATCH_SIZE);
+  }
+
+  private static void run(MutantSeeds seeds, long first, int count) throws InterruptedException {
     long start = System.nanoTime();
     Report report =
-        new Swarm(THREADS, MutantSeeds::plan)
-            .run(LongStream.range(first, first + BATCH_SIZE), outcome -> {});
+        new Swarm(THREADS, seeds::plan).run(LongStream.range(first, first + count), outcome -> {});
     System.out.println(report.line((System.nanoTime() - start) / 1e9));
     assertThat(report.failures()).isEmpty();
-    assertThat(report.seeds()).isEqualTo(BATCH_SIZE);
+    assertThat(report.seeds()).isEqualTo(count);
   }
 }

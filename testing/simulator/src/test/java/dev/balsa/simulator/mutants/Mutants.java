@@ -28,6 +28,7 @@ public final class Mutants {
     groups.put("Storage", MutantsOfStorage.ALL);
     groups.put("Multi-group journal", MutantsOfJournal.ALL);
     groups.put("Leases, watches, history and users", MutantsOfStore.ALL);
+    groups.put("Tables", MutantsOfTables.ALL);
     return groups;
   }
 

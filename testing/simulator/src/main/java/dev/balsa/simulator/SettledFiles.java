@@ -1,0 +1,63 @@
+package dev.balsa.simulator;
+
+import dev.balsa.log.files.ListedFile;
+import dev.balsa.simulator.invariants.InvariantViolation;
+import dev.balsa.simulator.machine.Incarnation;
+import dev.balsa.simulator.machine.Machine;
+import dev.balsa.simulator.machine.World;
+import dev.balsa.simulator.plan.TablePlan;
+import dev.balsa.simulator.store.TableClients;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the tables of healthy members after the clients have stopped. */
+final class SettledFiles {
+  private static final long SECOND = 1_000_000_000;
+
+  /** Covers the snapshot after a compaction, the cleaning, and the delay before a deletion. */
+  private static final long QUIET_NANOS_MAX = 120 * SECOND;
+
+  /** The garbage that cleaning tolerates, as a multiple of the size of a table. */
+  private static final int SPARE_TABLES = 4;
+
+  private SettledFiles() {}
+
+  /** Runs the cluster until no member wastes disk space, and compares their states to the model. */
+  static void check(World world, List<Machine> members) {
+    long deadline = world.nowNanos() + QUIET_NANOS_MAX;
+    for (Machine machine : members) {
+      for (String waste = waste(world, machine); waste != null; waste = waste(world, machine)) {
+        if (world.nowNanos() >= deadline) {
+          throw new InvariantViolation(
+              "disk usage is bounded", "member " + machine.member() + " " + waste);
+        }
+        world.runUntil(world.nowNanos() + SECOND / 2);
+      }
+      machine.stateFiles().compare();
+      Incarnation process = machine.process();
+      if (process != null && !process.isWitness()) {
+        TableClients.readAll(world, process, process.store().view());
+      }
+    }
+  }
+
+  private static @Nullable String waste(World world, Machine machine) {
+    List<ListedFile> listed = machine.stateFiles().durableList();
+    List<String> names = listed.stream().map(ListedFile::fileName).toList();
+    for (String name : machine.disk().list()) {
+      if (ListedFile.isStateFile(name) && !names.contains(name)) {
+        return "keeps the unlisted file " + name;
+      }
+    }
+    Incarnation process = machine.process();
+    if (process == null || process.isWitness()) {
+      return null;
+    }
+    long bytes = listed.stream().mapToLong(ListedFile::sizeBytes).sum();
+    long stateBytes = process.store().sizeBytes();
+    long spareBytes = SPARE_TABLES * TablePlan.of(world.plan(), machine.id()).tableBytes();
+    return bytes <= 2 * stateBytes + spareBytes
+        ? null
+        : "keeps " + bytes + " bytes in " + names + " for a state of " + stateBytes;
+  }
+}

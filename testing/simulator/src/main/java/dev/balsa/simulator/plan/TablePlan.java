@@ -1,0 +1,67 @@
+package dev.balsa.simulator.plan;
+
+import dev.balsa.kv.table.BlockCache;
+import dev.balsa.kv.table.TableSettings;
+import dev.balsa.node.NodeSettings;
+import dev.balsa.simulator.disk.SeededRandom;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * How the member on one machine stores its state. The sizes are small enough for a few hundred
+ * pairs to need spills, merges and cleaning. See {@link TableSettings} for most components.
+ *
+ * @param cacheBytes the capacity of the block cache
+ * @param prefetches whether the member has threads that prefetch
+ * @param deletionDelayMillis how long a replaced file remains after its last use
+ * @param snapshotDelayMillis the time from a compaction to the snapshot that it needs
+ */
+public record TablePlan(
+    long memoryBytes,
+    int spillChanges,
+    long spillBytes,
+    int blockBytes,
+    int stepBytes,
+    long tableBytes,
+    int changeTablesMax,
+    long cacheBytes,
+    boolean prefetches,
+    int deletionDelayMillis,
+    int snapshotDelayMillis) {
+  /** Returns the choices for a machine, which apply only with {@link Plan.Disk#tables}. */
+  public static TablePlan of(Plan plan, long machine) {
+    SeededRandom random = new SeededRandom(plan.seed()).fork("table sizes", machine);
+    return new TablePlan(
+        random.pick(List.of(0L, 0L, random.logUniform(512, 65_536), Long.MAX_VALUE)),
+        (int) random.logUniform(3, 300),
+        random.logUniform(2_048, 1 << 20),
+        (int) random.logUniform(64, 4_096),
+        (int) random.logUniform(1_024, 1 << 20),
+        random.logUniform(512, 32_768),
+        random.between(4, 40),
+        random.pick(List.of(0L, 4_096L, 65_536L, 1L << 20)),
+        random.below(2) == 0,
+        random.pick(List.of(0, 100, 2_000)),
+        (int) random.logUniform(100, 3_000));
+  }
+
+  /** Returns the node's settings. A simulated read takes no time, so prefetching is always on. */
+  public NodeSettings.Files files(Executor readers) {
+    return new NodeSettings.Files(
+        deletionDelayMillis, snapshotDelayMillis, 0, prefetches ? readers : null);
+  }
+
+  /** Returns the settings of one process, which draws the IDs of its tables from a generator. */
+  public TableSettings settings(SeededRandom ids) {
+    return new TableSettings(
+        memoryBytes,
+        spillChanges,
+        spillBytes,
+        blockBytes,
+        stepBytes,
+        tableBytes,
+        changeTablesMax,
+        new BlockCache(cacheBytes),
+        ids::next);
+  }
+}
