@@ -159,7 +159,7 @@ public final class TestServer implements AutoCloseable {
   }
 
   /** Returns a cluster of one member; see {@link SteppedCluster#start(long, Store)}. */
-  static SteppedCluster alone(Store store) {
+  public static SteppedCluster alone(Store store) {
     SteppedCluster cluster = new SteppedCluster(SEGMENT_BYTES, 1);
     cluster.start(1, store);
     cluster.elect(1);

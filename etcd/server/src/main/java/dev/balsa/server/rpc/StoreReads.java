@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * memory that they retain. Thread-safe.
  *
  * <p>The event loop and the workers use only memory and the cache. A read that needs the disk
- * starts again on a reader, and the files of its view are pinned until it ends (decision 0099).
+ * starts again on a reader, and a long one pins the files of its view (decision 0099).
  *
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run

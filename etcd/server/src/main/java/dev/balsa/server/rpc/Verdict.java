@@ -1,6 +1,8 @@
 package dev.balsa.server.rpc;
 
 import dev.balsa.kv.Access;
+import dev.balsa.kv.StoreView;
+import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import java.util.function.Consumer;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param rejection null if the rule is satisfied
  */
 public record Verdict(Access access, @Nullable KvError rejection) {
-  static Verdict of(Access access, Consumer<Access> rule) {
+  static Verdict of(StoreView view, Caller caller, Consumer<Access> rule) {
+    Access access = new Access(view, caller);
     return new Verdict(access, access.rejection(rule));
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.server;
+package dev.balsa.server.kv;
 
 import dev.balsa.kv.Store;
 import dev.balsa.kv.table.BlockCache;

@@ -1,4 +1,4 @@
-package dev.balsa.server;
+package dev.balsa.server.kv;
 
 import static dev.balsa.server.GrpcTestServer.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +23,9 @@ import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.table.NotCachedException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.server.GrpcTestServer;
+import dev.balsa.server.TestServer;
+import dev.balsa.server.TestSettings;
 import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.testing.Await;
 import java.io.IOException;
