@@ -209,7 +209,7 @@ final class Candidate implements Role {
   public void snapshotSent(Event.SnapshotSent sent) {}
 
   @Override
-  public long neededIndex() {
+  public long neededIndex(Event.SnapshotTaken taken) {
     return Long.MAX_VALUE;
   }
 

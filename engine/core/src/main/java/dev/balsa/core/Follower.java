@@ -362,7 +362,7 @@ final class Follower implements Role {
   public void snapshotSent(Event.SnapshotSent sent) {}
 
   @Override
-  public long neededIndex() {
+  public long neededIndex(Event.SnapshotTaken taken) {
     return Long.MAX_VALUE;
   }
 

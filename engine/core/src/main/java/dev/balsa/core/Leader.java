@@ -256,8 +256,8 @@ final class Leader implements Role {
   }
 
   @Override
-  public long neededIndex() {
-    return followers.neededIndex();
+  public long neededIndex(Event.SnapshotTaken taken) {
+    return followers.neededIndex(taken);
   }
 
   @Override

@@ -56,6 +56,12 @@ final class Progress {
   private long installIndex;
   private long installRound = -1;
 
+  /** The index of the snapshot from which the follower is catching up, or 0. */
+  private long catchUpIndex;
+
+  /** The number of missing entries above which the catch-up is abandoned, or 0 if not yet set. */
+  private long backlogMax;
+
   private long readingFrom;
   private long emptyReadRound = -1;
 
@@ -275,11 +281,28 @@ final class Progress {
   }
 
   /**
-   * Returns the index after which entries must be retained for a follower that is receiving a
-   * snapshot.
+   * Handles a snapshot of the leader, and returns the index after which entries must be retained
+   * for a follower that is receiving an earlier one or catching up from it. Without these entries,
+   * the follower would need another transfer, during which the same could happen again.
+   *
+   * <p>A catch-up is abandoned if the follower stops responding, if its backlog doubles, or if no
+   * entries are to be retained, which is how a node reclaims disk space.
    */
-  long neededIndex() {
-    return isInstalling() ? installIndex : Long.MAX_VALUE;
+  long neededIndex(Event.SnapshotTaken taken, boolean responds) {
+    if (isInstalling()) {
+      return installIndex;
+    }
+    long reached = Math.max(matchIndex, catchUpIndex);
+    long backlog = taken.meta().index() - reached;
+    boolean mayRetain = responds && taken.discardIndex() < taken.meta().index();
+    if (catchUpIndex > 0 && mayRetain && reached < taken.discardIndex()) {
+      backlogMax = backlogMax == 0 ? 2 * backlog : backlogMax;
+      if (backlog <= backlogMax) {
+        return reached;
+      }
+    }
+    catchUpIndex = 0;
+    return Long.MAX_VALUE;
   }
 
   /** Returns the first index that the follower is not known to have. */
@@ -298,6 +321,8 @@ final class Progress {
     probeWanted = false;
     installIndex = index;
     installRound = round;
+    catchUpIndex = index;
+    backlogMax = 0;
   }
 
   /**
@@ -308,6 +333,7 @@ final class Progress {
     if (!isInstalling()) {
       return false;
     }
+    catchUpIndex = arrived ? index : 0;
     probe(arrived ? index + 1 : matchIndex + 1);
     return true;
   }

@@ -263,10 +263,11 @@ final class ProgressTracker {
   }
 
   /** Returns the index after which entries must not be compacted. */
-  long neededIndex() {
+  long neededIndex(Event.SnapshotTaken taken) {
     long needed = Long.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
-      needed = Math.min(needed, at(i).neededIndex());
+      boolean responds = !at(i).isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+      needed = Math.min(needed, at(i).neededIndex(taken, responds));
     }
     return needed;
   }

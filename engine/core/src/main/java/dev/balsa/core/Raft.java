@@ -102,7 +102,8 @@ public final class Raft implements ConsensusCore {
       case Event.DiskFull full -> state.diskFilled(full.spareBytes());
       case Event.DiskHasRoom room -> state.diskHasSpace();
       case Event.SnapshotTaken taken ->
-          state.snapshotTaken(taken.meta(), Math.min(taken.discardIndex(), role.neededIndex()));
+          state.snapshotTaken(
+              taken.meta(), Math.min(taken.discardIndex(), role.neededIndex(taken)));
       case Event.SnapshotReceived received -> {
         if (received.meta().term() > state.term()) {
           // An entry from a term proves that the term has started.

@@ -34,8 +34,8 @@ sealed interface Role permits Follower, Candidate, Leader {
   /** Handles the outcome of sending a snapshot to a follower. */
   void snapshotSent(Event.SnapshotSent sent);
 
-  /** Returns the index after which entries must be retained for a follower. */
-  long neededIndex();
+  /** Handles a snapshot, and returns the index after which a follower needs the entries. */
+  long neededIndex(Event.SnapshotTaken taken);
 
   /** Returns the lowest index that a responsive follower is missing, which should stay cached. */
   long firstMissingIndex();

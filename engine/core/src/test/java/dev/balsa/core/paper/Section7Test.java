@@ -137,6 +137,70 @@ class Section7Test {
         .containsExactly("noted log discarded up to a snapshot", "persist 5 start=5/2");
   }
 
+  /** Returns a leader that has committed entry 30 while it sent snapshot 5 to server 3. */
+  private static OneServer withBacklog() {
+    OneServer server = compacted();
+    server.receive(rejected(3, 2, 1, 4, 2, 1));
+    for (int id = 1; id <= 25; id++) {
+      server.propose(id, "x");
+    }
+    server.persisted();
+    server.receive(ok(2, 2, 1, 5, 30));
+    return server;
+  }
+
+  /** Reports a snapshot that retains its last entry, and returns the effects. */
+  private static String snapshot(OneServer server, long index) {
+    return server.on(new Event.SnapshotTaken(meta(index, 2), index - 1)).toString();
+  }
+
+  @Test
+  void section7_retainsEntriesUntilFollowerHasCaughtUpAfterSnapshot() {
+    OneServer server = withBacklog();
+    server.on(new Event.SnapshotSent(3, 5, true));
+    assertThat(snapshot(server, 10)).contains("start=5/2");
+    server.receive(ok(3, 2, 1, 5, 8));
+    assertThat(snapshot(server, 14)).contains("start=8/2");
+    server.receive(ok(3, 2, 1, 8, 18));
+    assertThat(snapshot(server, 18)).contains("start=17/2");
+    assertThat(snapshot(server, 22)).contains("start=21/2");
+  }
+
+  @Test
+  void section7_discardsBacklogThatHasDoubled() {
+    OneServer server = withBacklog();
+    server.receive(ok(3, 2, 1, 0, 5));
+    assertThat(snapshot(server, 10)).contains("start=5/2");
+    assertThat(snapshot(server, 15)).doesNotContain("start=");
+    assertThat(snapshot(server, 16)).contains("start=15/2");
+  }
+
+  @Test
+  void section7_discardsBacklogIfNoEntriesAreToBeRetained() {
+    OneServer server = withBacklog();
+    server.on(new Event.SnapshotSent(3, 5, true));
+    assertThat(snapshot(server, 10)).contains("start=5/2");
+    assertThat(server.on(new Event.SnapshotTaken(meta(10, 2), 10)))
+        .anyMatch(effect -> effect.endsWith("start=10/2"));
+  }
+
+  @Test
+  void section7_discardsBacklogOfUnresponsiveFollower() {
+    OneServer server = withBacklog();
+    server.on(new Event.SnapshotSent(3, 5, true));
+    server.wait(60).receive(ok(2, 2, 1, 30, 30));
+    assertThat(snapshot(server, 10)).contains("start=5/2");
+    server.wait(60).receive(ok(2, 2, 1, 30, 30));
+    assertThat(snapshot(server, 11)).contains("start=10/2");
+  }
+
+  @Test
+  void section7_discardsBacklogOfLostSnapshot() {
+    OneServer server = withBacklog();
+    server.on(new Event.SnapshotSent(3, 5, false));
+    assertThat(snapshot(server, 10)).contains("start=9/2");
+  }
+
   @Test
   void section7_snapshotReplacesShorterLog() {
     OneServer server = OneServer.of(3, 1, 1);

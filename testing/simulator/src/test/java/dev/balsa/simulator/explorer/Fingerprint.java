@@ -50,6 +50,9 @@ final class Fingerprint {
               "core.Leader.oldTermNoted",
               "core.Reconfiguration.waitNoted",
               "core.Follower.respondedBeforeDurable",
+              // Values without effect, because a model retains no entries before a snapshot.
+              "core.Progress.catchUpIndex",
+              "core.Progress.backlogMax",
               // The numbers and times of writes. Only the differences in of(Server) matter.
               "core.State.hardStateWrite",
               "core.RaftLog.durableWrite",
