@@ -195,6 +195,20 @@ public final class IncomingFiles {
     disk.sync();
   }
 
+  /**
+   * Checks that files of the given total size fit, releasing the log's spare space if necessary.
+   *
+   * @throws DiskFullException if they do not
+   */
+  public void checkSpace(long bytes) throws IOException {
+    space.allocate(() -> {
+      if (disk.freeBytes() < bytes) {
+        throw new DiskFullException("its files do not fit");
+      }
+      return bytes;
+    });
+  }
+
   /** Returns the number of bytes of a missing file that have been written. */
   public long writtenBytes(ListedFile file) {
     Partial partial = partials.get(file.name());
@@ -206,7 +220,8 @@ public final class IncomingFiles {
    *
    * @return whether the file is complete
    * @throws DamagedSnapshotException if the file does not match its entry; it is then deleted
-   * @throws DiskFullException if the disk is full; the caller must then call {@link #clear}
+   * @throws DiskFullException if the disk is full; the caller must then call {@link
+   *     #deletePartials} or {@link #clear}
    */
   public boolean write(ListedFile file, byte[] bytes, int offset, int length) throws IOException {
     Partial partial = partials.get(file.name());

@@ -27,6 +27,9 @@ final class IncomingSnapshots {
    */
   private static final System.Logger LOGGER = AsyncLogger.of(IncomingSnapshots.class);
 
+  /** The number of silence intervals after which files that did not fit are tried again. */
+  private static final int SILENCES_PER_RETRY = 60;
+
   private record Source(long from, SnapshotMeta meta, SnapshotSizes sizes) {}
 
   private final SegmentedLog log;
@@ -37,6 +40,11 @@ final class IncomingSnapshots {
   private @Nullable Source source;
   private @Nullable IncomingTransfer transfer;
   private long lastChunkNanos;
+
+  /** The free space that ends the wait after a snapshot with files did not fit, or 0. */
+  private long neededBytes;
+
+  private long retryNanos = Long.MIN_VALUE;
 
   /**
    * Creates an idle receiver.
@@ -76,9 +84,10 @@ final class IncomingSnapshots {
     try {
       IncomingTransfer into = transfer;
       if (into == null || !offered.equals(source)) {
-        if (!accepts(offered, nowNanos)) {
+        if (!accepts(offered, nowNanos) || waitsForSpace(nowNanos)) {
           return null;
         }
+        neededBytes = 0;
         abort();
         into = new IncomingTransfer(snapshots, chunk.meta(), chunk.sizes(), choose);
         source = offered;
@@ -87,11 +96,39 @@ final class IncomingSnapshots {
       lastChunkNanos = nowNanos;
       return write(offered, into, chunk);
     } catch (DiskFullException full) {
-      LOGGER.log(
-          System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
-      abort();
-      snapshots.files().incoming().clear();
+      diskFull(offered, full, nowNanos);
       return null;
+    }
+  }
+
+  private boolean waitsForSpace(long nowNanos) throws IOException {
+    return neededBytes > 0 && nowNanos < retryNanos && snapshots.freeBytes() < neededBytes;
+  }
+
+  private void diskFull(Source offered, DiskFullException full, long nowNanos) throws IOException {
+    IncomingTransfer failed = transfer;
+    abort();
+    long missingBytes = offered.sizes().streamBytes();
+    if (failed != null && failed.hasChosen()) {
+      missingBytes += failed.missingBytes();
+      snapshots.files().incoming().deletePartials();
+    } else {
+      // The arrived files may be obsolete, and leave no space for the list that would show it.
+      snapshots.files().incoming().clear();
+    }
+    long freeBytes = snapshots.freeBytes();
+    if (offered.sizes().listBytes() > 0) {
+      // What was free has not sufficed, even if it seems to. An unknown amount is Long.MAX_VALUE.
+      neededBytes = Math.max(missingBytes, Math.min(freeBytes, Long.MAX_VALUE - 1) + 1);
+    }
+    if (nowNanos >= retryNanos) {
+      retryNanos = nowNanos + SILENCES_PER_RETRY * silenceNanos;
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          ("no space for the snapshot from member %d (%s): it needs at least %d bytes, and %d are"
+                  + " free. This member keeps its own state until the snapshot is complete. Free"
+                  + " disk space, or replace the member with one that has an empty data directory")
+              .formatted(offered.from(), full.getMessage(), missingBytes, freeBytes));
     }
   }
 
@@ -170,12 +207,18 @@ final class IncomingSnapshots {
     return transfer == null ? Long.MAX_VALUE : lastChunkNanos + stallNanos;
   }
 
-  /** Aborts a stalled transfer, and releases the files that no transfer can use anymore. */
+  /**
+   * Aborts a stalled transfer, and releases the files that no transfer can use anymore, or that
+   * wait for space while the log needs theirs.
+   */
   void expire(long nowNanos, long stallNanos) throws IOException {
     if (nowNanos >= deadlineNanos(stallNanos)) {
       abort();
     }
     if (transfer == null) {
+      if (neededBytes > 0 && log.isFull()) {
+        snapshots.files().incoming().clear();
+      }
       snapshots.files().incoming().clearUnless(this::isNeeded);
     }
   }

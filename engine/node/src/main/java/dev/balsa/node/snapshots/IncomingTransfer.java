@@ -164,6 +164,17 @@ final class IncomingTransfer {
     }
     skippedBytes = sizes.filesBytes() - wantedBytes;
     reusedBytes = selection.chosen().sizeBytes() - wantedBytes;
+    files.checkSpace(wantedBytes);
+  }
+
+  /** Returns whether the files have been chosen. */
+  boolean hasChosen() {
+    return chosen != null;
+  }
+
+  /** Returns the total size of the chosen files that have not arrived completely. */
+  long missingBytes() {
+    return missing.stream().mapToLong(each -> each.file().sizeBytes()).sum();
   }
 
   /**

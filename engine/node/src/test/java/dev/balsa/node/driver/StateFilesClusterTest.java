@@ -148,6 +148,45 @@ class StateFilesClusterTest {
   }
 
   @Test
+  void memberWithoutSpaceFetchesNoFilesUntilTheyFit() {
+    start(3, LIMITS);
+    long away = cluster.follower().id();
+    cluster.kill(away);
+    write(12);
+    long neededBytes = list(cluster.leader()).sizeBytes();
+    Member returned = cluster.start(away);
+    returned.disk().freeBytes = neededBytes - 1;
+    cluster.advance(1_500);
+    int syncs = returned.disk().syncs.get();
+    cluster.advance(3_000);
+    assertThat(fileBytesSent).isZero();
+    assertThat(returned.disk().syncs).as("no further attempts").hasValue(syncs);
+    returned.disk().freeBytes = Long.MAX_VALUE;
+    cluster.advance(1_400);
+    assertThat(fileBytesSent).isEqualTo(neededBytes);
+    awaitState(returned);
+  }
+
+  @Test
+  void arrivedFilesSurviveFullDisk() {
+    start(3, LIMITS.withSendBytesPerSecond(64 * CHUNK));
+    long away = cluster.follower().id();
+    cluster.kill(away);
+    write(cluster.leader(), 20, 4000);
+    long totalBytes = list(cluster.leader()).sizeBytes();
+    Member returned = cluster.start(away);
+    cluster.until("most files are sent", () -> fileBytesSent > totalBytes * 2 / 3);
+    returned.disk().full = true;
+    returned.disk().freeBytes = 0;
+    cluster.advance(2_000);
+    returned.disk().full = false;
+    returned.disk().freeBytes = Long.MAX_VALUE;
+    fileBytesSent = 0;
+    awaitState(returned);
+    assertThat(fileBytesSent).isBetween(1L, totalBytes / 2);
+  }
+
+  @Test
   void witnessFetchesEachFileOnceAndRepairsIt() throws IOException {
     start(3, LIMITS);
     long id = cluster.follower().id();
