@@ -150,8 +150,7 @@ public record Plan(
 
   /** Returns the plan for the given seed, overriding its choice of {@link Disk#tables}. */
   public static Plan of(long seed, boolean tables) {
-    Plan plan = PlanGenerator.of(seed);
-    return tables ? PlanGenerator.withTables(plan) : plan;
+    return PlanGenerator.of(seed, tables);
   }
 
   /** Returns the number of machines, including spares. */

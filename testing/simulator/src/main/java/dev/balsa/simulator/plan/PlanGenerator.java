@@ -46,7 +46,7 @@ final class PlanGenerator {
   }
 
   /** Adds tables to a plan, and damage to them if no other fault destroys data. */
-  static Plan withTables(Plan plan) {
+  private static Plan withTables(Plan plan) {
     SeededRandom random = new SeededRandom(plan.seed()).fork("table faults");
     Map<Fault, Long> faults = new TreeMap<>(plan.faults());
     // A diverged state machine takes no snapshots here, so one with tables would pause forever.
@@ -63,7 +63,7 @@ final class PlanGenerator {
         plan.safetyNanos() / TABLES_SHORTER);
   }
 
-  static Plan of(long seed) {
+  static Plan of(long seed, boolean tables) {
     SeededRandom random = new SeededRandom(seed).fork("plan");
     boolean faultFree = random.below(FAULT_FREE_ONE_IN) == 0;
     List<Integer> sizes = List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7);
@@ -74,27 +74,29 @@ final class PlanGenerator {
         MembershipPlan.of(new SeededRandom(seed).fork("moves"), configuration, electionMillis);
     HarshProfile harsh = faultFree ? null : HarshProfile.of(seed);
     Settings consensus = harsh != null ? harsh.settings(drawn) : drawn;
-    return new Plan(
-        seed,
-        configuration,
-        consensus,
-        limits(random, electionMillis),
-        snapshots(new SeededRandom(seed).fork("snapshots"), electionMillis),
-        chunks(new SeededRandom(seed).fork("chunks"), log(random, consensus)),
-        harsh != null
-            ? harsh.network(electionMillis)
-            : network(random, electionMillis, faultFree).withRate(linkRate(seed, electionMillis)),
-        harsh != null ? harsh.disk(electionMillis) : disk(random, electionMillis, faultFree),
-        workload(random, consensus, port(new SeededRandom(seed).fork("port"), electionMillis)),
-        faultFree ? Map.of() : faults(random, configuration, membership, electionMillis),
-        LeadershipPlan.of(
-            new SeededRandom(seed).fork("reign"),
-            Math.max(configuration.voters().size(), membership.machines()),
-            electionMillis),
-        membership,
-        faultFree ? 0 : random.pick(List.of(0L, 1_000L, 50_000L, 200_000L)),
-        random.pick(List.of(0L, 20 * MICRO, MILLI, 5 * MILLI)),
-        random.between(60 * SECOND, 180 * SECOND));
+    Plan plan =
+        new Plan(
+            seed,
+            configuration,
+            consensus,
+            limits(random, electionMillis),
+            snapshots(new SeededRandom(seed).fork("snapshots"), electionMillis, tables),
+            chunks(new SeededRandom(seed).fork("chunks"), log(random, consensus)),
+            harsh != null
+                ? harsh.network(electionMillis)
+                : network(random, electionMillis, faultFree).withRate(linkRate(seed, electionMillis)),
+            harsh != null ? harsh.disk(electionMillis) : disk(random, electionMillis, faultFree),
+            workload(random, consensus, port(new SeededRandom(seed).fork("port"), electionMillis)),
+            faultFree ? Map.of() : faults(random, configuration, membership, electionMillis),
+            LeadershipPlan.of(
+                new SeededRandom(seed).fork("reign"),
+                Math.max(configuration.voters().size(), membership.machines()),
+                electionMillis),
+            membership,
+            faultFree ? 0 : random.pick(List.of(0L, 1_000L, 50_000L, 200_000L)),
+            random.pick(List.of(0L, 20 * MICRO, MILLI, 5 * MILLI)),
+            random.between(60 * SECOND, 180 * SECOND));
+    return tables ? withTables(plan) : plan;
   }
 
   private static Configuration members(int count) {
@@ -131,8 +133,9 @@ final class PlanGenerator {
             electionMillis * random.between(3, 40), electionMillis * 100, 50, 10_000, 2_000));
   }
 
-  private static SnapshotLimits snapshots(SeededRandom random, int electionMillis) {
-    if (random.below(2) == 0) {
+  private static SnapshotLimits snapshots(SeededRandom random, int electionMillis, boolean tables) {
+    // The defaults retain the entire log of a run, so tables would never be transferred.
+    if (random.below(2) == 0 && !(tables && random.below(4) > 0)) {
       return SnapshotLimits.DEFAULT;
     }
     int resendMillis = electionMillis * random.between(1, 4);

@@ -28,13 +28,23 @@ public record TablePlan(
     boolean prefetches,
     int deletionDelayMillis,
     int snapshotDelayMillis) {
+  /**
+   * A spill must hold one more change for each such delay of a sync or a turn. Otherwise the clients
+   * would write faster than a member can spill, and it would never catch up.
+   */
+  private static final long NANOS_PER_CHANGE = 250_000;
+
+  private static final long BYTES_PER_CHANGE = 512;
+
   /** Returns the choices for a machine, which apply only with {@link Plan.Disk#tables}. */
   public static TablePlan of(Plan plan, long machine) {
     SeededRandom random = new SeededRandom(plan.seed()).fork("table sizes", machine);
+    long changesMin =
+        Math.max(3, (plan.disk().syncNanos() + plan.turnDelayNanos() / 2) / NANOS_PER_CHANGE);
     return new TablePlan(
         random.pick(List.of(0L, 0L, random.logUniform(512, 65_536), Long.MAX_VALUE)),
-        (int) random.logUniform(3, 300),
-        random.logUniform(2_048, 1 << 20),
+        (int) random.logUniform(changesMin, changesMin + 200),
+        random.logUniform(changesMin * BYTES_PER_CHANGE, 1 << 20),
         (int) random.logUniform(64, 4_096),
         (int) random.logUniform(1_024, 1 << 20),
         random.logUniform(512, 32_768),

@@ -52,6 +52,12 @@ final class MutantsOfTables {
               "!entry.isDeletion() || entry.weight() != 0",
               "!entry.isDeletion()"),
           usual(
+              "TB6",
+              "job's result used after a restore",
+              NODE + "turns/FileTask.java",
+              "abandoned = true;",
+              ""),
+          usual(
               "TB7",
               "spill omits the pairs whose changes are compacted",
               KV + "history/ChangeSpill.java",
