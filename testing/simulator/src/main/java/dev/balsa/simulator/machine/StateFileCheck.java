@@ -3,11 +3,13 @@ package dev.balsa.simulator.machine;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.Disk;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.snapshots.SnapshotHeader;
 import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.log.snapshots.SnapshotScan;
 import dev.balsa.log.snapshots.Snapshots;
 import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.sessions.Sessions;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -161,7 +164,20 @@ public final class StateFileCheck {
     }
     String name = newest.replace(".snap", ".files");
     Inode list = files.get(name);
-    return list == null ? List.of() : decode(name, list);
+    return list == null || !hasFiles(newest) ? List.of() : decode(name, list);
+  }
+
+  /** A repair can replace a snapshot with one of the same entry that has no files. */
+  private boolean hasFiles(String snapshot) {
+    Inode durable = Objects.requireNonNull(machine.disk().durableFiles().get(snapshot));
+    try (Disk.File file = SimDisk.holding(random, Map.of(snapshot, durable)).open(snapshot)) {
+      return SnapshotScan.of(snapshot, file, null).header().hasFiles();
+    } catch (IOException e) {
+      if (machine.disk().damage() == null) {
+        throw violation(WHOLE, e.toString());
+      }
+      return false;
+    }
   }
 
   private List<ListedFile> decode(String name, Inode list) {
