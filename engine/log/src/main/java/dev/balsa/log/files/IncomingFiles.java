@@ -244,6 +244,10 @@ public final class IncomingFiles {
       throw damaged;
     }
     disk.rename(ListedFile.fileName(partial.temporaryName), file.fileName());
+    if (directory.isListed(file.name())) {
+      // This can end a repair, in which case no new list is written to sync the name.
+      disk.sync();
+    }
     directory.repaired(file.name());
     arrived.add(file);
     partials.remove(file.name());

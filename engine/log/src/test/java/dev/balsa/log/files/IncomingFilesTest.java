@@ -88,6 +88,17 @@ class IncomingFilesTest {
   }
 
   @Test
+  void replacementOfListedFileIsDurable() throws IOException {
+    Snapshots snapshots = start(disk);
+    ListedFile lost = listed("a");
+    snapshots.files().directory().setListed(new FileList(List.of(lost)));
+    IncomingFiles incoming = snapshots.files().incoming();
+    missing(incoming, 1);
+    assertThat(incoming.write(lost, bytes("a"), 0, BYTES)).isTrue();
+    assertThat(disk.afterPowerFailure(CrashOutcome.ALL_LOST).list()).contains(lost.fileName());
+  }
+
+  @Test
   void ignoresListWithAnyFlippedByte() throws IOException {
     fetch(start(disk).files().incoming());
     byte[] intact = disk.bytes("incoming.files");
