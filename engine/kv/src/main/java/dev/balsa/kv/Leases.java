@@ -212,7 +212,8 @@ public final class Leases {
   private Leases counted(KeyValue pair, int sign, KeyIndex changed) {
     WithKeys old = Objects.requireNonNull(byId.get(pair.lease()));
     int length = pair.key().length();
-    WithKeys lease = new WithKeys(old.lease, old.keyCount + sign, old.keyBytes + sign * length);
+    long keyBytes = old.keyBytes + (long) sign * length;
+    WithKeys lease = new WithKeys(old.lease, old.keyCount + sign, keyBytes);
     long bytes = sizeBytes + sign * (ATTACHMENT_BYTES + KeyValue.arrayBytes(length));
     return new Leases(byId.with(pair.lease(), lease), byExpiry, countByOwner, changed, bytes, hash);
   }

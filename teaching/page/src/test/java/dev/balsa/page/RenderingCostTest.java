@@ -65,7 +65,8 @@ final class RenderingCostTest {
         }
         const records = observer.takeRecords();
         observer.disconnect();
-        return records.length + records.flatMap(record => [...record.addedNodes]).reduce((sum, node) => sum + size(node), 0);
+        const added = records.flatMap(record => [...record.addedNodes]);
+        return records.length + added.reduce((sum, node) => sum + size(node), 0);
       })(%d)
       """;
 

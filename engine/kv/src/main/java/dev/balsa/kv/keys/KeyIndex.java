@@ -8,10 +8,10 @@ import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.Tree;
 import dev.balsa.node.FileJob;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,15 +79,20 @@ public final class KeyIndex implements Iterable<KeyValue> {
     if (tables.isEmpty()) {
       written.scan(range, visitor);
     } else {
-      Iterator<KeyValue> pairs =
-          range.isSingleKey()
-              ? Stream.ofNullable(find(range.from())).iterator()
-              : new KeyIterator(this, range);
+      Iterator<KeyValue> pairs = iterator(range);
       boolean more = true;
       while (more && pairs.hasNext()) {
         more = visitor.test(pairs.next());
       }
     }
+  }
+
+  private Iterator<KeyValue> iterator(KeyRange range) {
+    if (!range.isSingleKey()) {
+      return new KeyIterator(this, range);
+    }
+    KeyValue pair = find(range.from());
+    return pair == null ? Collections.emptyIterator() : List.of(pair).iterator();
   }
 
   /** Returns all pairs in order. */

@@ -4,6 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.kv.table.Table;
 import dev.balsa.kv.table.TableCursor;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads several key tables as if they were one. Not thread-safe. */
@@ -45,7 +46,7 @@ final class MergingCursor {
     Bytes payload = cursors[newest].payload();
     long weight = 0;
     for (int i = newest; i < keys.length; i++) {
-      if (i == newest || least.equals(keys[i])) {
+      if (i == newest || Objects.equals(least, keys[i])) {
         weight += cursors[i].weight();
         cursors[i].next();
         keys[i] = keyAt(cursors[i]);

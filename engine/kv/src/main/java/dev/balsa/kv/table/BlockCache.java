@@ -125,7 +125,7 @@ public final class BlockCache {
   }
 
   private int set(long table, Pointer pointer) {
-    long hash = (table + pointer.offset()) * 0x9e3779b97f4a7c15L >>> 33;
+    long hash = ((table + pointer.offset()) * 0x9e3779b97f4a7c15L) >>> 33;
     return (int) (hash % (slots.length() / WAYS)) * WAYS;
   }
 }

@@ -137,7 +137,7 @@ public final class Repair {
               + ". Its name in the data directory is "
               + file
               + ", and no other member has a copy. Restore a backup; see docs/server/backup.md.",
-          new DamagedLogException(file, 0, 1, found.getMessage()));
+          new DamagedLogException(file, 0, 1, String.valueOf(found.getMessage())));
     }
     if (now.role() == RoleName.LEADER && transfers.tryAcquire(1)) {
       Request.TransferLeadership transfer =

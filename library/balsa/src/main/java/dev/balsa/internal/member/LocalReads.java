@@ -79,10 +79,10 @@ final class LocalReads implements Replica {
     } catch (NotCachedException miss) {
       return readers.submit(read);
     }
-    return CompletableFuture.supplyAsync(
-            () -> readers.read(view, read),
-            visits <= INLINE_VISITS_MAX ? Runnable::run : threads.callbacks())
-        .thenCompose(result -> result);
+    return CompletableFuture.completedFuture(view)
+        .thenComposeAsync(
+            from -> readers.read(from, read),
+            visits <= INLINE_VISITS_MAX ? Runnable::run : threads.callbacks());
   }
 
   private static long visits(StoreView view, TxnRequest ranges) {
