@@ -131,7 +131,7 @@ public final class LargeBench extends Benchmark {
 
   private MemberCommand command(Kind kind, StoreShape shape) {
     // This exceeds the store with its history. The heap must hold it twice, for snapshots.
-    long storeMib = (shape.totalBytes() + 512L * shape.keys()) * 5 / 4 >> 20;
+    long storeMib = ((shape.totalBytes() + 512L * shape.keys()) * 5 / 4) >> 20;
     return switch (kind) {
       case ETCD -> programs.command(Server.ETCD, List.of("--snapshot-count=10000"));
       case IN_MEMORY ->
