@@ -24,9 +24,9 @@ final class RenderingCostTest {
   private static final long LOAD_BLOCKS_MAX = 28_000;
   private static final long LOAD_ELEMENTS_MAX = 500;
 
-  /** Opens nine nodes with 200 messages in flight and a given number of entries, and adds more. */
-  private static final String BUSY =
-      """
+  /** Returns a script that opens nine nodes with 200 messages in flight and a given number of entries, and adds more. */
+  private static String openBusyCluster(int entries) {
+    return """
       (length => {
         const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9];
         const lines = [{ kind: 'recording', schema: 1, members: ids.map(id => ({ id, address: `${id}` })) }];
@@ -50,11 +50,12 @@ final class RenderingCostTest {
         balsa.playback.playing = true;
         balsa.playback.draws(false);
       })(%d)
-      """;
+      """.formatted(entries);
+  }
 
-  /** Draws frames that each add an entry, and returns the number of changes to the document. */
-  private static final String DRAW =
-      """
+  /** Returns a script that draws frames, each with a new entry, and counts changes to the document. */
+  private static String drawFrames(int frames) {
+    return """
       (frames => {
         const observer = new MutationObserver(() => {});
         observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
@@ -68,7 +69,8 @@ final class RenderingCostTest {
         const added = records.flatMap(record => [...record.addedNodes]);
         return records.length + added.reduce((sum, node) => sum + size(node), 0);
       })(%d)
-      """;
+      """.formatted(frames);
+  }
 
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
   private static final Pattern LAYOUTS = Pattern.compile("\"LayoutCount\",\"value\":(\\d+)");
@@ -104,10 +106,10 @@ final class RenderingCostTest {
   private Cost frameCost(int entries) throws IOException, InterruptedException {
     try (Chromium chromium = newBrowser()) {
       openCounting(chromium);
-      chromium.value(BUSY.formatted(entries));
+      chromium.value(openBusyCluster(entries));
       takeBlocks(chromium);
       long layoutsBefore = layouts(chromium);
-      long changes = Long.parseLong(chromium.value(DRAW.formatted(FRAMES)));
+      long changes = Long.parseLong(chromium.value(drawFrames(FRAMES)));
       long blocks = takeBlocks(chromium);
       long layouts = layouts(chromium) - layoutsBefore;
       assertThat(chromium.value("document.querySelectorAll('#ring .message').length"))
