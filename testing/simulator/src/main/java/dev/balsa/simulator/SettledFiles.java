@@ -1,12 +1,15 @@
 package dev.balsa.simulator;
 
 import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.snapshots.SnapshotHeader;
+import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.TablePlan;
 import dev.balsa.simulator.store.TableClients;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +44,23 @@ final class SettledFiles {
     }
   }
 
+  /** The files of an interrupted transfer remain until the member has a snapshot that is as new. */
+  private static boolean mayResumeTransfer(Machine machine) {
+    Inode list = machine.disk().files().get("incoming.files");
+    if (list == null) {
+      return false;
+    }
+    long index = ByteBuffer.wrap(list.seen(0, Long.BYTES)).getLong();
+    String oldestSufficient = SnapshotHeader.fileName(index, 0);
+    return machine.disk().list().stream()
+        .noneMatch(name -> SnapshotHeader.isSnapshot(name) && name.compareTo(oldestSufficient) > 0);
+  }
+
   private static @Nullable String waste(World world, Machine machine) {
     List<ListedFile> listed = machine.stateFiles().durableList();
     List<String> names = listed.stream().map(ListedFile::fileName).toList();
     for (String name : machine.disk().list()) {
-      if (ListedFile.isStateFile(name) && !names.contains(name)) {
+      if (ListedFile.isStateFile(name) && !names.contains(name) && !mayResumeTransfer(machine)) {
         return "keeps the unlisted file " + name;
       }
     }
