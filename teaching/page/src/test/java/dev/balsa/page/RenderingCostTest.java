@@ -24,52 +24,59 @@ final class RenderingCostTest {
   private static final long LOAD_BLOCKS_MAX = 28_000;
   private static final long LOAD_ELEMENTS_MAX = 500;
 
-  /** Returns a script that opens nine nodes with 200 messages in flight and a given number of entries, and adds more. */
+  /**
+   * Returns a script that opens nine nodes with 200 messages in flight and a given number of
+   * entries, and adds more.
+   */
   private static String openBusyCluster(int entries) {
     return """
-      (length => {
-        const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-        const lines = [{ kind: 'recording', schema: 1, members: ids.map(id => ({ id, address: `${id}` })) }];
-        const known = { running: true, role: 'follower', term: 1, vote: 0, leader: 1 };
-        const persist = (index, nanos) => ids.forEach(node =>
-          lines.push({ kind: 'persist', node, nanos, sequence: index, entries: [[index, 1, '{"a":1}']] }));
-        for (let index = 1; index <= length; index++) persist(index, 0);
-        for (const node of ids) {
-          lines.push({ kind: 'persisted', node, nanos: 0, sequence: length });
-          lines.push({ kind: 'state', node, nanos: 0, commit: length, durable: length, last: length, ...known });
-        }
-        for (let message = 0; message < 200; message++) {
-          const from = ids[message %% 9];
-          const to = ids[(message + 1 + message %% 8) %% 9];
-          const entries = [[length + 1, 1, '']];
-          lines.push({ kind: 'send', message: 'AppendEntries', from, to, term: 1, entries, nanos: 0, arrives: 1e9 });
-        }
-        for (let more = 1; more <= 100; more++) persist(length + more, more * 5e6);
-        balsa.sources.openText(lines.map(line => JSON.stringify(line)).join('\\n'));
-        balsa.playback.goTo(200000);
-        balsa.playback.playing = true;
-        balsa.playback.draws(false);
-      })(%d)
-      """.formatted(entries);
+    (length => {
+      const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+      const lines = [{ kind: 'recording', schema: 1, members: ids.map(id => ({ id, address: `${id}` })) }];
+      const known = { running: true, role: 'follower', term: 1, vote: 0, leader: 1 };
+      const persist = (index, nanos) => ids.forEach(node =>
+        lines.push({ kind: 'persist', node, nanos, sequence: index, entries: [[index, 1, '{"a":1}']] }));
+      for (let index = 1; index <= length; index++) persist(index, 0);
+      for (const node of ids) {
+        lines.push({ kind: 'persisted', node, nanos: 0, sequence: length });
+        lines.push({ kind: 'state', node, nanos: 0, commit: length, durable: length, last: length, ...known });
+      }
+      for (let message = 0; message < 200; message++) {
+        const from = ids[message %% 9];
+        const to = ids[(message + 1 + message %% 8) %% 9];
+        const entries = [[length + 1, 1, '']];
+        lines.push({ kind: 'send', message: 'AppendEntries', from, to, term: 1, entries, nanos: 0, arrives: 1e9 });
+      }
+      for (let more = 1; more <= 100; more++) persist(length + more, more * 5e6);
+      balsa.sources.openText(lines.map(line => JSON.stringify(line)).join('\\n'));
+      balsa.playback.goTo(200000);
+      balsa.playback.playing = true;
+      balsa.playback.draws(false);
+    })(%d)
+    """
+        .formatted(entries);
   }
 
-  /** Returns a script that draws frames, each with a new entry, and counts changes to the document. */
+  /**
+   * Returns a script that draws frames, each with a new entry, and counts changes to the document.
+   */
   private static String drawFrames(int frames) {
     return """
-      (frames => {
-        const observer = new MutationObserver(() => {});
-        observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
-        const size = node => 1 + (node.querySelectorAll?.('*').length ?? 0);
-        for (let frame = 0; frame < frames; frame++) {
-          balsa.playback.now += 5000;
-          balsa.playback.draws(false);
-        }
-        const records = observer.takeRecords();
-        observer.disconnect();
-        const added = records.flatMap(record => [...record.addedNodes]);
-        return records.length + added.reduce((sum, node) => sum + size(node), 0);
-      })(%d)
-      """.formatted(frames);
+    (frames => {
+      const observer = new MutationObserver(() => {});
+      observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
+      const size = node => 1 + (node.querySelectorAll?.('*').length ?? 0);
+      for (let frame = 0; frame < frames; frame++) {
+        balsa.playback.now += 5000;
+        balsa.playback.draws(false);
+      }
+      const records = observer.takeRecords();
+      observer.disconnect();
+      const added = records.flatMap(record => [...record.addedNodes]);
+      return records.length + added.reduce((sum, node) => sum + size(node), 0);
+    })(%d)
+    """
+        .formatted(frames);
   }
 
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");

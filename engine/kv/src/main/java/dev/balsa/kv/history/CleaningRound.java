@@ -93,7 +93,8 @@ final class CleaningRound implements FileJob {
     long bytes = liveTables.stream().mapToLong(Table::sizeBytes).sum();
     Set<Marks> chosen = new HashSet<>();
     boolean isComplete = true;
-    for (Marks marks : live.stream().sorted(Comparator.comparingDouble(this::utilization)).toList()) {
+    for (Marks marks :
+        live.stream().sorted(Comparator.comparingDouble(this::utilization)).toList()) {
       if (bytes > targetBytes && isComplete && isWorthCopying(marks)) {
         isComplete = marking.trySelect(marks) && chosen.add(marks);
         bytes -= Math.max(0, marks.span.table().sizeBytes() - marks.bytes);

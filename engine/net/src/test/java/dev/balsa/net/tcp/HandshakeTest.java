@@ -197,11 +197,11 @@ class HandshakeTest {
   void rejectsOtherProtocolVersion() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer two = RawPeer.dial(members.address(1))) {
-      two.send(FrameType.HELLO, out -> out.writeShort(9).writeBytes(new byte[500]));
+      two.send(FrameType.HELLO, out -> out.writeShort(999).writeBytes(new byte[500]));
       RejectionFrame rejection = two.rejection();
       assertThat(rejection.reason()).isEqualTo(RejectionReason.PROTOCOL_VERSION);
       assertThat(rejection.text())
-          .startsWith("protocol version expected " + HelloFrame.VERSION + ", got 9;");
+          .startsWith("protocol version expected " + HelloFrame.VERSION + ", got 999;");
       assertThat(
               one.awaitRejection(Direction.INBOUND, false, RejectionReason.PROTOCOL_VERSION).text())
           .isEqualTo(rejection.text());

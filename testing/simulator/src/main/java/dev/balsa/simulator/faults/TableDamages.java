@@ -15,7 +15,8 @@ import java.util.List;
 
 /**
  * Damages tables on a minority of the members, and checks that each member gets rid of the damage
- * without a new ID. Unlike a corrupt log, a corrupt table is repaired, so a member can be hit again.
+ * without a new ID. Unlike a corrupt log, a corrupt table is repaired, so a member can be hit
+ * again.
  */
 public final class TableDamages {
   private static final int TRIES_MAX = 20;

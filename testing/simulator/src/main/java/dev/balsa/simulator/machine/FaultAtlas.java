@@ -46,8 +46,16 @@ public final class FaultAtlas {
 
   private static boolean leavesMajority(Configuration configuration, Set<Long> lost) {
     LongPredicate left = id -> !lost.contains(id);
-    return configuration.isQuorum(left)
-        && (!configuration.isStaging() || new Configuration(configuration.next()).isQuorum(left));
+    if (!configuration.isStaging()) {
+      return configuration.isQuorum(left);
+    }
+    // If some new voters are late, the change passes through a mix of old and new voters.
+    int fewest = Math.min(configuration.voters().size(), configuration.next().size());
+    long lostVoters =
+        lost.stream()
+            .filter(id -> configuration.votes(id) || configuration.next().contains(id))
+            .count();
+    return configuration.isQuorum(left) && lostVoters <= (fewest - 1) / 2;
   }
 
   /** Returns whether this member's disk may be corrupted now; each is corrupted at most once. */

@@ -77,8 +77,7 @@ final class SimStateMachine {
     if (!witnesses()) {
       model.checkResult(member, entry, result);
       long added =
-          model.at(entry.index()).changesInMemory()
-              - model.at(entry.index() - 1).changesInMemory();
+          model.at(entry.index()).changesInMemory() - model.at(entry.index() - 1).changesInMemory();
       long before = store.view().changesInMemory() - added;
       if (added > 0 && store.view().hasTables() && before >= SPILLS_MAX * tables.spillChanges()) {
         throw new InvariantViolation(

@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the state files on one machine. The order of disk operations is checked at every step,
- * so a broken rule is found without a crash at the right moment. The contents are compared with the
+ * Checks the state files on one machine. The order of disk operations is checked at every step, so
+ * a broken rule is found without a crash at the right moment. The contents are compared with the
  * {@link ModelStore} after every crash and after some of the changes to the list.
  */
 public final class StateFileCheck {
@@ -143,7 +143,8 @@ public final class StateFileCheck {
   }
 
   private void deleting(String name) {
-    if (unlisted.remove(name) && machine.disk().freeBytes() < machine.logSettings().segmentBytes()) {
+    if (unlisted.remove(name)
+        && machine.disk().freeBytes() < machine.logSettings().segmentBytes()) {
       world.mark(SimMarks.TABLE_WITHOUT_SPACE);
     }
     if (ListedFile.isStateFile(name) && !machine.disk().wasDamaged(name)) {
@@ -184,7 +185,9 @@ public final class StateFileCheck {
     String[] parts = name.split("[-.]", -1);
     SnapshotMeta meta =
         new SnapshotMeta(
-            Long.parseLong(parts[1], 16), Long.parseLong(parts[2], 16), world.plan().configuration());
+            Long.parseLong(parts[1], 16),
+            Long.parseLong(parts[2], 16),
+            world.plan().configuration());
     ByteBuffer bytes = ByteBuffer.wrap(list.durable(0, list.durableBytes()));
     try {
       return FileList.decode(bytes, meta, machine.logSettings().owner()).files();

@@ -120,7 +120,8 @@ public final class SimMarks {
   public static final String SLOW_TABLE_READ = "state machine waited for a table";
   public static final String READER_RAN = "reader thread prefetched or read a table";
   public static final String TABLE_WITHOUT_SPACE = "unfinished table deleted on a full disk";
-  public static final String KILLED_WITH_NEW_TABLE = "process ended during a job or a transfer of tables";
+  public static final String KILLED_WITH_NEW_TABLE =
+      "process ended during a job or a transfer of tables";
   public static final String VIEW_EXPIRED = "view outlived its tables";
 
   public static final List<String> ALL =

@@ -84,7 +84,8 @@ final class PlanGenerator {
             chunks(new SeededRandom(seed).fork("chunks"), log(random, consensus)),
             harsh != null
                 ? harsh.network(electionMillis)
-                : network(random, electionMillis, faultFree).withRate(linkRate(seed, electionMillis)),
+                : network(random, electionMillis, faultFree)
+                    .withRate(linkRate(seed, electionMillis)),
             harsh != null ? harsh.disk(electionMillis) : disk(random, electionMillis, faultFree),
             workload(random, consensus, port(new SeededRandom(seed).fork("port"), electionMillis)),
             faultFree ? Map.of() : faults(random, configuration, membership, electionMillis),

@@ -29,8 +29,8 @@ public record TablePlan(
     int deletionDelayMillis,
     int snapshotDelayMillis) {
   /**
-   * A spill must hold one more change for each such delay of a sync or a turn. Otherwise the clients
-   * would write faster than a member can spill, and it would never catch up.
+   * A spill must hold one more change for each such delay of a sync or a turn. Otherwise the
+   * clients would write faster than a member can spill, and it would never catch up.
    */
   private static final long NANOS_PER_CHANGE = 250_000;
 

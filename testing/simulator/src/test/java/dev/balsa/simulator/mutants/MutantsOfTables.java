@@ -15,7 +15,11 @@ final class MutantsOfTables {
   static final List<Mutant> ALL =
       List.of(
           usual(
-              "TB1", "table listed before it is synced", LOG + "files/FileDrafts.java", "file.sync();", ""),
+              "TB1",
+              "table listed before it is synced",
+              LOG + "files/FileDrafts.java",
+              "file.sync();",
+              ""),
           usual(
               "TB2",
               "replaced table deleted before the new list is durable",
@@ -27,7 +31,8 @@ final class MutantsOfTables {
                   disk.delete(file.fileName());
                 }
               }
-              prepare(now.meta(), next,"""),
+              prepare(now.meta(), next,\
+              """),
           usual(
               "TB3",
               "cleaning uses a compaction that is applied but not in a snapshot",
@@ -38,7 +43,8 @@ final class MutantsOfTables {
                   current.get().compactRevision() > durable.compactRevision()
                       ? durable.history().compacted(
                           Math.min(current.get().compactRevision(), durable.revision()))
-                      : durable.history(),"""),
+                      : durable.history(),\
+              """),
           usual(
               "TB4",
               "cleaning does not mark the pairs that retained changes replaced",
@@ -84,7 +90,8 @@ final class MutantsOfTables {
               if (tree.tableCount() > 0) {
                 budget.visit((int) tree.writes() - tree.inMemory().size());
               }
-              if (request.rangeEnd().isEmpty()) {"""),
+              if (request.rangeEnd().isEmpty()) {\
+              """),
           usual(
               "TB11",
               "block cached before its checksum is verified",
@@ -92,7 +99,8 @@ final class MutantsOfTables {
               "bytes = readFile(pointer.offset(), pointer.length());",
               """
               bytes = readFile(pointer.offset(), pointer.length());
-              cache.put(name.id(), pointer, bytes);"""),
+              cache.put(name.id(), pointer, bytes);\
+              """),
           usual(
               "TB12",
               "lease forgets its keys in tables",
