@@ -19,10 +19,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A member's state files and their list, in memory. Not thread-safe. */
+/** A member's state files and their list, in memory. Only reads are thread-safe. */
 public final class MemoryFiles implements NewFiles {
-  private final Map<String, byte[]> contents = new HashMap<>();
+  private final Map<String, byte[]> contents = new ConcurrentHashMap<>();
   private final Set<String> listed = new TreeSet<>();
   private long reads;
 
