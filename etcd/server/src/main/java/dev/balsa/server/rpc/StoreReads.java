@@ -97,27 +97,34 @@ public final class StoreReads {
           try {
             response = TableReads.cachedOnly(() -> read.from(view, budget));
           } catch (NotCachedException miss) {
-            new Unary(call, read, Call.WHOLE_BYTES_MAX).queueForDisk();
+            new Unary(call, read).queueForDisk();
             return;
           } catch (KvException rejected) {
             if (rejected.error() != KvError.TOO_MANY_KEYS) {
               throw rejected;
             }
-            new Unary(call, read, Call.WHOLE_BYTES_MAX).queue();
+            new Unary(call, read).queue();
             return;
           }
-          long bytes = response.sizeBytes();
-          if (bytes <= Call.WHOLE_BYTES_MAX && call.tryReserveWhole(bytes)) {
-            call.respond(response.build());
-          } else {
-            new Unary(call, read, 0).deliver(view, response, budget);
+          if (!tryRespondWhole(call, response)) {
+            new Unary(call, read).transfer(view, response, budget);
           }
         });
   }
 
+  /** Sends a small response if the connection has memory for it. Called on the event loop. */
+  private static boolean tryRespondWhole(Call call, LazyMessage response) {
+    long bytes = response.sizeBytes();
+    boolean fits = bytes <= Call.WHOLE_BYTES_MAX && call.tryReserveWhole(bytes);
+    if (fits) {
+      call.respond(response.build());
+    }
+    return fits;
+  }
+
   /** Like {@link #respond}, for a read that must never run on the event loop. */
   public void respondFromWorker(Call call, boolean serializable, Read<LazyMessage> read) {
-    store.view(call, serializable, _ -> new Unary(call, read, Call.WHOLE_BYTES_MAX).queue());
+    store.view(call, serializable, _ -> new Unary(call, read).queue());
   }
 
   /**
@@ -292,23 +299,34 @@ public final class StoreReads {
   }
 
   private final class Unary extends Reader<LazyMessage> {
-    private final int wholeBytesMax;
+    /** Whether an earlier attempt has reserved, or waited for, the memory of a transfer. */
+    private volatile boolean isTransfer;
 
-    Unary(Call call, Read<LazyMessage> read, int wholeBytesMax) {
+    Unary(Call call, Read<LazyMessage> read) {
       super(call, read);
-      this.wholeBytesMax = wholeBytesMax;
     }
 
     @Override
     void deliver(StoreView view, LazyMessage response, RequestBudget budget) {
-      if (response.sizeBytes() <= wholeBytesMax) {
-        call.respond(response.build());
-      } else {
-        long ownBytes =
-            response.ownBytes() + unshared(view, response.sourceBytes()) + budget.deferredBytes();
-        Stream only = new Stream(ResponseTransfer.only(response), ownBytes, response.sourceBytes());
-        start(view, only, 0, budget.deferredBytes() > 0);
+      if (isTransfer || response.sizeBytes() > Call.WHOLE_BYTES_MAX) {
+        transfer(view, response, budget);
+        return;
       }
+      Runnable respond =
+          () -> {
+            if (!tryRespondWhole(call, response)) {
+              transfer(view, response, budget);
+            }
+          };
+      call.onLoop(() -> call.run(respond));
+    }
+
+    void transfer(StoreView view, LazyMessage response, RequestBudget budget) {
+      isTransfer = true;
+      long ownBytes =
+          response.ownBytes() + unshared(view, response.sourceBytes()) + budget.deferredBytes();
+      Stream only = new Stream(ResponseTransfer.only(response), ownBytes, response.sourceBytes());
+      start(view, only, 0, budget.deferredBytes() > 0);
     }
   }
 

@@ -3,10 +3,12 @@ package dev.balsa.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.kv.Store;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
+import dev.balsa.server.config.ServerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,7 +47,10 @@ class GrpcFramesTest {
   /** Go clients would report a status that follows part of a message as an internal error. */
   @Test
   void resetsReadThatIsCanceledWithinItsResponse() throws IOException {
-    try (GrpcTestServer port = new GrpcTestServer(TestSettings.SERVER.withMemoryBytes(4 << 20));
+    // With tables, the response would retain no compacted values, and would not be canceled.
+    ServerSettings settings = TestSettings.SERVER.withMemoryBytes(4 << 20);
+    try (GrpcTestServer port =
+            new GrpcTestServer(new TestServer(TestServer.alone(new Store()), settings));
         RawHttp2 client = new RawHttp2(port.served)) {
       Runnable fill = () -> IntStream.range(0, 50).forEach(key -> port.put("k" + key, 100_000));
       fill.run();
