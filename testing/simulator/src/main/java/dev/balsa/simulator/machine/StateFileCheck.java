@@ -80,7 +80,7 @@ public final class StateFileCheck {
   /** Checks that a fault was injected into the file that the member reports. */
   public void checkJustified(CorruptFileException corrupt) {
     if (!machine.disk().wasDamaged(ListedFile.fileName(corrupt.name()))) {
-      throw violation("only a damaged table is reported as corrupt", corrupt.getMessage());
+      throw violation("only a damaged table is reported as corrupt", corrupt.toString());
     }
   }
 
@@ -193,7 +193,7 @@ public final class StateFileCheck {
       return FileList.decode(bytes, meta, machine.logSettings().owner()).files();
     } catch (DamagedSnapshotException damaged) {
       if (machine.disk().damage() == null) {
-        throw violation(DURABLE, damaged.getMessage());
+        throw violation(DURABLE, damaged.toString());
       }
       return List.of();
     }
@@ -235,7 +235,7 @@ public final class StateFileCheck {
       try {
         read(() -> compare(SimDisk.holding(random, copies)));
       } catch (InvariantViolation found) {
-        throw violation(WHOLE, found.getMessage());
+        throw violation(WHOLE, found.toString());
       } catch (RuntimeException e) {
         InvariantViolation found = violation(WHOLE, e.toString());
         found.initCause(e);
