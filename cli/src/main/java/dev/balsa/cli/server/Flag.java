@@ -188,7 +188,7 @@ enum Flag {
       "N",
       "0",
       "Maximum number of keys that one request reads or compares; 0 for as many as fit in the "
-          + "quota, at least 1000000."),
+          + "quota, from 1000000 to 15000000."),
   MAX_SESSIONS(TUNING, "N", "10000", "Maximum number of sessions of Balsa's Java clients."),
   MAX_SESSION_BYTES(
       TUNING,
@@ -200,8 +200,25 @@ enum Flag {
       TUNING,
       "BYTES",
       "0",
-      "Maximum size of the store, such as 100MiB; 0 for 2GiB. Lowered if the heap is too "
-          + "small. The cluster uses the smallest quota of any member."),
+      "Maximum size of the store, such as 100MiB; 0 for 8GiB or the most that the volume holds, "
+          + "-1 for no limit. The cluster uses the smallest quota of any member."),
+  QUOTA_MEMORY_BYTES(
+      TUNING,
+      "BYTES",
+      "0",
+      "Maximum memory for the changes of one write; also limits leases, users and roles. 0 for a "
+          + "quarter of the heap, at most 256MiB. The cluster uses the smallest of any member."),
+  STORE_MEMORY_BYTES(
+      TUNING,
+      "BYTES",
+      "",
+      "Size up to which the store stays on the heap; a larger one moves to tables on disk "
+          + "(default: 1/32 of the heap, at most 32MiB)."),
+  STORE_CACHE_BYTES(
+      TUNING,
+      "BYTES",
+      "",
+      "Size of the cache for the store's tables (default: 1/32 of the heap, at most 32MiB)."),
   MEMORY_BUDGET_BYTES(
       TUNING,
       "BYTES",

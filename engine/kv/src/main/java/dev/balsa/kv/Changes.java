@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.codec.Command;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.AddRequest;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Compare;
@@ -29,7 +30,6 @@ import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,14 +43,10 @@ final class Changes {
   /** The length of Long.MIN_VALUE in decimal, including the sign. */
   private static final int NUMBER_BYTES_MAX = 20;
 
-  /** The values that one command copies may exceed the quota by the quota divided by this. */
-  private static final int COPIES_DIVISOR = 8;
-
   private final StoreView before;
   private final RequestBudget budget;
   private final Draft draft;
   private long quotaBytes = QuotaRequest.NONE;
-  private long copiedBytes;
 
   Changes(StoreView before, RequestBudget budget) {
     this.before = before;
@@ -89,10 +85,11 @@ final class Changes {
         case AddRequest add -> add(add);
         case TxnRequest txn -> txn(txn, decide(txn));
         case ControlRequest control ->
-            new ControlChanges(before, draft).run(control, access, quotaBytes);
+            new ControlChanges(before, draft)
+                .run(control, access, quotaBytes, budget.memoryQuotaBytes());
         // etcd treats a negative revision as the current one only outside a transaction.
         case RangeRequest range when range.revision() < 0 ->
-            Ranges.evaluate(draft.tree(), draft.revision(), range, budget);
+            Ranges.evaluate(draft.tree(), before::load, draft.revision(), range, budget);
         case RequestOp op -> one(op);
       };
     } catch (KvException rejected) {
@@ -128,27 +125,19 @@ final class Changes {
     if (request.prevKv() && old != null) {
       budget.addToResponse(old);
     }
-    if (request.ignoreValue() && old != null) {
-      checkCopy(old);
+    budget.change(
+        request.key(),
+        request.ignoreValue() && old != null ? old.valueLength() : request.value().length());
+    if (request.lease() != 0 && (old == null || old.lease() != request.lease())) {
+      ControlChanges.checkAttach(draft, request.lease(), request.key(), budget);
     }
     draft.put(
         old,
         request.key(),
-        request.ignoreValue() && old != null ? old.value() : request.value(),
+        request.ignoreValue() && old != null ? before.load(old).value() : request.value(),
         request.ignoreLease() && old != null ? old.lease() : request.lease());
-    return new PutResponse(draft.revision(), request.prevKv() ? old : null);
-  }
-
-  /**
-   * A small transaction could otherwise duplicate the whole store before the quota is checked. The
-   * first copy is like any other put.
-   */
-  private void checkCopy(KeyValue pair) {
-    if (copiedBytes > 0
-        && copiedBytes + before.liveBytes() - quotaBytes / COPIES_DIVISOR > quotaBytes) {
-      throw new KvException(KvError.NO_SPACE);
-    }
-    copiedBytes += pair.valueLength();
+    return new PutResponse(
+        draft.revision(), request.prevKv() && old != null ? before.load(old) : null);
   }
 
   private PutSequentialResponse putSequential(PutSequentialRequest request) {
@@ -172,14 +161,15 @@ final class Changes {
         RangeRequest.prefix(request.prefix()).keys(),
         pair -> {
           budget.visit();
-          if (before.get(request.marker(pair.key())) == null) {
+          if (before.tree().find(request.marker(pair.key())) == null) {
             free.add(pair);
           }
           return free.isEmpty();
         });
     if (!free.isEmpty()) {
+      budget.addToResponse(free.getFirst());
+      free.replaceAll(before::load);
       KeyValue element = free.getFirst();
-      budget.addToResponse(element);
       if (request.lease() == 0) {
         draft.delete(element);
       } else {
@@ -196,7 +186,7 @@ final class Changes {
   private AddResponse add(AddRequest request) {
     KeyValue old = draft.tree().find(request.key());
     try {
-      long sum = Math.addExact(old == null ? 0 : number(old.value()), request.delta());
+      long sum = Math.addExact(old == null ? 0 : number(old), request.delta());
       budget.visit();
       draft.put(old, request.key(), Bytes.utf8(Long.toString(sum)), old == null ? 0 : old.lease());
       return new AddResponse(draft.revision(), sum);
@@ -205,38 +195,45 @@ final class Changes {
     }
   }
 
-  private static long number(Bytes value) {
-    if (value.length() > NUMBER_BYTES_MAX) {
+  private long number(KeyValue pair) {
+    if (pair.valueLength() > NUMBER_BYTES_MAX) {
       throw new NumberFormatException();
     }
-    return Long.parseLong(value.utf8());
+    return Long.parseLong(before.load(pair).value().utf8());
   }
 
   private RangeResponse range(RangeRequest request) {
     OldRevisions.check(before, request.revision());
     return Ranges.evaluate(
         request.revision() > 0 ? OldRevisions.treeFor(before, request, budget) : draft.tree(),
+        before::load,
         draft.revision(),
         request,
         budget);
   }
 
-  /** Deleted keys do not count as visited, because a deletion must always be possible. */
+  /** Deleted keys count toward the memory quota, but not as visited. */
   private DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-    Tree tree = draft.tree();
+    KeyIndex tree = draft.tree();
+    if (!request.rangeEnd().isEmpty()) {
+      budget.expectChanges(tree.count(request.keys()));
+    }
     PairList.Builder previous = new PairList.Builder();
     tree.scan(
         request.keys(),
         pair -> {
           if (request.prevKv()) {
-            budget.addToResponse(pair);
+            budget.addToList(pair, false);
             previous.add(pair);
           }
+          budget.change(pair.key(), 0);
           draft.delete(pair);
           return true;
         });
     return new DeleteRangeResponse(
-        draft.revision(), tree.size() - draft.tree().size(), previous.build(false, false));
+        draft.revision(),
+        tree.size() - draft.tree().size(),
+        budget.build(previous, false, false, before::load));
   }
 
   /** The selected branch of a transaction and of each transaction nested in that branch. */
@@ -257,7 +254,7 @@ final class Changes {
     budget.visit();
     if (compare.rangeEnd().isEmpty()) {
       KeyValue pair = draft.tree().find(compare.key());
-      return pair == null ? holdsForMissingKey(compare) : compare.holds(pair);
+      return pair == null ? holdsForMissingKey(compare) : holds(compare, pair);
     }
     KeyRange range = compare.keys();
     if (draft.tree().count(range) == 0) {
@@ -275,10 +272,14 @@ final class Changes {
               } else {
                 budget.visit();
               }
-              all[0] = compare.holds(pair);
+              all[0] = holds(compare, pair);
               return all[0];
             });
     return all[0];
+  }
+
+  private boolean holds(Compare compare, KeyValue pair) {
+    return compare.holds(compare.target() == Compare.Target.VALUE ? before.load(pair) : pair);
   }
 
   private static boolean holdsForMissingKey(Compare compare) {

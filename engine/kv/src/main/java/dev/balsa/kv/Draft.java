@@ -1,8 +1,11 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyValue;
-import dev.balsa.kv.tree.Tree;
+import dev.balsa.kv.table.TableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * command needs no rollback.
  */
 final class Draft {
-  private Tree tree;
+  private final TableSet tables;
+  private KeyIndex tree;
   private History history;
   private ControlState control;
   private long pairBytes;
@@ -22,6 +26,7 @@ final class Draft {
   private StoreView.Discarded discarded;
 
   Draft(StoreView before) {
+    this.tables = before.tables();
     this.tree = before.tree();
     this.history = before.history();
     this.control = before.control();
@@ -31,7 +36,7 @@ final class Draft {
     this.discarded = before.discarded();
   }
 
-  Tree tree() {
+  KeyIndex tree() {
     return tree;
   }
 
@@ -74,25 +79,46 @@ final class Draft {
             ? new KeyValue(key, value, nextRevision, nextRevision, 1, lease, nextSub)
             : new KeyValue(
                 key, value, old.createRevision(), nextRevision, old.version() + 1, lease, nextSub);
+    put(old, pair);
+  }
+
+  private void put(@Nullable KeyValue old, KeyValue pair) {
+    long lease = pair.lease();
     if (old != null) {
       subtract(old, lease);
     }
     if (lease != 0 && (old == null || old.lease() != lease)) {
       control(control.withLeases(control.leases().attached(pair)));
     }
-    tree = tree.with(pair);
+    tree = tree.with(old, pair);
     pairBytes += pair.heapBytes();
     pairHash += ContentHash.of(pair);
-    history = history.with(new Change(nextRevision, nextSub++, key, old, pair));
+    history = history.with(new Change(nextRevision, nextSub++, pair.key(), old, pair));
     discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
     hasPut = true;
   }
 
   void delete(KeyValue pair) {
     subtract(pair, 0);
-    tree = tree.without(pair.key());
+    tree = tree.without(pair);
     history = history.with(new Change(nextRevision, nextSub++, pair.key(), pair, null));
     discarded = discarded.plus(0, StoreView.NODE_BYTES_PER_CHANGE);
+  }
+
+  /** Makes an imported change, which has its own revision and may delete an absent key. */
+  void apply(Change change) {
+    nextRevision = change.revision();
+    nextSub = change.sub();
+    KeyValue before = change.before();
+    KeyValue after = change.after();
+    if (after != null) {
+      put(before, after);
+    } else if (before != null) {
+      delete(before);
+    } else {
+      history = history.with(change);
+      nextSub++;
+    }
   }
 
   private void subtract(KeyValue old, long nextLease) {
@@ -119,6 +145,7 @@ final class Draft {
   }
 
   StoreView published(long index) {
-    return new StoreView(tree, revision(), index, pairBytes, pairHash, history, control, discarded);
+    return new StoreView(
+        tree, revision(), index, pairBytes, pairHash, history, control, tables, discarded);
   }
 }

@@ -1,12 +1,14 @@
 package dev.balsa.kv;
 
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
+import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
-import dev.balsa.kv.tree.Tree;
-import java.util.List;
 
 /** Reconstructs a past revision by undoing the changes made since. */
 final class OldRevisions {
@@ -15,6 +17,9 @@ final class OldRevisions {
 
   /** The number of changes that count as one visited key in an indexed single-key lookup. */
   private static final int INDEXED_PER_VISIT = 256;
+
+  /** The same for a command, which may scan tables while all other commands wait. */
+  private static final int SCANNED_PER_VISIT_OF_COMMAND = 4;
 
   private OldRevisions() {}
 
@@ -37,37 +42,47 @@ final class OldRevisions {
    * Returns a tree in which the requested keys have their state at the requested revision. The
    * state of other keys is unspecified.
    */
-  static Tree treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
-    List<Change> later = view.history().from(request.revision() + 1);
+  static KeyIndex treeFor(StoreView view, RangeRequest request, RequestBudget budget) {
     if (!request.rangeEnd().isEmpty()) {
-      return undo(view.tree(), later, request.revision(), request.keys(), budget);
+      return undo(view.tree(), view.history(), request.revision(), request.keys(), budget);
     }
     KeyValue pair = view.tree().find(request.key());
     if (pair == null || pair.modRevision() > request.revision()) {
-      budget.visit(later.size() / INDEXED_PER_VISIT);
-      Change next = view.history().firstAfter(request.revision(), request.key());
-      pair = next == null ? null : next.before();
+      scan(view.history(), request.revision(), INDEXED_PER_VISIT, budget);
+      pair = view.history().pairAt(request.revision(), request.key(), pair, budget::poll);
     }
-    return pair == null ? Tree.EMPTY : Tree.EMPTY.with(pair);
+    return pair == null ? KeyIndex.EMPTY : KeyIndex.EMPTY.with(null, pair);
   }
 
-  /** Undoes the changes made to a key range after the revision. */
-  static Tree undo(
-      Tree tree, List<Change> changes, long revision, KeyRange keys, RequestBudget budget) {
-    budget.visit(changes.size() / SCANNED_PER_VISIT);
-    Tree undone = tree;
-    for (Change change : changes.reversed()) {
+  /**
+   * Undoes the changes made to a key range after the revision. Each counts as a change in the
+   * budget, because pairs from tables are not shared with the store.
+   */
+  static KeyIndex undo(
+      KeyIndex tree, History history, long revision, KeyRange keys, RequestBudget budget) {
+    scan(history, revision, SCANNED_PER_VISIT, budget);
+    KeyIndex undone = tree;
+    ChangeCursor changes = history.backwardTo(revision + 1);
+    for (Change change = changes.next(); change != null; change = changes.next()) {
+      budget.poll();
       KeyValue before = change.before();
       // If the replaced pair is also too new, an earlier change to the key determines the result.
       if ((before == null || before.modRevision() <= revision) && keys.contains(change.key())) {
         budget.visit();
+        budget.change(change.key(), 0);
+        KeyValue current = undone.find(change.key());
         if (before != null) {
-          undone = undone.with(before);
-        } else if (undone.find(change.key()) != null) {
-          undone = undone.without(change.key());
+          undone = undone.with(current, before);
+        } else if (current != null) {
+          undone = undone.without(current);
         }
       }
     }
     return undone;
+  }
+
+  private static void scan(History history, long revision, int perVisit, RequestBudget budget) {
+    int divisor = budget.isOfCommand() ? SCANNED_PER_VISIT_OF_COMMAND : perVisit;
+    budget.visit(history.countFrom(revision + 1) / divisor);
   }
 }

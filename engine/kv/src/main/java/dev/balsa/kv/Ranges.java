@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvException;
 import dev.balsa.kv.requests.RangeRequest;
@@ -8,10 +9,10 @@ import dev.balsa.kv.requests.RangeRequest.SortOrder;
 import dev.balsa.kv.requests.RangeRequest.SortTarget;
 import dev.balsa.kv.responses.PairList;
 import dev.balsa.kv.responses.RangeResponse;
-import dev.balsa.kv.tree.Tree;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a {@link RangeRequest} against a tree. */
@@ -21,31 +22,36 @@ final class Ranges {
   /**
    * Evaluates the request, ignoring its revision.
    *
+   * @param loader returns a pair with its value
    * @throws KvException if the budget is exceeded
    */
   static RangeResponse evaluate(
-      Tree tree, long revision, RangeRequest request, RequestBudget budget) {
+      KeyIndex tree,
+      UnaryOperator<KeyValue> loader,
+      long revision,
+      RangeRequest request,
+      RequestBudget budget) {
     budget.visit();
     if (request.rangeEnd().isEmpty()) {
-      return one(tree.find(request.key()), revision, request, budget);
+      return one(tree.find(request.key()), loader, revision, request, budget);
     }
-    int count = tree.count(request.keys());
+    long count = tree.count(request.keys());
     if (request.countOnly() || count == 0) {
       return new RangeResponse(revision, List.of(), false, count);
     }
     // No list can be longer, and doubling this value cannot overflow.
-    long limit = request.limit() > 0 ? Math.min(request.limit(), Integer.MAX_VALUE) : count;
+    long limit = Math.min(request.limit() > 0 ? request.limit() : count, Integer.MAX_VALUE);
     PairList.Builder pairs = new PairList.Builder();
     Consumer<KeyValue> add =
         pair -> {
-          budget.addToResponse(pair, request.keysOnly());
+          budget.addToList(pair, request.keysOnly());
           pairs.add(pair);
         };
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
-      TopPairs best = best(tree, request, limit, budget);
+      TopPairs best = best(tree, loader, request, limit, budget);
       best.sorted().forEach(add);
-      return new RangeResponse(
-          revision, pairs.build(request.keysOnly(), false), best.offered() > limit, count);
+      PairList sorted = budget.build(pairs, request.keysOnly(), false, loader);
+      return new RangeResponse(revision, sorted, best.offered() > limit, count);
     }
     int wanted = (int) Math.min(limit, count);
     boolean descending = request.sortOrder() == SortOrder.DESCEND;
@@ -56,20 +62,30 @@ final class Ranges {
           add.accept(pair);
           return pairs.size() < wanted;
         });
-    return new RangeResponse(
-        revision, pairs.build(request.keysOnly(), descending), count > limit, count);
+    PairList found = budget.build(pairs, request.keysOnly(), descending, loader);
+    return new RangeResponse(revision, found, count > limit, count);
   }
 
   /** The fast path for single-key reads, which need no counting or sorting. */
   private static RangeResponse one(
-      @Nullable KeyValue pair, long revision, RangeRequest request, RequestBudget budget) {
+      @Nullable KeyValue pair,
+      UnaryOperator<KeyValue> loader,
+      long revision,
+      RangeRequest request,
+      RequestBudget budget) {
     if (pair == null || request.countOnly() || !isWithin(pair, request)) {
       return new RangeResponse(revision, List.of(), false, pair == null ? 0 : 1);
     }
     budget.visit();
-    budget.addToResponse(pair, request.keysOnly());
+    budget.addToList(pair, request.keysOnly());
+    if (budget.defersValues()) {
+      PairList.Builder only = new PairList.Builder();
+      only.add(pair);
+      return new RangeResponse(
+          revision, budget.build(only, request.keysOnly(), false, loader), false, 1);
+    }
     return new RangeResponse(
-        revision, List.of(request.keysOnly() ? pair.withoutValue() : pair), false, 1);
+        revision, List.of(request.keysOnly() ? pair.withoutValue() : loader.apply(pair)), false, 1);
   }
 
   /**
@@ -77,14 +93,19 @@ final class Ranges {
    * are requested in ascending key order or no order is given. Without an order, etcd takes the
    * first limit + 1 keys and sorts only those.
    */
-  private static TopPairs best(Tree tree, RangeRequest request, long limit, RequestBudget budget) {
+  private static TopPairs best(
+      KeyIndex tree,
+      UnaryOperator<KeyValue> loader,
+      RangeRequest request,
+      long limit,
+      RequestBudget budget) {
     boolean bounded = isBounded(request);
     boolean byValue = request.sortTarget() == SortTarget.VALUE;
     boolean firstKeysSuffice =
         request.sortTarget() == SortTarget.KEY
             ? request.sortOrder() != SortOrder.DESCEND
             : request.sortOrder() == SortOrder.NONE && !bounded;
-    TopPairs best = new TopPairs(order(request), limit, budget);
+    TopPairs best = new TopPairs(order(request), byValue, limit, budget);
     tree.scan(
         request.keys(),
         pair -> {
@@ -94,7 +115,7 @@ final class Ranges {
             budget.visit();
           }
           if (!bounded || isWithin(pair, request)) {
-            best.offer(pair);
+            best.offer(byValue ? loader.apply(pair) : pair);
           }
           return !firstKeysSuffice || best.offered() <= limit;
         });

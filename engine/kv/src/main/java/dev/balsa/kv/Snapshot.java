@@ -1,19 +1,26 @@
 package dev.balsa.kv;
 
-import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Check;
 import dev.balsa.core.MalformedBytesException;
+import dev.balsa.kv.codec.PairCodec;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.codec.SnapshotOutput;
+import dev.balsa.kv.history.History;
+import dev.balsa.kv.history.HistorySnapshot;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
+import dev.balsa.kv.table.TableName;
+import dev.balsa.kv.table.TableSet;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.kv.tree.TreeBuilder;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.log.files.StateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The serialized form of a {@link StoreView}. Equal states produce identical bytes on every member.
@@ -24,6 +31,7 @@ public final class Snapshot {
    * - "balsakv" and a one-byte format version
    * - applied index and revision
    * - log time, leases, alarms, members and quotas (ControlState)
+   * - 0, or 1 if the pairs and the history are in tables
    * - history (HistorySnapshot)
    * - number of pairs
    * - each pair, in key order: length-prefixed key and value, create revision, mod revision,
@@ -31,12 +39,15 @@ public final class Snapshot {
    * - state hash
    * - CRC32C of all preceding bytes
    *
+   * With tables, totals take the place of the history and the pairs: the leases' totals, the
+   * history's totals, and the number, size and hash of the pairs.
+   *
    * The checksum detects corruption after writing. The state hash is recomputed from the decoded
    * pairs, so it also detects a field that the format or the reader omits.
    */
 
   /** The format version. Everything after it may differ between versions. */
-  static final int FORMAT = 4;
+  static final int FORMAT = 5;
 
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
@@ -45,7 +56,7 @@ public final class Snapshot {
 
   private Snapshot() {}
 
-  static void write(StoreView view, OutputStream to) throws IOException {
+  private static SnapshotOutput writeHead(StoreView view, OutputStream to) throws IOException {
     SnapshotOutput out = new SnapshotOutput(to);
     for (int i = 0; i < MAGIC.length(); i++) {
       out.buffer().octet(MAGIC.at(i));
@@ -54,10 +65,30 @@ public final class Snapshot {
     out.buffer().varint(view.appliedIndex());
     out.buffer().varint(view.revision());
     view.control().write(out);
+    return out;
+  }
+
+  /** Writes what remains of a view after its spill. */
+  static void writeWithoutTables(StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(view, to);
+    out.buffer().octet(1);
+    view.leases().writeTotals(out);
+    History history = view.history();
+    out.buffer().varint(history.compactRevision());
+    out.buffer().varint(history.size()).varint(history.sizeBytes());
+    out.buffer().varint(view.keyCount()).varint(view.pairBytes()).varint(view.hash());
+    out.buffer().varint(view.stateHash());
+    out.end();
+  }
+
+  /** Writes the entire view. */
+  static void write(StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(view, to);
+    out.buffer().octet(0);
     try {
       HistorySnapshot.write(view.history(), out);
       out.buffer().varint(view.keyCount());
-      view.tree().scan(KeyRange.ALL, pair -> write(pair, out));
+      view.tree().scan(KeyRange.ALL, pair -> PairCodec.write(view.load(pair), out));
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }
@@ -65,53 +96,86 @@ public final class Snapshot {
     out.end();
   }
 
-  /** Always returns true, so that the scan continues. */
-  static boolean write(KeyValue pair, SnapshotOutput out) {
-    Check.that(
-        pair.key().length() <= SnapshotInput.BYTES_MAX
-            && pair.valueLength() <= SnapshotInput.BYTES_MAX,
-        "key or value is too large for a snapshot");
-    ByteWriter buffer = out.buffer();
-    buffer.bytes(pair.key());
-    buffer.varint(pair.valueLength());
-    for (int i = 0; i < pair.valueChunkCount(); i++) {
-      buffer.raw(pair.valueChunk(i));
-    }
-    buffer.varint(pair.createRevision());
-    buffer.varint(pair.modRevision());
-    buffer.varint(pair.version());
-    buffer.varint(pair.lease());
-    buffer.varint(pair.sub());
-    try {
-      out.flushIfFull();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return true;
-  }
-
   /**
    * Reads a view, consuming the entire stream.
    *
+   * @param files the files of the snapshot, or null if the caller has none
    * @throws IOException if the stream cannot be read or does not contain exactly one view
    */
-  static StoreView read(InputStream from, StoreCapacity capacity) throws IOException {
+  static StoreView read(InputStream from, @Nullable StateFiles files, TableSettings settings)
+      throws IOException {
     SnapshotInput in = new SnapshotInput(from);
     readFormat(in);
     long appliedIndex = in.varint("the applied index", 0, Long.MAX_VALUE);
     long revision = in.varint("the revision", 1, Long.MAX_VALUE);
     ControlState control = readControl(in);
+    StoreView view;
+    if (in.varint("the marker of tables", 0, 1) == 0) {
+      view = readPairs(in, appliedIndex, revision, control);
+    } else if (files == null) {
+      throw in.malformed("cannot be read without its tables");
+    } else {
+      view = readTotals(in, appliedIndex, revision, control, open(in, files, settings));
+    }
+    long written = in.varint();
+    in.end();
+    if (view.stateHash() != written) {
+      throw in.malformed(
+          "has state hash %016x, but the computed hash is %016x"
+              .formatted(written, view.stateHash()));
+    }
+    return view;
+  }
+
+  private static TableSet open(SnapshotInput in, StateFiles files, TableSettings settings)
+      throws IOException {
+    try {
+      return TableSet.NONE.with(files, settings.cache());
+    } catch (IllegalArgumentException unknown) {
+      throw in.malformed("has an unknown file (" + unknown.getMessage() + ")");
+    }
+  }
+
+  private static StoreView readTotals(
+      SnapshotInput in, long appliedIndex, long revision, ControlState control, TableSet tables)
+      throws IOException {
+    KeyIndex attachments = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.LEASED));
+    Leases leases = control.leases().readTotals(in).withAttachments(attachments);
+    History history =
+        History.of(
+            tables,
+            revision,
+            in.varint("the compact revision", 0, revision),
+            in.varint("the number of changes", 0, Long.MAX_VALUE),
+            in.varint("the size of the changes", 0, Long.MAX_VALUE));
+    KeyIndex keys = KeyIndex.EMPTY.withTables(tables.of(TableName.Kind.KEYS));
+    long count = in.varint("the number of pairs", 0, Long.MAX_VALUE);
+    if (keys.size() != count) {
+      throw in.malformed("has " + count + " keys, but its tables have " + keys.size());
+    }
+    return new StoreView(
+        keys,
+        revision,
+        appliedIndex,
+        in.varint("the size of the pairs", 0, Long.MAX_VALUE),
+        in.varint(),
+        history,
+        control.withLeases(leases),
+        tables,
+        StoreView.Discarded.NONE);
+  }
+
+  private static StoreView readPairs(
+      SnapshotInput in, long appliedIndex, long revision, ControlState control) throws IOException {
     Leases leases = control.leases();
-    long quotaBytes = control.quotaBytes();
-    HistorySnapshot history =
-        new HistorySnapshot(in, revision, bytes -> capacity.check(bytes, quotaBytes));
+    HistorySnapshot history = new HistorySnapshot(in, revision);
     int count = (int) in.varint("the number of pairs", 0, PAIRS_MAX);
     TreeBuilder tree = new TreeBuilder(count);
     long sizeBytes = 0;
     long hash = 0;
     Bytes before = Bytes.EMPTY;
     for (int i = 0; i < count; i++) {
-      KeyValue pair = readPair(in, revision, before);
+      KeyValue pair = PairCodec.read(in, revision, before);
       tree.add(pair);
       history.link(pair);
       if (pair.lease() != 0) {
@@ -121,27 +185,17 @@ public final class Snapshot {
         leases = leases.attached(pair);
       }
       sizeBytes += pair.heapBytes();
-      capacity.check(history.sizeBytes() + sizeBytes + leases.sizeBytes(), quotaBytes);
       hash += ContentHash.of(pair);
       before = pair.key();
     }
-    long written = in.varint();
-    in.end();
-    StoreView view =
-        new StoreView(
-            tree.build(),
-            revision,
-            appliedIndex,
-            sizeBytes,
-            hash,
-            history.linked(),
-            control.withLeases(leases));
-    if (view.stateHash() != written) {
-      throw in.malformed(
-          "has state hash %016x, but the computed hash is %016x"
-              .formatted(written, view.stateHash()));
-    }
-    return view;
+    return new StoreView(
+        KeyIndex.of(tree.build()),
+        revision,
+        appliedIndex,
+        sizeBytes,
+        hash,
+        history.linked(),
+        control.withLeases(leases));
   }
 
   private static ControlState readControl(SnapshotInput in) throws IOException {
@@ -162,24 +216,5 @@ public final class Snapshot {
     if (format != FORMAT) {
       throw new UnsupportedFormatException("the snapshot of the key-value store", format, FORMAT);
     }
-  }
-
-  static KeyValue readPair(SnapshotInput in, long revision, Bytes before) throws IOException {
-    Bytes key = in.key();
-    if (key.compareTo(before) <= 0) {
-      throw in.malformed("has the key " + key + " after the key " + before);
-    }
-    Bytes value = in.value();
-    long createRevision = in.varint("a create revision", 2, revision);
-    long modRevision = in.varint("a mod revision", createRevision, revision);
-    long version = in.varint("a version", 1, Long.MAX_VALUE);
-    return new KeyValue(
-        key,
-        value,
-        createRevision,
-        modRevision,
-        version,
-        in.varint(),
-        (int) in.varint("a sub-revision", 0, Integer.MAX_VALUE));
   }
 }

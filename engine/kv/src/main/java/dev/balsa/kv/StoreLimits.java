@@ -3,12 +3,13 @@ package dev.balsa.kv;
 import dev.balsa.core.Check;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.KvError;
+import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.kv.requests.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A member's limits for client requests, checked by the member that receives a request. Members may
- * have different limits. The last four affect how a command is applied, so they are included in the
+ * have different limits. The last five affect how a command is applied, so they are included in the
  * command.
  *
  * @param keyBytesMax the maximum length of a key, prefix or range end. 1 byte to 64 MiB; the
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     the default is 16
  * @param storeBytesMax the quota: a write that would make the store larger than this many bytes
  *     (see {@link KeyValue#heapBytes}) is rejected. The cluster uses the smallest quota of its
- *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 2 GiB
+ *     members; see {@link StoreView#quotaBytes()}. 0 to 2^50; the default is 8 GiB
  * @param responseBytesMax the maximum size of a response that every member encodes, as measured by
  *     {@link KeyValue#sizeBytes}. A command that exceeds it is rejected entirely, unless it has a
  *     {@linkplain Store#waiters waiter}. 0 to 16 MiB; the default is 4 MiB
@@ -35,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  *     oldest ones. 0 to 2^50; the default is 64 MiB. History also shrinks to free space for pairs
  *     and leases, down to 1/16 of the quota, and never causes a rejection. With {@link
  *     #HISTORY_UNLIMITED}, writes never compact and history counts toward the quota, as in etcd
+ * @param memoryQuotaBytes the memory quota, which limits what every member must hold on its heap
+ *     even if its store is in tables. The cluster uses the smallest memory quota of its members.
+ *     The changes and the response of one command must fit in it, where a change counts as 400
+ *     bytes, three times its key, and its new value; a write of a single key always fits. So must
+ *     the deletion of the keys of one lease. The store holds one lease for each KiB of it. 1 KiB to
+ *     2^40; the default is 256 MiB
  */
 public record StoreLimits(
     int keyBytesMax,
@@ -45,9 +52,13 @@ public record StoreLimits(
     long storeBytesMax,
     int responseBytesMax,
     long visitedKeysMax,
-    long historyBytesMax) {
+    long historyBytesMax,
+    long memoryQuotaBytes) {
   /** The {@code historyBytesMax} value with which only compaction requests compact the history. */
   public static final long HISTORY_UNLIMITED = 0;
+
+  /** The maximum value of {@code storeBytesMax}. */
+  public static final long STORE_BYTES_MAX = 1L << 50;
 
   /** The maximum value of {@code txnOpsMax}. */
   public static final int TXN_OPS_MAX = 1_000_000;
@@ -67,13 +78,14 @@ public record StoreLimits(
   private static final int RESPONSE_BYTES_DEFAULT = 4 * MIB;
   private static final long VISITED_KEYS_DEFAULT = 1_000_000;
   private static final long HISTORY_BYTES_DEFAULT = 64L * MIB;
+  private static final long MEMORY_QUOTA_BYTES_DEFAULT = 256L * MIB;
 
   /**
-   * The default limits, which match etcd's where it has one: 1.5 MiB per request, 128 operations
-   * and a 2 GiB quota.
+   * The default limits, which match etcd's where it has one: 1.5 MiB per request and 128
+   * operations. The quota of 8 GiB is the largest that etcd recommends.
    */
   public static final StoreLimits DEFAULT =
-      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 2048L * MIB);
+      new StoreLimits(64 * KIB, 1536 * KIB, 1536 * KIB, 128, 16, 8192L * MIB);
 
   /**
    * Validates the limits.
@@ -86,13 +98,14 @@ public record StoreLimits(
     Check.range("commandBytesMax", commandBytesMax, COMMAND_BYTES_MIN, 64 * MIB);
     Check.range("txnOpsMax", txnOpsMax, 1, TXN_OPS_MAX);
     Check.range("txnDepthMax", txnDepthMax, 1, 64);
-    Check.range("storeBytesMax", storeBytesMax, 0, 1L << 50);
+    Check.range("storeBytesMax", storeBytesMax, 0, STORE_BYTES_MAX);
     Check.range("responseBytesMax", responseBytesMax, 0, RESPONSE_BYTES_MAX);
     Check.range("visitedKeysMax", visitedKeysMax, 1, 1L << 31);
     Check.range("historyBytesMax", historyBytesMax, 0, 1L << 50);
+    Check.range("memoryQuotaBytes", memoryQuotaBytes, KIB, 1L << 40);
   }
 
-  /** Creates limits with the defaults for response size, visited keys and history. */
+  /** Creates limits with the defaults for response size, visited keys, history and memory. */
   public StoreLimits(
       int keyBytesMax,
       int valueBytesMax,
@@ -109,7 +122,8 @@ public record StoreLimits(
         storeBytesMax,
         RESPONSE_BYTES_DEFAULT,
         VISITED_KEYS_DEFAULT,
-        HISTORY_BYTES_DEFAULT);
+        HISTORY_BYTES_DEFAULT,
+        MEMORY_QUOTA_BYTES_DEFAULT);
   }
 
   /** Returns a copy with the given maximum command size. */
@@ -123,7 +137,8 @@ public record StoreLimits(
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        historyBytesMax);
+        historyBytesMax,
+        memoryQuotaBytes);
   }
 
   /** Returns a copy with the given quota. */
@@ -137,7 +152,8 @@ public record StoreLimits(
         newStoreBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        historyBytesMax);
+        historyBytesMax,
+        memoryQuotaBytes);
   }
 
   /** Returns a copy with the given history limit. */
@@ -151,7 +167,28 @@ public record StoreLimits(
         storeBytesMax,
         responseBytesMax,
         visitedKeysMax,
-        newHistoryBytesMax);
+        newHistoryBytesMax,
+        memoryQuotaBytes);
+  }
+
+  /** Returns a copy with the given memory quota. */
+  public StoreLimits withMemoryQuotaBytes(long newMemoryQuotaBytes) {
+    return new StoreLimits(
+        keyBytesMax,
+        valueBytesMax,
+        commandBytesMax,
+        txnOpsMax,
+        txnDepthMax,
+        storeBytesMax,
+        responseBytesMax,
+        visitedKeysMax,
+        historyBytesMax,
+        newMemoryQuotaBytes);
+  }
+
+  /** Returns the request with which a member records these limits for the cluster. */
+  public QuotaRequest quotas(long member) {
+    return new QuotaRequest(member, storeBytesMax, memoryQuotaBytes);
   }
 
   /**

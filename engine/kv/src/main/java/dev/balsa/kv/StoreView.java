@@ -2,6 +2,8 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.auth.AuthState;
+import dev.balsa.kv.history.History;
+import dev.balsa.kv.keys.KeyIndex;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
@@ -15,37 +17,47 @@ import dev.balsa.kv.responses.ErrorResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.table.TableSet;
 import dev.balsa.kv.tree.ImmutableTreeMap;
-import dev.balsa.kv.tree.Tree;
+import dev.balsa.log.files.StateFiles;
 import dev.balsa.node.FrozenState;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the store after one command. Retaining a view costs only the memory of the
  * pairs that have since been replaced. Thread-safe.
+ *
+ * <p>If the view {@linkplain #hasTables has tables}, methods that read pairs or changes may block,
+ * and throw the exceptions of {@link dev.balsa.kv.table.Table}.
+ *
+ * <p>This class is long because it is the only way to read a store, and most of it is accessors.
  */
 public final class StoreView implements FrozenState {
   /** The store before its first command. Revisions start at 1, as in etcd. */
   static final StoreView EMPTY =
-      new StoreView(Tree.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
+      new StoreView(KeyIndex.EMPTY, 1, 0, 0, 0, History.EMPTY, ControlState.EMPTY);
 
   /** A change copies one leaf and its ancestors, most of which the next change copies again. */
   static final int NODE_BYTES_PER_CHANGE = 2048;
 
   private static final int NODE_BYTES_PER_KEY = 32;
 
-  private final Tree tree;
+  private final KeyIndex tree;
   private final long revision;
   private final long appliedIndex;
   private final long pairBytes;
   private final long hash;
   private final History history;
   private final ControlState control;
+  private final TableSet tables;
   private final Discarded discarded;
 
   /**
@@ -72,25 +84,36 @@ public final class StoreView implements FrozenState {
   }
 
   StoreView(
-      Tree tree,
+      KeyIndex tree,
       long revision,
       long appliedIndex,
       long pairBytes,
       long hash,
       History history,
       ControlState control) {
-    this(tree, revision, appliedIndex, pairBytes, hash, history, control, Discarded.NONE);
+    this(
+        tree,
+        revision,
+        appliedIndex,
+        pairBytes,
+        hash,
+        history,
+        control,
+        TableSet.NONE,
+        Discarded.NONE);
   }
 
   StoreView(
-      Tree tree,
+      KeyIndex tree,
       long revision,
       long appliedIndex,
       long pairBytes,
       long hash,
       History history,
       ControlState control,
+      TableSet tables,
       Discarded discarded) {
+    this.tables = tables;
     this.discarded = discarded;
     this.tree = tree;
     this.revision = revision;
@@ -103,12 +126,22 @@ public final class StoreView implements FrozenState {
 
   /** Returns the view after a command that changed nothing. */
   StoreView unchangedAt(long index) {
-    return new StoreView(tree, revision, index, pairBytes, hash, history, control, discarded);
+    return new StoreView(
+        tree, revision, index, pairBytes, hash, history, control, tables, discarded);
   }
 
   StoreView withControl(ControlState changed) {
     return new StoreView(
-        tree, revision, appliedIndex, pairBytes, hash, history, changed, discarded);
+        tree, revision, appliedIndex, pairBytes, hash, history, changed, tables, discarded);
+  }
+
+  /** Returns the same state in other tables, which has released the given memory. */
+  StoreView withTables(
+      TableSet newTables, KeyIndex keys, KeyIndex attachments, History changes, long freedBytes) {
+    ControlState same = control.withLeases(leases().withAttachments(attachments));
+    Discarded all = discarded.plus(freedBytes, 0);
+    return new StoreView(
+        keys, revision, appliedIndex, pairBytes, hash, changes, same, newTables, all);
   }
 
   /** Returns this view as the successor of one with which it shares no memory. */
@@ -118,7 +151,8 @@ public final class StoreView implements FrozenState {
             old.discarded.dataBytes + old.sizeBytes(),
             old.discarded.nodeBytes + old.nodeBytes(),
             old.discarded.restores + 1);
-    return new StoreView(tree, revision, appliedIndex, pairBytes, hash, history, control, all);
+    return new StoreView(
+        tree, revision, appliedIndex, pairBytes, hash, history, control, tables, all);
   }
 
   /** Returns the memory that the store had discarded when it published this view. */
@@ -128,15 +162,25 @@ public final class StoreView implements FrozenState {
 
   /** Returns an upper bound for the memory of this view's tree nodes, in bytes. */
   public long nodeBytes() {
-    return keyCount() * NODE_BYTES_PER_KEY + control.sizeBytes();
+    long leaseBytes =
+        hasTables() ? (long) leases().size() * Leases.LEASE_BYTES : control.sizeBytes();
+    return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY + leaseBytes;
+  }
+
+  /** Returns the size of the pairs and changes that this view keeps on the heap, in bytes. */
+  public long heapBytes() {
+    return hasTables() ? tree.writtenBytes() + leases().attachments().writtenBytes() : sizeBytes();
   }
 
   /**
    * Returns an upper bound for the tree nodes that the pairs at a past revision do not share with
-   * this view, in bytes.
+   * this view, in bytes. With tables, it excludes what {@link #at} counts in its budget.
    */
   public long nodeBytesSince(long oldRevision) {
-    long changes = history.from(oldRevision + 1).size();
+    if (hasTables()) {
+      return (long) tree.inMemory().size() * NODE_BYTES_PER_KEY;
+    }
+    long changes = history.countFrom(oldRevision + 1);
     return Math.min(changes * NODE_BYTES_PER_CHANGE, (keyCount() + changes) * NODE_BYTES_PER_KEY);
   }
 
@@ -171,14 +215,14 @@ public final class StoreView implements FrozenState {
     return control.quotaBytes();
   }
 
-  /** Returns the recorded quota of a member in bytes, or {@link QuotaRequest#NONE}. */
-  public long quotaBytes(long member) {
-    return control.quotaBytes(member);
+  /** Returns the quotas that members have recorded, in the order of their IDs. */
+  public List<QuotaRequest> quotas() {
+    return control.quotas().values();
   }
 
-  /** Returns the IDs of the members that have recorded a quota, in order. */
-  public List<Long> quotaMembers() {
-    return control.quotas().keys();
+  /** Returns the memory quota in bytes for a write through a member with the given limits. */
+  public long memoryQuotaBytes(StoreLimits limits) {
+    return Math.min(limits.memoryQuotaBytes(), control.memoryQuotaBytes());
   }
 
   /** Returns the quota in bytes for a write through a member with the given limits. */
@@ -250,10 +294,45 @@ public final class StoreView implements FrozenState {
 
   /** Returns the current pair for a key, or null if the key is absent. */
   public @Nullable KeyValue get(Bytes key) {
-    return tree.find(key);
+    KeyValue pair = tree.find(key);
+    return pair == null ? null : load(pair);
   }
 
-  /** Visits the current pairs of a range in order, until the visitor returns false. */
+  /** Returns the length of a key's value without loading it, or 0 if the key is absent. */
+  public int valueLength(Bytes key) {
+    KeyValue pair = tree.find(key);
+    return pair == null ? 0 : pair.valueLength();
+  }
+
+  /** Returns a current or replaced pair of this view with its value. */
+  public KeyValue load(KeyValue pair) {
+    return history.load(pair);
+  }
+
+  /** Returns the pairs that a compaction has retained; see {@link History#olderPairs}. */
+  public Iterator<KeyValue> olderPairs(long replacedAfter, BooleanSupplier isWanted) {
+    return history.olderPairs(tree, replacedAfter, isWanted);
+  }
+
+  /** Returns whether some of the state is stored in tables rather than in memory. */
+  public boolean hasTables() {
+    return !tables.isNone();
+  }
+
+  /** Returns the number of puts and deletions since the last spill or restore. */
+  public long changesInMemory() {
+    return tree.writes();
+  }
+
+  /** Keeps this view's tables readable, as specified by {@link StateFiles#pin}. */
+  public StateFiles.Pin pin() {
+    return tables.pin();
+  }
+
+  /**
+   * Visits the current pairs of a range in order, until the visitor returns false. See {@link
+   * #load}.
+   */
   public void scan(KeyRange keys, Predicate<KeyValue> visitor) {
     tree.scan(keys, visitor);
   }
@@ -269,8 +348,8 @@ public final class StoreView implements FrozenState {
   public RevisionView at(long oldRevision, KeyRange keys, RequestBudget budget) {
     long wanted = oldRevision > 0 ? oldRevision : revision;
     OldRevisions.check(this, wanted);
-    return new RevisionView(
-        OldRevisions.undo(tree, history.from(wanted + 1), wanted, keys, budget), wanted);
+    UnaryOperator<KeyValue> loader = hasTables() ? history::load : UnaryOperator.identity();
+    return new RevisionView(OldRevisions.undo(tree, history, wanted, keys, budget), loader, wanted);
   }
 
   /** Returns the number of keys. */
@@ -283,7 +362,8 @@ public final class StoreView implements FrozenState {
    * every member and in every release that uses this format.
    */
   public long stateHash() {
-    return ContentHash.mixed(hash + revision + history.hash() + control.hash());
+    long ofHistory = ContentHash.add(ContentHash.add(0, compactRevision()), history.sizeBytes());
+    return ContentHash.mixed(hash + revision + ContentHash.mixed(ofHistory) + control.hash());
   }
 
   /**
@@ -356,8 +436,12 @@ public final class StoreView implements FrozenState {
     Snapshot.write(this, out);
   }
 
-  Tree tree() {
+  KeyIndex tree() {
     return tree;
+  }
+
+  TableSet tables() {
+    return tables;
   }
 
   long hash() {

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KvError;
@@ -37,7 +38,7 @@ class HistoryModelTest {
   void changesLeasesAndPastRevisionsMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
     Fixtures.Requests requests = new Fixtures.Requests(seed);
-    int longest = 0;
+    long longest = 0;
     for (int step = 1; step <= 12_000; step++) {
       // A dry run claims the chunk slot that the next real write needs.
       log.store.view().attempt(requests.any());
@@ -62,11 +63,15 @@ class HistoryModelTest {
         longest = Math.max(longest, view.history().size());
       }
     }
-    assertThat(longest).isGreaterThan(2 * HistoryChunk.CHANGES_MAX);
+    assertThat(longest).isGreaterThan(2048);
   }
 
   private long keptRevision(Random random) {
     return random.nextLong(Math.max(1, model.compactRevision), model.revision + 1);
+  }
+
+  private static List<Change> changes(StoreView view, long from) {
+    return view.history().stream(from).map(change -> view.history().load(change, true)).toList();
   }
 
   private void check(StoreView view, long revision) {
@@ -75,8 +80,8 @@ class HistoryModelTest {
             .filter(change -> change.revision() >= model.compactRevision)
             .map(change -> change.revision() == model.compactRevision ? change.compacted() : change)
             .toList();
-    assertThat(view.history().from(0)).isEqualTo(kept);
-    assertThat(view.history().from(revision))
+    assertThat(changes(view, 0)).isEqualTo(kept);
+    assertThat(changes(view, revision))
         .isEqualTo(kept.stream().filter(change -> change.revision() >= revision).toList());
     assertThat(
             view.at(revision, EVERYTHING.keys(), RequestBudget.unlimited())
@@ -96,7 +101,7 @@ class HistoryModelTest {
     log.apply(Fixtures.delete("k", "l"));
     log.apply(new CompactionRequest(log.store.revision()));
     StoreView restored = SnapshotTest.restored(SnapshotTest.written(log.store.view())).view();
-    assertThat(restored.history().from(0))
+    assertThat(restored.history().stream(0).toList())
         .hasSize(3000)
         .allMatch(change -> change.before() == null && change.key().length() == 5);
     assertThat(log.store.sizeBytes())

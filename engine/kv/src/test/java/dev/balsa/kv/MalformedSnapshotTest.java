@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
   private static final Bytes KEY = Fixtures.bytes("key");
-  private static final byte[] HEAD = "balsakv\4".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEAD = "balsakv\5".getBytes(StandardCharsets.US_ASCII);
 
   private final Fixtures.Log log = new Fixtures.Log();
 
@@ -64,7 +64,7 @@ class MalformedSnapshotTest {
   void rejectsOtherFormat() throws IOException {
     byte[] whole = some();
     whole[7] = 1;
-    expectRejected(whole, "has format 1", "reads format 4", "use the version that wrote it");
+    expectRejected(whole, "has format 1", "reads format 5", "use the version that wrote it");
   }
 
   @Test
@@ -78,10 +78,10 @@ class MalformedSnapshotTest {
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX + 1L)),
         "has 67108881 for the length of a key, outside the range 0 to 67108880",
-        "at byte 29");
+        "at byte 30");
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
-        "is truncated in a key, 67108875 bytes short");
+        "is truncated in a key, 67108877 bytes short");
     expectRejected(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 
@@ -155,7 +155,7 @@ class MalformedSnapshotTest {
     log.apply(new AlarmRequest(AlarmRequest.Action.ACTIVATE, 1, Alarm.Type.CORRUPT));
     log.apply(
         new MemberAttributesRequest(new MemberAttributes(1, "a", List.of("p"), List.of("c"))));
-    return SnapshotTest.written(log.store.freeze());
+    return SnapshotTest.written(log.store.view());
   }
 
   /** Restores into a non-empty store, which must remain unchanged. */
@@ -183,9 +183,9 @@ class MalformedSnapshotTest {
     }
     out.varint(appliedIndex);
     out.varint(revision);
-    // No log time, leases, alarms, members, quotas, restore, users, compaction or changes.
+    // No log time, leases, alarms, members, quotas, restore, users, tables, compaction or changes.
     out.varint(0).varint(0).bytes(Bytes.wrap(new byte[4]));
-    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).varint(0).varint(0);
+    out.bytes(AuthSnapshot.encodeState(AuthState.EMPTY)).octet(0).varint(0).varint(0);
     out.varint(pairs);
     return out;
   }

@@ -28,9 +28,8 @@ import dev.balsa.kv.responses.LeaseRenewResponse;
 import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.Response;
-import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.kv.table.TableSettings;
 import dev.balsa.testing.Rounds;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -43,7 +42,7 @@ class StoreQuotaTest {
   private static final Response NO_SPACE = new ErrorResponse(KvError.NO_SPACE);
   private static final PutRequest PUT = Fixtures.put("k", "v".repeat(1000));
 
-  private final Fixtures.Log log = new Fixtures.Log();
+  private Fixtures.Log log = new Fixtures.Log();
   private StoreLimits limits =
       StoreLimits.DEFAULT.withStoreBytes(QUOTA).withHistoryBytes(StoreLimits.HISTORY_UNLIMITED);
 
@@ -60,6 +59,7 @@ class StoreQuotaTest {
 
   @Test
   void storeRegainsAllItsSpaceAfterEveryAlarm() throws Exception {
+    log = new Fixtures.Log(TableSettings.IN_MEMORY);
     Rounds.Round<Long> alarm =
         round -> {
           apply(new LeaseGrantRequest(round, 60));
@@ -153,7 +153,7 @@ class StoreQuotaTest {
       apply(Fixtures.put("k" + i, ""));
     }
     apply(Fixtures.delete("k", "l"));
-    assertThat(log.store.view().history().from(102))
+    assertThat(log.store.view().history().stream(102).toList())
         .hasSize(100)
         .allMatch(change -> change.before() != null);
     apply(Fixtures.put("a", ""));
@@ -176,20 +176,6 @@ class StoreQuotaTest {
     }
     apply(new MemberAttributesRequest(new MemberAttributes(999, "started", List.of(), List.of())));
     assertThat(log.store.view().members().size()).isEqualTo(ControlChanges.MEMBERS_MAX + 1);
-  }
-
-  @Test
-  void transactionCannotDuplicateFullStore() {
-    limits = limits.withHistoryBytes(1000);
-    List<RequestOp> touches = new ArrayList<>();
-    for (int i = 0; i < 80; i++) {
-      Bytes key = Fixtures.bytes("k" + i);
-      apply(PutRequest.of(key, PUT.value())).as(PutResponse.class);
-      touches.add(new PutRequest(key, Bytes.EMPTY, 0, false, true, false));
-    }
-    assertThat(apply(new TxnRequest(List.of(), touches, List.of()))).isEqualTo(NO_SPACE);
-    assertThat(apply(new TxnRequest(List.of(), touches.subList(0, 10), List.of())))
-        .isInstanceOf(TxnResponse.class);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.balsa.kv.watch;
 
-import dev.balsa.kv.History;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.history.History;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,12 @@ final class CompactedHistories {
         && (!watchersLag || deadlineMillis() <= nowMillis)) {
       dropOldest();
     }
+  }
+
+  /** Drops a history that cannot be read, if it is retained. */
+  void drop(History history) {
+    retained.removeIf(each -> each.history == history);
+    sizeBytes = retained.stream().mapToLong(Retained::sizeBytes).sum();
   }
 
   long sizeBytes() {

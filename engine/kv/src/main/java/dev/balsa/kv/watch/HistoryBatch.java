@@ -1,7 +1,8 @@
 package dev.balsa.kv.watch;
 
-import dev.balsa.kv.Change;
-import dev.balsa.kv.History;
+import dev.balsa.kv.history.Change;
+import dev.balsa.kv.history.ChangeCursor;
+import dev.balsa.kv.history.History;
 import dev.balsa.kv.requests.KeyRange;
 import dev.balsa.kv.requests.KeyValue;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param changes the matching changes, in order
  * @param lastRevision the last revision that was read
- * @param offset the position of the first unread change in that revision, or 0 if none is left
+ * @param offset the sub-revision of the first unread change in that revision, or 0 if none is left
  */
 record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /** The minimum size of a change, so that a size limit also limits their number. */
@@ -26,16 +27,38 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
   /** The work of a skip, in changes read. */
   private static final int SKIP_WORK = 8;
 
+  /** The values that a reader needs. Others may be missing. */
+  enum Values {
+    NONE,
+    NEW,
+    NEW_AND_PREVIOUS;
+
+    /** Returns the changes with these values; the same list if they already have them. */
+    List<Change> load(History history, List<Change> changes) {
+      for (Change change : changes) {
+        if ((this != NONE && lacksValue(change.after()))
+            || (this == NEW_AND_PREVIOUS && lacksValue(change.before()))) {
+          return changes.stream().map(each -> history.load(each, this != NEW)).toList();
+        }
+      }
+      return changes;
+    }
+
+    private static boolean lacksValue(@Nullable KeyValue pair) {
+      return pair != null && !pair.hasValue();
+    }
+  }
+
   /** The changes that a reader wants. */
-  record Filter(KeyRange keys, boolean puts, boolean deletions) {
-    static final Filter ALL = new Filter(KeyRange.ALL, true, true);
+  record Filter(KeyRange keys, boolean puts, boolean deletions, Values values) {
+    static final Filter ALL = new Filter(KeyRange.ALL, true, true, Values.NONE);
 
     boolean acceptsType(Change change) {
       return change.after() == null ? deletions : puts;
     }
   }
 
-  /** The changes from position {@code offset} of revision {@code first} through {@code last}. */
+  /** The changes from sub-revision {@code offset} of {@code first} through {@code last}. */
   record Query(History history, Filter filter, long first, int offset, long last) {}
 
   HistoryBatch {
@@ -46,19 +69,23 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
     return offset > 0;
   }
 
-  /** Reads until the end of the query, or until a limit is reached. */
+  /** Reads until the end of the query, or until a limit is reached. May block. */
   static HistoryBatch read(Query query, WatchLimits limits) {
-    History.Suffix all = query.history.from(query.first);
+    HistoryBatch found = scan(query, limits);
+    return new HistoryBatch(
+        query.filter.values.load(query.history, found.changes), found.lastRevision, found.offset);
+  }
+
+  private static HistoryBatch scan(Query query, WatchLimits limits) {
+    ChangeCursor all = query.history.from(query.first, query.offset);
     Filter filter = query.filter;
     List<Change> changes = new ArrayList<>();
     long revision = query.first;
     int ofEarlierRevisions = 0;
     long bytes = 0;
     int work = 0;
-    int index = query.offset;
-    int nextSkip = index;
-    while (index < all.size()) {
-      Change change = all.get(index);
+    int nextSkip = 0;
+    for (Change change = all.next(); change != null; change = all.next()) {
       if (change.revision() != revision) {
         revision = change.revision();
         ofEarlierRevisions = changes.size();
@@ -76,19 +103,17 @@ record HistoryBatch(List<Change> changes, long lastRevision, int offset) {
       if (work >= 2 * limits.batchChangesMax()
           || (wanted && bytes > 0 && bytes + size > 2 * limits.batchBytesMax())) {
         return revision == query.first
-            ? new HistoryBatch(changes, revision, index)
+            ? new HistoryBatch(changes, revision, change.sub())
             : new HistoryBatch(changes.subList(0, ofEarlierRevisions), revision - 1, 0);
       }
-      index++;
       work++;
       if (wanted) {
         changes.add(change);
         bytes += size;
-      } else if (index > nextSkip) {
-        int skipped = all.skip(index, filter.keys) - index;
-        index += skipped;
-        work += skipped > 0 ? SKIP_WORK : 0;
-        nextSkip = skipped > 0 ? index : index + SKIP_INTERVAL;
+      } else if (work > nextSkip) {
+        boolean skipped = all.skip(filter.keys);
+        work += skipped ? SKIP_WORK : 0;
+        nextSkip = skipped ? work : work + SKIP_INTERVAL;
       }
     }
     return new HistoryBatch(changes, query.offset > 0 ? query.first : query.last, 0);

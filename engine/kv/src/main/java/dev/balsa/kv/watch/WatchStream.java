@@ -2,7 +2,7 @@ package dev.balsa.kv.watch;
 
 import static dev.balsa.kv.watch.WatchResponse.NO_WATCH_ID;
 
-import dev.balsa.kv.Change;
+import dev.balsa.kv.history.Change;
 import dev.balsa.kv.watch.WatchResponse.Events;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +24,9 @@ public final class WatchStream {
   final NavigableMap<Long, Watcher> watchers = new TreeMap<>();
   final WatcherList unsynced = new WatcherList();
   int aheadCount;
+
+  /** True while the next unsynced watcher waits for the disk. Synced watchers are not affected. */
+  boolean awaitsRead;
 
   /** The watcher whose events must be sent next, because they were declined or are incomplete. */
   private @Nullable Watcher current;
@@ -124,7 +127,11 @@ public final class WatchStream {
   }
 
   boolean hasWork() {
-    return !closed && (unsynced.size() > 0 || progressRequested);
+    return !closed && !awaitsRead && (unsynced.size() > 0 || progressRequested);
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   /** Returns whether any watcher may send a message now. */

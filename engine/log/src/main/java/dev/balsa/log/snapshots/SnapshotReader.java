@@ -3,6 +3,7 @@ package dev.balsa.log.snapshots;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Disk;
+import dev.balsa.log.files.PinnedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,12 +19,24 @@ public final class SnapshotReader implements Closeable {
   private final Snapshots snapshots;
   private final SnapshotScan scan;
   private final Disk.File file;
+  private final PinnedFiles files;
   private boolean closed;
 
-  public SnapshotReader(Snapshots snapshots, SnapshotScan scan, Disk.File file) {
+  SnapshotReader(Snapshots snapshots, SnapshotScan scan, Disk.File file, PinnedFiles files) {
     this.snapshots = snapshots;
     this.scan = scan;
     this.file = file;
+    this.files = files;
+  }
+
+  /** Returns whether the snapshot has a list of state files, which may be empty. */
+  public boolean hasFiles() {
+    return scan.header().hasFiles();
+  }
+
+  /** Returns the state files, which are pinned until this reader is closed. */
+  public PinnedFiles files() {
+    return files;
   }
 
   /** Returns the snapshot's last entry and the configuration at that entry. */
@@ -37,17 +50,8 @@ public final class SnapshotReader implements Closeable {
   }
 
   /**
-   * Returns the length of the outline, which is transferred first and lets a {@link
-   * SnapshotReceiver} determine the missing chunks.
-   */
-  public long outlineBytes() {
-    return scan.layout().outlineBytes();
-  }
-
-  /**
-   * Reads the file in transfer order, for a {@link SnapshotReceiver} on another member.
+   * Reads the bytes of the file, for a {@link SnapshotReceiver} on another member.
    *
-   * @param position the byte offset in transfer order
    * @return the number of bytes read, which fills the buffer except at the end; 0 past the end
    * @throws IllegalArgumentException if the position is negative
    * @throws DamagedSnapshotException if a chunk in the range is corrupt
@@ -65,11 +69,6 @@ public final class SnapshotReader implements Closeable {
       total += length;
     }
     return total;
-  }
-
-  /** Returns the underlying scan, for copying chunks. */
-  public SnapshotScan scan() {
-    return scan;
   }
 
   /**
@@ -95,6 +94,7 @@ public final class SnapshotReader implements Closeable {
   public void close() throws IOException {
     if (!closed) {
       closed = true;
+      files.close();
       file.close();
       snapshots.release(meta());
     }

@@ -3,10 +3,13 @@ package dev.balsa.node.driver;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
 import dev.balsa.core.Configuration;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
@@ -14,9 +17,13 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Witness;
+import dev.balsa.node.files.AppliedFiles;
+import dev.balsa.node.files.FileStatus;
+import dev.balsa.node.files.Prefetcher;
 import dev.balsa.node.requests.PendingProposals;
 import dev.balsa.node.requests.StalenessTracker;
 import dev.balsa.node.requests.WaitingReads;
+import dev.balsa.node.snapshots.Repair;
 import dev.balsa.node.snapshots.SnapshotFetcher;
 import dev.balsa.node.snapshots.SnapshotPolicy;
 import dev.balsa.node.turns.Agent;
@@ -35,13 +42,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the state machine: applies committed entries, completes their requests, and executes reads.
  * Futures and their dependent actions complete on this agent's thread. A slow state machine or
  * client delays this member's responses, but never its heartbeats, votes or acknowledgments.
+ *
+ * <p>This class is long because it orders everything that touches the state machine.
  */
 final class Applier implements Agent {
   /** The number of expiry checks per request timeout. */
@@ -63,6 +77,13 @@ final class Applier implements Agent {
   private final AtomicLong appliedIndex = new AtomicLong();
   private final List<ApplierMessage> messages = new ArrayList<>();
   private final SnapshotPolicy policy;
+  private final AppliedFiles files;
+  private final Prefetcher prefetcher;
+  private final Repair repair;
+
+  /** The requests for a snapshot that wait for the files of the previous one. */
+  private final Queue<Request.TakeSnapshot> deferred = new ConcurrentLinkedQueue<>();
+
   private final @Nullable SnapshotFetcher fetching;
   private @Nullable SnapshotMeta startsFrom;
 
@@ -77,12 +98,14 @@ final class Applier implements Agent {
    * Creates an applier that starts at the first entry after a snapshot.
    *
    * @param startsFrom the snapshot, or null if there is none
+   * @param status supplies the core's current status
    */
   Applier(
       NodeSettings settings,
       @Nullable SnapshotMeta startsFrom,
       SegmentedLog log,
       StateMachine stateMachine,
+      Supplier<CoreStatus> status,
       NodeContext context) {
     this.settings = settings;
     this.startsFrom = startsFrom;
@@ -102,6 +125,10 @@ final class Applier implements Agent {
             log.snapshots()::freeBytes,
             log.snapshots()::recentBytes,
             clock.nanos());
+    SnapshotFiles stored = log.snapshots().files();
+    this.files = new AppliedFiles(stateMachine, stored, settings.files(), context);
+    this.prefetcher = new Prefetcher(stateMachine, stored.directory(), settings.files(), clock);
+    this.repair = new Repair(settings, log.snapshots(), status, context);
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
@@ -128,7 +155,33 @@ final class Applier implements Agent {
       handle(messages.get(i));
     }
     messages.clear();
-    if (appliedIndex.get() < commitIndex) {
+    try {
+      return done + (repair.isActive() ? advanceRepair() : advance());
+    } catch (CorruptFileException e) {
+      corrupt(e);
+      return done + 1;
+    }
+  }
+
+  private int advanceRepair() {
+    long nowNanos = clock.nanos();
+    SnapshotMeta arrived = repair.step(appliedIndex.get(), commitIndex, nowNanos);
+    if (arrived != null) {
+      restore(arrived);
+    }
+    for (Request<?> request = deferred.poll(); request != null; request = deferred.poll()) {
+      request.fail(repair.rejection());
+    }
+    if (nowNanos >= expiryNanos) {
+      expire();
+    }
+    return repair.isActive() ? 0 : 1;
+  }
+
+  private int advance() {
+    repair.checkListed();
+    int done = files.step(clock.nanos());
+    if (!mustPause() && appliedIndex.get() < commitIndex) {
       long startNanos = clock.nanos();
       done += apply();
       observers.timings().applies().record(clock.nanos() - startNanos);
@@ -136,6 +189,13 @@ final class Applier implements Agent {
     long nowNanos = clock.nanos();
     if (policy.checkLowSpace(log.isFull(), nowNanos)) {
       snapshotter.add(new SnapshotterMessage.Discard(appliedIndex.get()));
+      snapshotIfDue();
+    }
+    while (files.allowsSnapshot() && !deferred.isEmpty()) {
+      Optional.ofNullable(deferred.poll()).ifPresent(this::snapshot);
+      done++;
+    }
+    if (stateMachine.fileState() != null) {
       snapshotIfDue();
     }
     if (fetching != null) {
@@ -147,6 +207,28 @@ final class Applier implements Agent {
     return done;
   }
 
+  /** Without a configuration, no snapshot could end the pause. */
+  private boolean mustPause() {
+    return !configuration.isNone() && appliedIndex.get() > 0 && files.mustPause();
+  }
+
+  /**
+   * Called when a state file is corrupt. The state machine may have applied a part of a command, so
+   * it must be restored before it is used again.
+   */
+  private void corrupt(CorruptFileException e) {
+    files.abandonJobs();
+    repair.start(e);
+  }
+
+  private void jobEnded(ApplierMessage.JobEnded ended) {
+    try {
+      files.ended(ended.task(), ended.result());
+    } catch (CorruptFileException e) {
+      corrupt(e);
+    }
+  }
+
   private void handle(ApplierMessage message) {
     switch (message) {
       case ApplierMessage.Appended filed ->
@@ -154,8 +236,20 @@ final class Applier implements Agent {
       case ApplierMessage.Committed committed ->
           commitIndex = Math.max(commitIndex, committed.index());
       case ApplierMessage.Restore restore -> restore(restore.meta());
+      case ApplierMessage.SnapshotRequested by -> {
+        if (appliedIndex.get() > by.afterIndex()
+            && !configuration.isNone()
+            && files.allowsSnapshot()) {
+          snapshot(List.of());
+        }
+      }
+      case ApplierMessage.JobEnded ended -> jobEnded(ended);
+      case ApplierMessage.CorruptionFound found -> {}
+      case ApplierMessage.Closing closing ->
+          files.snapshotBeforeClose(appliedIndex.get(), closing.ready());
       case ApplierMessage.Ready ready -> {
-        if (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm) {
+        if (!repair.isActive()
+            && (ready.readIndex() <= appliedIndex.get() || ready.term() < appliedTerm)) {
           ready.queries().forEach(this::confirmed);
         } else {
           reads.add(ready.readIndex(), ready.term(), ready.queries());
@@ -165,7 +259,13 @@ final class Applier implements Agent {
           ended.requests().forEach(over -> over.fail(ended.cause()));
       case ApplierMessage.Succeeded<?> over -> over.complete();
       case Query<?> query -> readLocally(query);
-      case Request.TakeSnapshot request -> snapshot(request);
+      case Request.TakeSnapshot request -> {
+        if (files.allowsSnapshot()) {
+          snapshot(request);
+        } else {
+          deferred.add(request);
+        }
+      }
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
       case Request.TransferLeadership transfer ->
@@ -182,7 +282,9 @@ final class Applier implements Agent {
    */
   private void readLocally(Query<?> query) {
     long nowNanos = clock.nanos();
-    if (staleness.suffices(query.consistency(), nowNanos)) {
+    if (repair.isActive()) {
+      query.fail(repair.rejection());
+    } else if (staleness.suffices(query.consistency(), nowNanos)) {
       query.execute(staleness.staleMillis(query, nowNanos));
     } else if (!consensus.add(query)) {
       query.drop(lifecycle.reason());
@@ -200,10 +302,14 @@ final class Applier implements Agent {
     try (SnapshotReader reader = log.snapshots().openNewest()) {
       meta = reader.meta();
       Check.that(meta.index() >= wanted.index(), "the snapshot to restore must exist");
-      if (meta.index() <= appliedIndex.get()) {
+      if (meta.index() < appliedIndex.get() + (repair.isActive() ? 0 : 1)) {
         return;
       }
-      stateMachine.restore(reader.content());
+      files.restore(reader);
+    } catch (CorruptFileException e) {
+      commitIndex = Math.max(commitIndex, wanted.index());
+      corrupt(e);
+      return;
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot restore the snapshot of entry " + wanted.index() + ": " + e.getMessage(), e);
@@ -216,6 +322,7 @@ final class Applier implements Agent {
     if (fetching != null) {
       fetching.restored(meta.index());
     }
+    repair.restored(meta.index());
     observers.restored(meta);
     pending.restored(meta.index(), meta.term());
     reads.take(meta.index(), meta.term()).forEach(this::confirmed);
@@ -224,7 +331,10 @@ final class Applier implements Agent {
   /** Freezes the state between two entries. Another thread writes it. */
   private void snapshotIfDue() {
     // A member waiting to be added does not yet have the configuration that a snapshot requires.
-    if (fetching == null && policy.isDue() && !configuration.isNone()) {
+    if (fetching == null
+        && !configuration.isNone()
+        && ((policy.isDue() && files.allowsSnapshot())
+            || files.isSnapshotDue(appliedIndex.get()))) {
       snapshot(List.of());
     }
   }
@@ -234,11 +344,13 @@ final class Applier implements Agent {
     policy.begin();
     FrozenState state = stateMachine.freeze();
     if (state == null) {
+      files.freezeFailed();
       return false;
     }
     SnapshotMeta meta = new SnapshotMeta(appliedIndex.get(), appliedTerm, configuration);
     long keptBytes = reclaiming.isEmpty() ? policy.keptBytes() : 0;
-    SnapshotterMessage.Take take = new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming);
+    SnapshotterMessage.Take take =
+        new SnapshotterMessage.Take(meta, state, keptBytes, reclaiming, files.frozen(meta.index()));
     if (!unsynced.snapshotWhenSynced(take)) {
       reclaiming.forEach(request -> request.drop(lifecycle.reason()));
     }
@@ -269,8 +381,12 @@ final class Applier implements Agent {
       if (!lifecycle.isRunning()) {
         break;
       }
+      prefetcher.applying(entries, done);
       apply(entry);
       done++;
+      if (mustPause()) {
+        break;
+      }
     }
     log.applied(appliedIndex.get());
     snapshotIfDue();
@@ -296,6 +412,8 @@ final class Applier implements Agent {
     if (entry.kind() == EntryKind.COMMAND) {
       try {
         result = stateMachine.apply(entry);
+      } catch (CorruptFileException e) {
+        throw e;
       } catch (RuntimeException e) {
         throw new IllegalStateException(
             "the state machine cannot apply entry "
@@ -338,30 +456,61 @@ final class Applier implements Agent {
     return appliedIndex.get();
   }
 
+  /** Returns whether the applier waits for jobs. May be called from any thread. */
+  boolean isPaused() {
+    return files.isPaused();
+  }
+
+  /** Returns whether a corrupt state file is being repaired. May be called from any thread. */
+  boolean isRepairing() {
+    return repair.isActive();
+  }
+
+  /** Returns the status of the state files. May be called from any thread. */
+  FileStatus fileStatus() {
+    return files.status();
+  }
+
+  /** See {@link RaftNode#snapshotBeforeClose}. May be called from any thread. */
+  CompletableFuture<?> snapshotBeforeClose() {
+    CompletableFuture<?> ready = new CompletableFuture<>();
+    // An applier without files may be stuck, and is not worth waiting for.
+    if (!files.exist() || !inbox.add(new ApplierMessage.Closing(ready))) {
+      ready.complete(null);
+    }
+    return ready;
+  }
+
   @Override
   public boolean hasWork() {
-    return appliedIndex.get() < commitIndex || inbox.hasMessages();
+    return (appliedIndex.get() < commitIndex && !files.isPaused() && !repair.isActive())
+        || inbox.hasMessages();
   }
 
   @Override
   public long deadlineNanos() {
-    return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), fetchNanos());
+    if (repair.isActive()) {
+      return Math.min(expiryNanos, repair.deadlineNanos());
+    }
+    return Math.min(Math.min(expiryNanos, policy.deadlineNanos()), workNanos());
   }
 
   @Override
   public long idleDeadlineNanos() {
-    boolean noneWaits = pending.count() == 0 && reads.isEmpty();
-    return noneWaits ? Math.min(policy.idleDeadlineNanos(), fetchNanos()) : deadlineNanos();
+    boolean noneWaits = pending.count() == 0 && reads.isEmpty() && !repair.isActive();
+    return noneWaits ? Math.min(policy.idleDeadlineNanos(), workNanos()) : deadlineNanos();
   }
 
-  private long fetchNanos() {
-    return fetching == null ? Long.MAX_VALUE : fetching.deadlineNanos();
+  private long workNanos() {
+    return Math.min(
+        files.deadlineNanos(), fetching == null ? Long.MAX_VALUE : fetching.deadlineNanos());
   }
 
   @Override
   public void close() {
     messages.addAll(inbox.close());
     messages.forEach(message -> message.drop(lifecycle.reason()));
+    files.abandonJobs();
     abandon();
   }
 
@@ -371,6 +520,9 @@ final class Applier implements Agent {
    */
   public void abandon() {
     inbox.close().forEach(message -> message.drop(lifecycle.reason()));
+    for (Request<?> request = deferred.poll(); request != null; request = deferred.poll()) {
+      request.drop(lifecycle.reason());
+    }
     unsynced.close(lifecycle.reason());
     pending.failAll(RequestErrors.stoppedAfterAppend(lifecycle.reason()));
     reads.failAll(RequestErrors.stopped(lifecycle.reason()));

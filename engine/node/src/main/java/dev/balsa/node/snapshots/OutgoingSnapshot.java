@@ -3,7 +3,6 @@ package dev.balsa.node.snapshots;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
-import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
@@ -14,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a snapshot to one follower (§7): first the list of its parts, then the chunks that the
- * follower lacks, in order. Several chunks may be in flight.
+ * Sends a snapshot to one follower (§7): the chunks that the follower lacks, in order. Several
+ * chunks may be in flight.
  *
  * <p>A missing response does not mean that chunks were lost, since they may be queued on a slow
  * link. A timeout therefore only triggers a one-byte probe, which queues behind them. Chunks are
@@ -27,12 +26,11 @@ final class OutgoingSnapshot {
 
   private final long to;
   private final long term;
-  private final SnapshotReader reader;
+  private final OfferedSnapshot snapshot;
   private final SnapshotMeta meta;
   private final long sizeBytes;
   private final SnapshotLimits.Sending limits;
   private final Transport transport;
-  private final long outlineBytes;
   private List<ByteRange> wanted;
   private boolean hasResponded;
   private boolean awaiting;
@@ -46,18 +44,16 @@ final class OutgoingSnapshot {
   OutgoingSnapshot(
       long to,
       long term,
-      SnapshotReader reader,
+      OfferedSnapshot snapshot,
       SnapshotLimits.Sending limits,
       Transport transport,
-      long nowNanos)
-      throws IOException {
+      long nowNanos) {
     this.to = to;
     this.term = term;
-    this.reader = reader;
-    this.meta = reader.meta();
-    this.sizeBytes = reader.sizeBytes();
-    this.outlineBytes = reader.outlineBytes();
-    this.wanted = List.of(new ByteRange(0, outlineBytes));
+    this.snapshot = snapshot;
+    this.meta = snapshot.meta();
+    this.sizeBytes = snapshot.sizes().totalBytes();
+    this.wanted = List.of(new ByteRange(0, snapshot.sizes().filesPosition()));
     this.limits = limits;
     this.transport = transport;
     this.progressNanos = nowNanos;
@@ -72,10 +68,7 @@ final class OutgoingSnapshot {
     return meta;
   }
 
-  /**
-   * Handles the follower's response. Chunks that the follower has from an earlier attempt or
-   * another snapshot are skipped.
-   */
+  /** Handles the follower's response. Chunks that the follower has or does not need are skipped. */
   void handleResponse(PeerMessage.SnapshotChunkResponse response, long nowNanos) {
     List<ByteRange> ranges = response.wanted();
     boolean fits = ranges.isEmpty() || ranges.getLast().to() <= sizeBytes;
@@ -89,9 +82,7 @@ final class OutgoingSnapshot {
     if (response.presentBytes() < present) {
       return;
     }
-    // Until the follower has the complete outline, it cannot determine which chunks it needs.
-    boolean begins = !ranges.isEmpty() && ranges.getFirst().from() < outlineBytes;
-    wanted = begins ? List.of(new ByteRange(ranges.getFirst().from(), outlineBytes)) : ranges;
+    wanted = ranges;
     if (response.presentBytes() > present) {
       present = response.presentBytes();
       progressNanos = nowNanos;
@@ -106,7 +97,7 @@ final class OutgoingSnapshot {
     if (nowNanos - sentNanos >= waitNanos()) {
       if (wanted.isEmpty()) {
         // The response to any chunk lists the chunks that are still missing.
-        wanted = List.of(new ByteRange(0, Math.min(outlineBytes, limits.chunkBytes())));
+        wanted = List.of(new ByteRange(0, Math.min(sizeBytes, limits.chunkBytes())));
         next = 0;
       }
       probeDue = unacknowledgedBytes() > 0;
@@ -152,19 +143,18 @@ final class OutgoingSnapshot {
    *
    * @return the length of the chunk in bytes
    * @throws IOException if the snapshot cannot be read or is corrupt
+   * @throws dev.balsa.log.files.CorruptFileException if one of its files is corrupt
    */
   int send(long nowNanos) throws IOException {
     ByteRange range =
         probeDue ? new ByteRange(next - 1, next) : Objects.requireNonNull(nextRange());
     probeDue = false;
     ByteBuffer chunk = ByteBuffer.allocate((int) (range.to() - range.from()));
-    if (reader.read(range.from(), chunk) < chunk.capacity()) {
-      throw new IOException("the snapshot of entry " + meta.index() + " has been truncated");
-    }
+    snapshot.read(range.from(), chunk);
     transport.send(
         to,
         new PeerMessage.SnapshotChunk(
-            term, meta, sizeBytes, range.from(), Bytes.wrap(chunk.array())));
+            term, meta, snapshot.sizes(), range.from(), Bytes.wrap(chunk.array())));
     next = range.to();
     awaiting = true;
     sentNanos = nowNanos;
@@ -204,6 +194,6 @@ final class OutgoingSnapshot {
   }
 
   void close() throws IOException {
-    reader.close();
+    snapshot.close();
   }
 }

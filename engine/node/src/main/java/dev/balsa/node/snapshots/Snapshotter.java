@@ -5,18 +5,24 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.DiskFullException;
+import dev.balsa.log.files.CorruptFileException;
+import dev.balsa.log.files.FileList;
 import dev.balsa.log.segments.SegmentedLog;
-import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.log.snapshots.Snapshots;
+import dev.balsa.node.FileState;
 import dev.balsa.node.NanoClock;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
+import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
+import dev.balsa.node.files.FileJobs;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.ConsensusMessage;
+import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
@@ -34,8 +40,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, sends and receives snapshots (§7), and scrubs durable data, so that this work never
- * delays heartbeats, writes or the state machine.
+ * Writes, sends and receives snapshots (§7) and their files, and scrubs durable data, so that this
+ * work never delays heartbeats, writes or the state machine.
  *
  * <p>This class is long because it covers all three, and they share one thread and one disk.
  */
@@ -63,17 +69,21 @@ public final class Snapshotter implements Agent {
   private final NanoClock clock;
   private final @Nullable Executor writer;
   private final IncomingSnapshots receiving;
+  private final SnapshotSource source;
   private final Scrubber scrubber;
+  private final FileJobs jobs;
   private final Map<Long, OutgoingSnapshot> transfers = new TreeMap<>();
   private final List<SnapshotterMessage> messages = new ArrayList<>();
   private final SendRate rate;
   private SnapshotterMessage.@Nullable Take wanted;
+  private SnapshotterMessage.@Nullable Take spilling;
   private @Nullable SnapshotWriteTask writing;
   private long servedLast;
 
   /**
    * Creates a snapshotter that starts from the latest durable snapshot.
    *
+   * @param fileState the state machine's, or null if it has none
    * @param writer runs throttled writes of this member's snapshots, or null to write them within a
    *     turn
    */
@@ -81,6 +91,8 @@ public final class Snapshotter implements Agent {
       SegmentedLog log,
       SnapshotLimits limits,
       ScrubLimits scrub,
+      @Nullable FileState fileState,
+      NodeSettings.Files files,
       NodeContext context,
       @Nullable Executor writer) {
     this.log = log;
@@ -96,8 +108,30 @@ public final class Snapshotter implements Agent {
     this.rate = new SendRate(limits.sending().sendBytesPerSecond());
     this.receiving =
         new IncomingSnapshots(
-            log, context.observers(), limits.sending().resendMillis() * 1_000_000L);
-    this.scrubber = new Scrubber(log.scrub(), scrub, clock.nanos());
+            log,
+            fileState == null ? (own, offered) -> offered : fileState::choose,
+            context.observers(),
+            limits.sending().resendMillis() * 1_000_000L);
+    this.source = new SnapshotSource(transport, stallNanos());
+    this.jobs = new FileJobs(log, files, applier);
+    this.scrubber = new Scrubber(log, scrub, clock.nanos());
+  }
+
+  /** Creates the snapshotter of a node. */
+  public static Snapshotter of(
+      SegmentedLog log,
+      NodeSettings settings,
+      StateMachine machine,
+      NodeContext context,
+      @Nullable Executor writer) {
+    return new Snapshotter(
+        log,
+        settings.snapshots(),
+        settings.scrub(),
+        machine.fileState(),
+        settings.files(),
+        context,
+        writer);
   }
 
   /**
@@ -108,13 +142,15 @@ public final class Snapshotter implements Agent {
   @Override
   public int doWork() {
     int done = inbox.drain(messages);
+    long turnNanos = clock.nanos();
     try {
       for (int i = 0; i < messages.size(); i++) {
         handle(messages.get(i));
       }
       messages.clear();
       write();
-      return done + advanceTransfers() + copyLocalChunks() + scrubber.step(clock.nanos());
+      done += stepJobs();
+      return done + advanceTransfers(turnNanos) + scrubber.step(clock.nanos());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write or read a snapshot: " + e.getMessage(), e);
     }
@@ -125,10 +161,10 @@ public final class Snapshotter implements Agent {
       case SnapshotterMessage.Take newest ->
           wanted = wanted == null ? newest : newest.replacing(wanted);
       case SnapshotterMessage.Written over -> {}
+      case SnapshotterMessage.Maintain maintain -> jobs.start(maintain.task());
       case SnapshotterMessage.Discard before -> discard(before.appliedIndex());
-      case SnapshotterMessage.Fetch request ->
-          transport.send(request.from(), new PeerMessage.SnapshotRequest(request.afterIndex()));
-      case SnapshotterMessage.Requested by -> offer(by.from(), by.request().afterIndex());
+      case SnapshotterMessage.Fetch request -> fetch(request);
+      case SnapshotterMessage.Requested by -> offer(by.from(), by.request());
       case SnapshotterMessage.Send send -> begin(send.to());
       case SnapshotterMessage.Deposed over -> {
         for (long to : List.copyOf(transfers.keySet())) {
@@ -146,28 +182,56 @@ public final class Snapshotter implements Agent {
   private void write() throws IOException {
     endWriting();
     SnapshotterMessage.Take next = wanted;
-    if (next != null && writing == null) {
+    if (next != null && writing == null && spilling == null) {
       wanted = null;
       SnapshotMeta newest = snapshots.newest();
-      if (newest == null || newest.index() < next.meta().index()) {
-        SnapshotWriteTask begun =
-            new SnapshotWriteTask(
-                next,
-                snapshots,
-                limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
-                () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
-        writing = begun;
-        if (writer == null) {
-          begun.writeUnthrottled();
-        } else {
-          writer.execute(begun::writeThrottled);
-        }
-        endWriting();
+      FileTask spill = next.spill();
+      if (spill != null) {
+        // The state machine waits for these files even if a newer snapshot exists.
+        spilling = next;
+        jobs.startSpill(spill, next.mayUseReserve());
+      } else if (newest == null || newest.index() < next.meta().index()) {
+        startWriting(next, null);
       } else if (!next.requests().isEmpty()) {
         discard(next.meta().index());
         respond(next, null);
       }
     }
+  }
+
+  /** Makes one step per turn, so that jobs and transfers alternate. */
+  private int stepJobs() throws IOException {
+    int done = jobs.step(clock.nanos());
+    SnapshotterMessage.Take take = spilling;
+    FileList files = jobs.spilled();
+    if (take != null && (files != null || !jobs.isSpilling())) {
+      spilling = null;
+      if (files == null) {
+        respond(take, RequestErrors.noSpaceForSnapshot());
+      } else {
+        startWriting(take, files);
+      }
+      write();
+    }
+    return done;
+  }
+
+  private void startWriting(SnapshotterMessage.Take next, @Nullable FileList files)
+      throws IOException {
+    SnapshotWriteTask begun =
+        new SnapshotWriteTask(
+            next,
+            files,
+            snapshots,
+            limits.writeBytesPerSecondAfter(snapshots.recentBytes()),
+            () -> inbox.add(SnapshotterMessage.Written.INSTANCE));
+    writing = begun;
+    if (writer == null) {
+      begun.writeUnthrottled();
+    } else {
+      writer.execute(begun::writeThrottled);
+    }
+    endWriting();
   }
 
   /** Completes the requests that wait for a snapshot, on the applier's thread if it still runs. */
@@ -207,6 +271,7 @@ public final class Snapshotter implements Agent {
     } finally {
       respond(take, failure);
     }
+    jobs.endSpill(failure == null);
   }
 
   private void discard(long appliedIndex) {
@@ -221,17 +286,30 @@ public final class Snapshotter implements Agent {
     if (before != null) {
       before.close();
     }
-    SnapshotReader reader = snapshots.openNewest();
+    OfferedSnapshot offered = new OfferedSnapshot(snapshots.openNewest());
     transfers.put(
         to,
         new OutgoingSnapshot(
-            to, log.durableTerm(), reader, limits.sending(), transport, clock.nanos()));
+            to, log.durableTerm(), offered, limits.sending(), transport, clock.nanos()));
   }
 
-  private void offer(long to, long afterIndex) throws IOException {
+  private void fetch(SnapshotterMessage.Fetch fetch) {
+    long nowNanos = clock.nanos();
+    if (!receiving.isActive(nowNanos)) {
+      transport.send(source.select(fetch.others(), nowNanos), fetch.request());
+    }
+  }
+
+  /** Responds to a request, which is repeated if it had to wait for a new snapshot. */
+  private void offer(long to, PeerMessage.SnapshotRequest request) throws IOException {
+    if (transfers.containsKey(to) || snapshots.files().isCorrupt()) {
+      return;
+    }
     SnapshotMeta newest = snapshots.newest();
-    if (newest != null && newest.index() > afterIndex && !transfers.containsKey(to)) {
+    if (newest != null && newest.index() > request.afterIndex()) {
       begin(to);
+    } else if (request.force() && wanted == null && writing == null && spilling == null) {
+      applier.add(new ApplierMessage.SnapshotRequested(request.afterIndex()));
     }
   }
 
@@ -258,41 +336,18 @@ public final class Snapshotter implements Agent {
   }
 
   private void receive(long from, PeerMessage.SnapshotChunk chunk) throws IOException {
-    try {
-      reply(receiving.handle(from, chunk, clock.nanos()));
-    } catch (DiskFullException full) {
-      abortForDiskFull(full);
-    }
-  }
-
-  /** Copies the chunks of an incoming snapshot that are already on this disk. */
-  private int copyLocalChunks() throws IOException {
-    try {
-      return reply(receiving.copyLocalChunks(clock.nanos()));
-    } catch (DiskFullException full) {
-      abortForDiskFull(full);
-      return 1;
-    }
-  }
-
-  private int reply(IncomingSnapshots.@Nullable Reply response) {
+    PeerMessage.SnapshotChunkResponse response = receiving.handle(from, chunk, clock.nanos());
     if (response == null) {
-      return 0;
+      return;
     }
-    if (response.response().durable()) {
-      consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(response.meta())));
+    source.sent(from);
+    if (response.durable()) {
+      consensus.add(new ConsensusMessage.Done(new Event.SnapshotReceived(chunk.meta())));
     }
-    transport.send(response.to(), response.response());
-    return 1;
+    transport.send(from, response);
   }
 
-  private void abortForDiskFull(DiskFullException full) throws IOException {
-    LOGGER.log(
-        System.Logger.Level.WARNING, "no space for the incoming snapshot: " + full.getMessage());
-    receiving.abort();
-  }
-
-  private int advanceTransfers() throws IOException {
+  private int advanceTransfers(long turnNanos) throws IOException {
     long nowNanos = clock.nanos();
     int sent = 0;
     List<Long> stalled = new ArrayList<>();
@@ -306,17 +361,15 @@ public final class Snapshotter implements Agent {
     for (long to : stalled) {
       end(to, false);
     }
-    while (sendOne(nowNanos)) {
+    while (sendOne(turnNanos, nowNanos)) {
       sent++;
     }
-    if (receiving.hasStalled(nowNanos, stallNanos())) {
-      receiving.abort();
-    }
+    receiving.expire(nowNanos, stallNanos());
     return sent;
   }
 
   /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */
-  private boolean sendOne(long nowNanos) throws IOException {
+  private boolean sendOne(long turnNanos, long nowNanos) throws IOException {
     OutgoingSnapshot next = null;
     for (OutgoingSnapshot each : transfers.values()) {
       boolean inTurn = next == null || (next.to() <= servedLast && each.to() > servedLast);
@@ -333,7 +386,9 @@ public final class Snapshotter implements Agent {
     }
     servedLast = next.to();
     try {
-      rate.sent(next.send(nowNanos), nowNanos);
+      rate.sent(next.send(nowNanos), turnNanos);
+    } catch (CorruptFileException reportedForRepair) {
+      end(next.to(), false);
     } catch (DamagedSnapshotException damaged) {
       if (next.meta().equals(snapshots.newest())) {
         throw damaged;
@@ -357,12 +412,13 @@ public final class Snapshotter implements Agent {
 
   @Override
   public boolean hasWork() {
-    return inbox.hasMessages();
+    return inbox.hasMessages() || jobs.hasWork();
   }
 
   @Override
   public long deadlineNanos() {
     long deadline = Math.min(receiving.deadlineNanos(stallNanos()), scrubber.deadlineNanos());
+    deadline = Math.min(deadline, jobs.deadlineNanos(clock.nanos()));
     for (OutgoingSnapshot sending : transfers.values()) {
       deadline = Math.min(deadline, sending.deadlineNanos());
       if (sending.canSend()) {
@@ -380,6 +436,9 @@ public final class Snapshotter implements Agent {
     if (wanted != null) {
       messages.add(wanted);
     }
+    if (spilling != null) {
+      messages.add(spilling);
+    }
     for (SnapshotterMessage message : messages) {
       if (message instanceof SnapshotterMessage.Take take) {
         respond(take, stopped);
@@ -391,8 +450,9 @@ public final class Snapshotter implements Agent {
       inProgress.cancel();
     }
     try {
+      jobs.close();
       scrubber.close();
-      receiving.abort();
+      receiving.close();
       for (Iterator<OutgoingSnapshot> all = transfers.values().iterator(); all.hasNext(); ) {
         all.next().close();
         all.remove();

@@ -14,6 +14,7 @@ import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
+import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RecordingTransport;
 import dev.balsa.node.ScrubLimits;
@@ -79,6 +80,8 @@ class SnapshotterTest {
             log,
             limits,
             ScrubLimits.NEVER,
+            null,
+            NodeSettings.Files.DEFAULT,
             new NodeContext(
                 mailboxes, transport, Observers.of(), clock, new Lifecycle(1, Observers.of())),
             null);
@@ -130,9 +133,10 @@ class SnapshotterTest {
     SnapshotMeta meta = new SnapshotMeta(index, 1, META.configuration());
     // One byte is too little to verify the chunk.
     Bytes bytes = Bytes.wrap(new byte[1]);
+    PeerMessage.SnapshotSizes sizes = new PeerMessage.SnapshotSizes(CONTENT, 0, 0);
     hand(
         new SnapshotterMessage.Chunk(
-            from, new PeerMessage.SnapshotChunk(1, meta, CONTENT, position, bytes)));
+            from, new PeerMessage.SnapshotChunk(1, meta, sizes, position, bytes)));
   }
 
   /** Returns the snapshot index of the last acknowledged chunk, or 0. */
@@ -178,7 +182,7 @@ class SnapshotterTest {
           if (sent instanceof RecordingTransport.Sent(long to, PeerMessage.SnapshotChunk chunk)) {
             bytes.merge(to, (long) chunk.bytes().length(), Long::sum);
             long end = chunk.position() + chunk.bytes().length();
-            answer(to, end, end == chunk.sizeBytes());
+            answer(to, end, end == chunk.sizes().totalBytes());
             more = true;
           }
         }
@@ -205,6 +209,18 @@ class SnapshotterTest {
     assertThat(exchange(1000).get(2L)).isBetween(19L * CHUNK, 21L * CHUNK);
     exchange(3500);
     assertThat(events()).containsExactly(new Event.SnapshotSent(2, 2, true));
+  }
+
+  /** Otherwise, a leader that is busy with its files would send one chunk per step of a job. */
+  @Test
+  void makesUpForTimeSpentOnOtherWork() {
+    start(FAST.withSendBytesPerSecond(100 * CHUNK));
+    hand(new SnapshotterMessage.Send(2));
+    answer(2, CHUNK, false);
+    assertThat(sentTo(2)).hasSize(1);
+    SnapshotMeta next = new SnapshotMeta(3, 1, META.configuration());
+    hand(new SnapshotterMessage.Take(next, out -> clock.advanceMillis(35), 0));
+    assertThat(sentTo(2)).hasSize(3);
   }
 
   @Test

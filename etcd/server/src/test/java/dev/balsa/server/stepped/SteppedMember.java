@@ -5,12 +5,14 @@ import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
+import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
@@ -25,6 +27,7 @@ import dev.balsa.node.turns.AgentRunner;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.testing.Await;
+import dev.balsa.testing.TinyTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -59,8 +62,9 @@ public final class SteppedMember {
   }
 
   private final SteppedCluster cluster;
-  private final Store store = new Store();
-  private final Sessions sessions = new Sessions(new ObservedStore());
+  private final Store store;
+  private final @Nullable FileState fileState;
+  private final Sessions sessions;
   private final List<Runner> runners = new ArrayList<>();
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private final AtomicLong nanos = new AtomicLong();
@@ -68,7 +72,15 @@ public final class SteppedMember {
   private final RaftNode node;
   private volatile Consumer<Bytes> beforeProposal = command -> {};
 
-  SteppedMember(SteppedCluster cluster, NodeSettings settings, LogSettings log, boolean witness) {
+  SteppedMember(
+      SteppedCluster cluster,
+      NodeSettings settings,
+      LogSettings log,
+      boolean witness,
+      @Nullable Store manual) {
+    store = manual != null ? manual : newStore();
+    fileState = manual != null ? null : store.fileState();
+    sessions = new Sessions(new ObservedStore());
     this.cluster = cluster;
     try {
       node =
@@ -82,6 +94,11 @@ public final class SteppedMember {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static Store newStore() {
+    StoreMemory tiny = new StoreMemory(0, TinyTables.CACHE_BYTES, TinyTables.SPILL_BYTES);
+    return TinyTables.ENABLED ? new Store(tiny.tableSettings()) : new Store();
   }
 
   public RaftNode node() {
@@ -290,6 +307,11 @@ public final class SteppedMember {
     @Override
     public FrozenState freeze() {
       return store.freeze();
+    }
+
+    @Override
+    public @Nullable FileState fileState() {
+      return fileState;
     }
   }
 }

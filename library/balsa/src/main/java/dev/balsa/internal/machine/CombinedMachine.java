@@ -7,10 +7,10 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.machine.RunningMachine.SavedState;
 import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.kv.Store;
-import dev.balsa.kv.StoreView;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.CommandClass;
+import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -178,7 +178,7 @@ public final class CombinedMachine implements StateMachine {
    */
   @Override
   public @Nullable FrozenState freeze() {
-    StoreView view = store.freeze();
+    FrozenState view = store.freeze();
     Map<String, SavedState> saved = new TreeMap<>();
     for (Map.Entry<String, RunningMachine<?, ?, ?>> each : machines.entrySet()) {
       if (each.getValue().isUsed()) {
@@ -196,6 +196,8 @@ public final class CombinedMachine implements StateMachine {
       }
     }
     snapshotProblem = null;
+    store.setOtherSnapshotBytes(
+        saved.values().stream().mapToLong(state -> state.bytes().length()).sum());
     List<Map.Entry<Subject, Bytes>> announced = List.copyOf(schemas.entrySet());
     return saved.isEmpty() && announced.isEmpty()
         ? view
@@ -242,6 +244,18 @@ public final class CombinedMachine implements StateMachine {
               + " it is corrupt or incomplete and was not restored: use another copy");
     }
     return Bytes.wrap(bytes);
+  }
+
+  @Override
+  public @Nullable FileState fileState() {
+    return store.fileState();
+  }
+
+  @Override
+  public void prefetch(Bytes command) {
+    if (SchemaAnnouncement.decode(command) == null && MachineCommand.decode(command) == null) {
+      store.prefetch(command);
+    }
   }
 
   @Override

@@ -91,10 +91,7 @@ public record MemberAssembly(
       for (MemberConfig.Observing observing : cluster.observers()) {
         through = observing.between(through);
       }
-      Store store =
-          new Store(
-              MemberSettings.quotaBytesMax(Runtime.getRuntime().maxMemory()),
-              cluster.memberSettings().store());
+      Store store = new Store(cluster.memberSettings().memory().tableSettings());
       for (NodeObserver each : observers) {
         if (each instanceof CommandObserver commands) {
           store.observer(commands);
@@ -281,7 +278,8 @@ public record MemberAssembly(
                 : cluster.memberSettings().consensus())
         .withLimits(cluster.memberSettings().node())
         .withSnapshots(cluster.memberSettings().snapshots())
-        .withScrub(cluster.memberSettings().scrub());
+        .withScrub(cluster.memberSettings().scrub())
+        .withFiles(NodeSettings.Files.DEFAULT.withPrefetch(RealThreads.INSTANCE.readers()));
   }
 
   /**

@@ -73,8 +73,7 @@
  * <tr><td>a removed member does not disrupt the cluster</td><td>dissertation
  * §4.2.3</td><td>RemovedMemberDoesNotDisrupt</td></tr>
  * <tr><td>a snapshot has the configuration of its last entry</td><td>§7</td><td>SnapshotConfiguration</td></tr>
- * <tr><td>a received snapshot is intact, even if it reuses
- *     chunks</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
+ * <tr><td>a received snapshot is intact</td><td>§7</td><td>machine.SnapshotArrivalCheck</td></tr>
  * <tr><td>an active member is not replaced</td><td>docs/server/repair.md,
  * readmission</td><td>ActiveMemberIsNotReplaced</td></tr>
  * <tr><td>equal logs produce equal states</td><td>§2</td><td>EqualStates</td></tr>
@@ -82,6 +81,11 @@
  *     corrupted</td><td>IntactCopyRemains</td></tr>
  * <tr><td>a corrupt member does not participate</td><td>rule
  * D3</td><td>CorruptMemberIsFenced</td></tr>
+ * <tr><td>no result depends on files</td><td>decision 0095</td><td>machine.ModelStore</td></tr>
+ * <tr><td>listed files are durable; a list is whole</td><td>decision
+ * 0097</td><td>machine.StateFileCheck</td></tr>
+ * <tr><td>a damaged table is repaired under the same ID</td><td>decision
+ * 0098</td><td>faults.TableDamages</td></tr>
  * </table>
  */
 @NullMarked

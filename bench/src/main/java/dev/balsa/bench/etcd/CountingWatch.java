@@ -1,0 +1,72 @@
+package dev.balsa.bench.etcd;
+
+import dev.balsa.etcd.client.AsyncStream;
+import dev.balsa.etcd.client.EtcdClient;
+import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.RangeRequest;
+import dev.balsa.etcd.rpc.WatchRequest;
+import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.faults.LocalCluster;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A stream with one watcher of a prefix. It reads no events until {@link #read} is called. */
+public final class CountingWatch {
+  private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
+  private final AtomicLong events = new AtomicLong();
+  private final AsyncStream<WatchRequest> stream;
+  private long revision;
+
+  /** Creates the watcher, which asks for previous values. */
+  public CountingWatch(EtcdClient client, String prefix, long startRevision) {
+    RangeRequest.Builder keys = KvRequests.prefix(prefix);
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request
+        .getCreateRequestBuilder()
+        .setKey(keys.getKey())
+        .setRangeEnd(keys.getRangeEnd())
+        .setStartRevision(startRevision)
+        .setPrevKv(true);
+    stream = client.streamAsync(Rpc.WATCH, this::receive);
+    stream.request(1);
+    stream.send(request.build());
+  }
+
+  /** Returns a future that completes when the member has created the watcher. */
+  public CompletableFuture<?> created() {
+    return CompletableFuture.anyOf(created, stream.completion())
+        .orTimeout(LocalCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Starts reading events. */
+  public void read() {
+    stream.request(Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns the number of events so far. Throws if the stream failed or delivered revisions out of
+   * order.
+   */
+  public long events() {
+    if (stream.completion().isDone()) {
+      stream.completion().join();
+    }
+    return events.get();
+  }
+
+  private void receive(WatchResponse response) {
+    if (response.getCanceled()) {
+      throw new IllegalStateException("the member canceled a watcher: " + response);
+    }
+    created.complete(response);
+    if (response.getEventsCount() > 0) {
+      if (response.getEvents(0).getKv().getModRevision() <= revision) {
+        throw new IllegalStateException(
+            "received an out-of-order event after revision " + revision);
+      }
+      revision = response.getEventsList().getLast().getKv().getModRevision();
+      events.addAndGet(response.getEventsCount());
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package dev.balsa.kv.history;
+
+import dev.balsa.core.Bytes;
+import dev.balsa.kv.requests.KeyRange;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
+
+/** Up to {@link #CHANGES_MAX} consecutive changes of a {@link History}. Effectively immutable. */
+final class HistoryChunk {
+  /*
+   * A chunk shares its array with the chunks derived from it and reads only its own prefix. Two
+   * chunks can be derived from the same one, because any thread may attempt a write on a view. The
+   * first claims the next slot, and the second copies the array.
+   */
+
+  static final int CHANGES_MAX = 1024;
+  static final HistoryChunk EMPTY = new HistoryChunk(new Change[0], 0, 0);
+
+  private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Change[].class);
+
+  private static final int INDEX_CELLS = 2 * CHANGES_MAX;
+  private static final int SLOT_BITS = CHANGES_MAX - 1;
+
+  private final Change[] changes;
+  private final int size;
+  private final long sizeBytes;
+
+  /**
+   * A hash table with linear probing. Each cell holds part of a key's hash in the high bits and its
+   * slot in the low bits. Built lazily by the first reader to keep writes cheap.
+   */
+  private volatile int @Nullable [] index;
+
+  /** The changes with the lowest and the highest key. Also built lazily. */
+  private volatile Change @Nullable [] bounds;
+
+  private HistoryChunk(Change[] changes, int size, long sizeBytes) {
+    this.changes = changes;
+    this.size = size;
+    this.sizeBytes = sizeBytes;
+  }
+
+  int size() {
+    return size;
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  Change get(int slot) {
+    return changes[slot];
+  }
+
+  HistoryChunk with(Change change) {
+    Change[] grown = changes;
+    if (size == grown.length || !SLOTS.compareAndSet(grown, size, (Change) null, change)) {
+      grown = new Change[Math.min(CHANGES_MAX, 2 * size + 8)];
+      System.arraycopy(changes, 0, grown, 0, size);
+      grown[size] = change;
+    }
+    return new HistoryChunk(grown, size + 1, sizeBytes + change.sizeBytes());
+  }
+
+  /** Returns a copy in which the slots of changes before the revision are empty. */
+  HistoryChunk compacted(long revision) {
+    Change[] kept = new Change[size];
+    long keptBytes = sizeBytes;
+    for (int i = 0; i < size; i++) {
+      Change change = changes[i];
+      if (change == null || change.revision() > revision) {
+        kept[i] = change;
+        continue;
+      }
+      keptBytes -= change.sizeBytes();
+      if (change.revision() == revision) {
+        kept[i] = change.compacted();
+        keptBytes += kept[i].sizeBytes();
+      }
+    }
+    return new HistoryChunk(kept, size, keptBytes);
+  }
+
+  static long keyHash(Bytes key) {
+    long hash = key.hashCode() * 0x9e3779b97f4a7c15L;
+    return hash ^ (hash >>> 32);
+  }
+
+  /** Returns the first change to a key at or after the slot. */
+  @Nullable Change first(Bytes key, long keyHash, int fromSlot) {
+    if (size < CHANGES_MAX) {
+      for (int slot = fromSlot; slot < size; slot++) {
+        if (changes[slot].key().equals(key)) {
+          return changes[slot];
+        }
+      }
+      return null;
+    }
+    int[] cells = index();
+    // Probing finds the changes to a key in insertion order.
+    for (int at = cell(keyHash); cells[at] != 0; at = cell(at + 1L)) {
+      int slot = cells[at] & SLOT_BITS;
+      if (cells[at] - slot == tag(keyHash) && slot >= fromSlot && changes[slot].key().equals(key)) {
+        return changes[slot];
+      }
+    }
+    return null;
+  }
+
+  /** Returns false only if this full chunk has no change in the range at or after the slot. */
+  boolean mayContain(KeyRange keys, int fromSlot) {
+    if (keys.isSingleKey()) {
+      return first(keys.from(), keyHash(keys.from()), fromSlot) != null;
+    }
+    Change[] ends = bounds();
+    Bytes to = keys.to();
+    return ends[1].key().compareTo(keys.from()) >= 0
+        && (to == null || ends[0].key().compareTo(to) < 0);
+  }
+
+  private Change[] bounds() {
+    Change[] ends = bounds;
+    if (ends == null) {
+      ends = new Change[] {changes[size - 1], changes[size - 1]};
+      for (int slot = size - 2; slot >= 0 && changes[slot] != null; slot--) {
+        Bytes key = changes[slot].key();
+        ends[0] = key.compareTo(ends[0].key()) < 0 ? changes[slot] : ends[0];
+        ends[1] = key.compareTo(ends[1].key()) > 0 ? changes[slot] : ends[1];
+      }
+      bounds = ends;
+    }
+    return ends;
+  }
+
+  private int[] index() {
+    int[] cells = index;
+    if (cells == null) {
+      cells = new int[INDEX_CELLS];
+      for (int slot = 0; slot < size; slot++) {
+        if (changes[slot] != null) {
+          long keyHash = keyHash(changes[slot].key());
+          int at = cell(keyHash);
+          while (cells[at] != 0) {
+            at = cell(at + 1L);
+          }
+          cells[at] = tag(keyHash) + slot;
+        }
+      }
+      index = cells;
+    }
+    return cells;
+  }
+
+  private static int cell(long number) {
+    return (int) number & (INDEX_CELLS - 1);
+  }
+
+  /** Never returns 0, which marks an empty cell. */
+  private static int tag(long keyHash) {
+    return ((int) (keyHash >>> 32) & ~SLOT_BITS) | CHANGES_MAX;
+  }
+}
