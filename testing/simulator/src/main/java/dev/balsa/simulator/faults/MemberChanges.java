@@ -152,7 +152,9 @@ public final class MemberChanges {
     /** Returns the next change, which never leaves the undamaged members without a majority. */
     MembershipTarget change(NodeStatus leader) {
       MembershipTarget drawn = drawn();
-      return world.atlas().mayDecide(drawn.voters()) && !reliesOnHiddenLoss(drawn, leader)
+      return world.atlas().mayDecide(drawn.voters())
+              && !reliesOnHiddenLoss(drawn, leader)
+              && !promotesLostMember(drawn, leader)
           ? drawn
           : new MembershipTarget(now.voters(), now.learners(), List.of());
     }
@@ -172,6 +174,16 @@ public final class MemberChanges {
       return inForce.next().containsAll(drawn.voters())
           && left.stream().anyMatch(id -> !world.atlas().isGood(id) && hears(leader, id))
           && !world.atlas().mayDecide(left);
+    }
+
+    /**
+     * Returns whether a lost member could become a voter in a partial step that has no majority
+     * without it. Such a step leaves out late members, and may have as few voters as there are now.
+     */
+    private boolean promotesLostMember(MembershipTarget drawn, NodeStatus leader) {
+      List<Long> voters = leader.members().configuration().voters();
+      List<Long> lost = drawn.voters().stream().filter(id -> !world.atlas().isGood(id)).toList();
+      return !voters.containsAll(lost) && lost.size() > (voters.size() - 1) / 2;
     }
 
     private boolean hears(NodeStatus leader, long id) {
