@@ -90,6 +90,19 @@ class RequestBudgetTest {
         .isInstanceOf(RangeResponse.class);
   }
 
+  /** The scan delays all other commands, so it counts more than that of a read. */
+  @Test
+  void writeThatReadsPastRevisionScansFourChangesPerKey() {
+    fill(401);
+    for (RangeRequest past : List.of(range("x", "").at(2), range("x", "y").at(2))) {
+      TxnRequest write = Fixtures.txn(put("a", ""), past);
+      assertThat(within(101, write)).as("%s", past).isEqualTo(TOO_MANY);
+      assertThat(within(102, write)).as("%s", past).isInstanceOf(TxnResponse.class);
+      RequestBudget ofRead = new RequestBudget(26, 1 << 20, () -> false);
+      assertThat(log.store.view().range(past, ofRead).count()).isZero();
+    }
+  }
+
   /**
    * With any budget, a request either succeeds normally or is rejected, and a larger budget never
    * rejects more.
