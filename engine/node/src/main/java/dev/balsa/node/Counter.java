@@ -32,6 +32,8 @@ public enum Counter {
   SNAPSHOT_BYTES_RECEIVED,
   /** Bytes of the state files of incoming snapshots that did not have to be transferred. */
   SNAPSHOT_BYTES_REUSED,
+  /** Outgoing snapshot transfers that exceeded {@code lowSpaceRetainedBytes}. */
+  SNAPSHOT_TRANSFERS_ABORTED,
   /** Times that a state file was corrupt or missing, so that the state had to be repaired. */
   STATE_REPAIRS,
   /** Times the disk became full. */
@@ -55,6 +57,8 @@ public enum Counter {
       case SNAPSHOTS_RESTORED -> "Number of snapshots restored.";
       case SNAPSHOT_BYTES_RECEIVED -> "Snapshot bytes received from other members.";
       case SNAPSHOT_BYTES_REUSED -> "Bytes of incoming snapshots that were already on disk.";
+      case SNAPSHOT_TRANSFERS_ABORTED ->
+          "Number of outgoing snapshot transfers aborted to free disk space.";
       case STATE_REPAIRS -> "Number of repairs started because a state file was corrupt.";
       case DISK_FULL -> "Number of times the disk became full.";
     };

@@ -39,7 +39,7 @@ public record SnapshotLimits(
           64 * MIB,
           16 * MIB,
           32 * MIB,
-          new Space(512 * MIB, MIB, 1_000),
+          new Space(512 * MIB, MIB, 256 * MIB, 1_000),
           new Sending(256 * KIB, 32, 500, 5_000, 64 * MIB));
 
   /** Validates the top-level limits. */
@@ -57,14 +57,19 @@ public record SnapshotLimits(
    *     everyBytes}; 0 (disabled) to 1 PiB; the default is 512 MiB
    * @param lowSpaceEveryBytes the upper limit on {@code everyBytes} while space is low; 1 KiB to 1
    *     TiB; the default is 1 MiB
+   * @param lowSpaceRetainedBytes the size of the log entries and replaced files that an outgoing
+   *     transfer may retain while space is low. Beyond it, the transfer starts again from the latest
+   *     snapshot; 0 to 1 TiB; the default is 256 MiB
    * @param freeCheckMillis the interval between free space checks; 1 to 600,000; the default is
    *     1,000
    */
-  public record Space(long freeBytesMin, long lowSpaceEveryBytes, int freeCheckMillis) {
+  public record Space(
+      long freeBytesMin, long lowSpaceEveryBytes, long lowSpaceRetainedBytes, int freeCheckMillis) {
     /** Validates the limits. */
     public Space {
       Check.range("freeBytesMin", freeBytesMin, 0, KIB * TIB);
       Check.range("lowSpaceEveryBytes", lowSpaceEveryBytes, KIB, TIB);
+      Check.range("lowSpaceRetainedBytes", lowSpaceRetainedBytes, 0, TIB);
       Check.range("freeCheckMillis", freeCheckMillis, 1, 600_000);
     }
   }
@@ -130,7 +135,7 @@ public record SnapshotLimits(
         everyBytes,
         keptBytes,
         TIB,
-        new Space(0, MIB, 1_000),
+        new Space(0, MIB, TIB, 1_000),
         new Sending(chunkBytes, chunksInFlight, resendMillis, stallMillis, TIB));
   }
 
@@ -142,7 +147,9 @@ public record SnapshotLimits(
   /** Returns a copy with the given low-space settings. */
   public SnapshotLimits withFree(
       long newFreeBytesMin, long newLowSpaceEveryBytes, int newFreeCheckMillis) {
-    Space newSpace = new Space(newFreeBytesMin, newLowSpaceEveryBytes, newFreeCheckMillis);
+    Space newSpace =
+        new Space(
+            newFreeBytesMin, newLowSpaceEveryBytes, space.lowSpaceRetainedBytes, newFreeCheckMillis);
     return new SnapshotLimits(everyBytes, keptBytes, writeBytesPerSecond, newSpace, sending);
   }
 

@@ -16,7 +16,7 @@ class SnapshotLimitsTest {
                 64 << 20,
                 16 << 20,
                 32 << 20,
-                new SnapshotLimits.Space(512 << 20, 1 << 20, 1_000),
+                new SnapshotLimits.Space(512 << 20, 1 << 20, 256 << 20, 1_000),
                 new SnapshotLimits.Sending(256 << 10, 32, 500, 5_000, 64 << 20)));
   }
 

@@ -319,6 +319,11 @@ public final class SegmentedLog implements AutoCloseable {
     return appendBuffer.lastIndex();
   }
 
+  /** Returns the approximate size of the durable entries after an index, in bytes. Thread-safe. */
+  public long bytesAfter(long index) {
+    return durable.bytesAfter(index);
+  }
+
   /** Returns the start of the durable log. Thread-safe. */
   public LogId start() {
     return durable.start();

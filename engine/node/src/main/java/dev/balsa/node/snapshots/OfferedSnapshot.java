@@ -4,6 +4,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
+import dev.balsa.log.files.StateDirectory;
 import dev.balsa.log.files.StateFiles;
 import dev.balsa.log.snapshots.SnapshotReader;
 import dev.balsa.node.PeerMessage.SnapshotSizes;
@@ -54,6 +55,14 @@ final class OfferedSnapshot {
 
   SnapshotSizes sizes() {
     return sizes;
+  }
+
+  /** Returns the size of the files that this member has replaced, but must keep for the offer. */
+  long unlistedBytes(StateDirectory directory) {
+    return filesByStart.values().stream()
+        .filter(file -> !directory.isListed(file.name()))
+        .mapToLong(ListedFile::sizeBytes)
+        .sum();
   }
 
   /**

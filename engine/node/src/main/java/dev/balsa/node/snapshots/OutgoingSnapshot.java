@@ -3,6 +3,7 @@ package dev.balsa.node.snapshots;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.disk.ByteRange;
+import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.Transport;
@@ -66,6 +67,13 @@ final class OutgoingSnapshot {
 
   SnapshotMeta meta() {
     return meta;
+  }
+
+  /** Returns the disk space that a transfer of the latest snapshot would not need, in bytes. */
+  long retainedBytes(SegmentedLog log) {
+    SnapshotMeta newest = Objects.requireNonNull(log.snapshots().newest());
+    long entryBytes = log.bytesAfter(meta.index()) - log.bytesAfter(newest.index());
+    return entryBytes + snapshot.unlistedBytes(log.snapshots().files().directory());
   }
 
   /** Handles the follower's response. Chunks that the follower has or does not need are skipped. */

@@ -26,6 +26,7 @@ import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.NodeContext;
+import dev.balsa.node.turns.Observers;
 import dev.balsa.node.turns.Request;
 import dev.balsa.node.turns.RequestErrors;
 import dev.balsa.node.turns.SnapshotterMessage;
@@ -66,6 +67,7 @@ public final class Snapshotter implements Agent {
   private final Mailbox<ApplierMessage> applier;
   private final Lifecycle lifecycle;
   private final Transport transport;
+  private final Observers observers;
   private final NanoClock clock;
   private final @Nullable Executor writer;
   private final IncomingSnapshots receiving;
@@ -79,6 +81,7 @@ public final class Snapshotter implements Agent {
   private SnapshotterMessage.@Nullable Take spilling;
   private @Nullable SnapshotWriteTask writing;
   private long servedLast;
+  private long retentionCheckNanos = Long.MIN_VALUE;
 
   /**
    * Creates a snapshotter that starts from the latest durable snapshot.
@@ -103,6 +106,7 @@ public final class Snapshotter implements Agent {
     this.applier = context.mailboxes().applier();
     this.lifecycle = context.lifecycle();
     this.transport = context.transport();
+    this.observers = context.observers();
     this.clock = context.clock();
     this.writer = writer;
     this.rate = new SendRate(limits.sending().sendBytesPerSecond());
@@ -110,7 +114,7 @@ public final class Snapshotter implements Agent {
         new IncomingSnapshots(
             log,
             fileState == null ? (own, offered) -> offered : fileState::choose,
-            context.observers(),
+            observers,
             limits.sending().resendMillis() * 1_000_000L);
     this.source = new SnapshotSource(transport, stallNanos());
     this.jobs = new FileJobs(log, files, applier);
@@ -361,11 +365,46 @@ public final class Snapshotter implements Agent {
     for (long to : stalled) {
       end(to, false);
     }
+    limitRetention(nowNanos);
     while (sendOne(turnNanos, nowNanos)) {
       sent++;
     }
     receiving.expire(nowNanos, stallNanos());
     return sent;
+  }
+
+  /**
+   * Aborts the transfers that retain too much of a disk that is low on space. The receiver keeps
+   * the state files that have arrived, and is offered the latest snapshot next.
+   */
+  private void limitRetention(long nowNanos) throws IOException {
+    if (transfers.isEmpty() || nowNanos < retentionCheckNanos) {
+      return;
+    }
+    SnapshotLimits.Space space = limits.space();
+    retentionCheckNanos = nowNanos + space.freeCheckMillis() * 1_000_000L;
+    for (OutgoingSnapshot sending : List.copyOf(transfers.values())) {
+      long bytes = sending.retainedBytes(log);
+      if (bytes > space.lowSpaceRetainedBytes() && isLowOnSpace()) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            ("aborted the snapshot transfer to member %d, which retained %d bytes while disk space"
+                    + " is low. If this repeats, free disk space, write less, or raise the transfer"
+                    + " rate")
+                .formatted(sending.to(), bytes));
+        observers.snapshotTransferAborted();
+        end(sending.to(), false);
+      }
+    }
+  }
+
+  private boolean isLowOnSpace() {
+    try {
+      return log.isFull() || snapshots.freeBytes() < limits.space().freeBytesMin();
+    } catch (IOException unknown) {
+      // If the disk has failed, the next write reports it.
+      return false;
+    }
   }
 
   /** Sends a chunk to the next follower in round-robin order, if the rate limit allows. */

@@ -144,6 +144,10 @@ public final class Observers {
     add(Counter.STATE_REPAIRS, 1);
   }
 
+  public void snapshotTransferAborted() {
+    add(Counter.SNAPSHOT_TRANSFERS_ABORTED, 1);
+  }
+
   public void diskFull(boolean full) {
     add(Counter.DISK_FULL, full ? 1 : 0);
     publish(new NodeEvent.DiskFull(full));

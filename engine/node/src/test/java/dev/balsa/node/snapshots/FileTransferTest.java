@@ -12,6 +12,7 @@ import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateFiles;
 import dev.balsa.log.snapshots.SnapshotFiles;
 import dev.balsa.log.snapshots.SnapshotWriter;
+import dev.balsa.node.Counter;
 import dev.balsa.node.FileJob;
 import dev.balsa.node.FileState;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
@@ -38,8 +39,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the transfer of state files between manually stepped members. */
+/**
+ * Tests the transfer of state files between manually stepped members.
+ *
+ * <p>This class is long because all cases share the members and the network between them.
+ */
 class FileTransferTest {
   private static final int CHUNK = 1024;
   private static final int FILE = 10 * CHUNK + 7;
@@ -53,6 +60,8 @@ class FileTransferTest {
   private final TestClock clock = new TestClock();
   private final Map<Long, SnapshotMember> members = new TreeMap<>();
   private UnaryOperator<SnapshotChunk> wire = UnaryOperator.identity();
+  private final Observers observers = Observers.of();
+  private SnapshotLimits limits = LIMITS;
   private long fileBytesSent;
 
   /** Takes an own file in place of an offered one whose name starts with the same letter. */
@@ -104,7 +113,7 @@ class FileTransferTest {
     if (members.containsKey(id)) {
       member(id).close();
     }
-    members.put(id, SnapshotMember.open(home(id), LIMITS, Observers.of(), clock, null, state));
+    members.put(id, SnapshotMember.open(home(id), limits, observers, clock, null, state));
   }
 
   private Path home(long id) {
@@ -326,6 +335,43 @@ class FileTransferTest {
     member(LEADER).turn();
     deleteUnused(LEADER);
     assertThat(path(LEADER, "b")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Two replaced files, and a few entries.
+    "true, 20000, 7, a y z, true",
+    "true, 21000, 7, a y z, false",
+    "false, 0, 7, a y z, false",
+    // Only entries.
+    "true, 0, 7, a b c, true",
+    // Nothing, because the snapshot is still the latest.
+    "true, 0, 5, a b c, false"
+  })
+  void senderThatIsLowOnSpaceAbortsTransferThatRetainsTooMuch(
+      boolean isLow, long retainedBytesMax, long index, String files, boolean aborts)
+      throws IOException {
+    var space = new SnapshotLimits.Space(isLow ? 1L << 50 : 1, CHUNK, retainedBytesMax, 10);
+    limits = new SnapshotLimits(CHUNK, 0, LIMITS.writeBytesPerSecond(), space, LIMITS.sending());
+    start(LEADER, null);
+    take(LEADER, 5, "a", "b", "c");
+    sendPart(LEADER, FILE + 1);
+    String[] names = files.split(" ", -1);
+    if (index > 5) {
+      take(LEADER, index, names);
+    }
+    clock.advanceMillis(space.freeCheckMillis());
+    member(LEADER).turn();
+    deleteUnused(LEADER);
+    assertThat(observers.count(Counter.SNAPSHOT_TRANSFERS_ABORTED)).isEqualTo(aborts ? 1 : 0);
+    assertThat(Files.exists(path(LEADER, "b"))).isEqualTo(!aborts || files.contains("b"));
+    assertThat(finish(LEADER)).isEqualTo(!aborts);
+    if (aborts) {
+      fileBytesSent = 0;
+      assertThat(send(LEADER)).isTrue();
+      assertThat(fileBytesSent).as("the first file is kept").isLessThanOrEqualTo(2 * FILE);
+      assertFollowerHas(index, names);
+    }
   }
 
   @Test
