@@ -81,7 +81,7 @@ public final class TestServer implements AutoCloseable {
   }
 
   public TestServer(ServerSettings settings, LongSupplier nanoClock) {
-    this(ledByMember1(), settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), nanoClock);
+    this(ledByMember1(), settings, nanoClock);
   }
 
   public TestServer(ServerSettings settings, StoreLimits limits, EventHub events) {
@@ -93,7 +93,11 @@ public final class TestServer implements AutoCloseable {
   }
 
   public TestServer(SteppedCluster cluster, ServerSettings settings) {
-    this(cluster, settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), System::nanoTime);
+    this(cluster, settings, System::nanoTime);
+  }
+
+  public TestServer(SteppedCluster cluster, ServerSettings settings, LongSupplier nanoClock) {
+    this(cluster, settings, StoreLimits.DEFAULT, new EventHub(1, Bytes::utf8), nanoClock);
   }
 
   private TestServer(

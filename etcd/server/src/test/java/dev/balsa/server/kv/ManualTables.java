@@ -16,16 +16,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A store whose tables a test writes, and whose reads it can delay or fail. Thread-safe. */
-final class ManualTables {
-  final Store store = new Store(TableSettings.of(0, new BlockCache(1 << 20)));
+public final class ManualTables {
+  public final Store store = new Store(TableSettings.of(0, new BlockCache(1 << 20)));
   final Set<StateFiles.Pin> pins = ConcurrentHashMap.newKeySet();
-  volatile Runnable beforeRead = () -> {};
+  public final AtomicLong readBytes = new AtomicLong();
+  public volatile Runnable beforeRead = () -> {};
   private final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
 
   /** Moves everything to tables. No command may be applied meanwhile. */
-  void spill() throws IOException {
+  public void spill() throws IOException {
     store.freeze();
     FileJob job = Objects.requireNonNull(store.fileState().spill());
     boolean more = true;
@@ -64,6 +66,7 @@ final class ManualTables {
     @Override
     public void read(String name, long position, ByteBuffer into) {
       beforeRead.run();
+      readBytes.addAndGet(into.remaining());
       into.put(Objects.requireNonNull(contents.get(name)), (int) position, into.remaining());
     }
 

@@ -2,15 +2,21 @@ package dev.balsa.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.etcd.rpc.PutRequest;
+import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.kv.Store;
 import dev.balsa.server.GrpcTestServer;
 import dev.balsa.server.TestServer;
 import dev.balsa.server.TestSettings;
 import dev.balsa.server.config.GrpcSettings;
 import dev.balsa.server.config.ServerSettings;
+import dev.balsa.server.kv.ManualTables;
+import dev.balsa.server.stepped.SteppedCluster;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +47,49 @@ class GrpcFramesTest {
       }
       client.data(5, PutRequest.getDefaultInstance());
       assertThat(client.await(RawHttp2.RST_STREAM, 5).number()).isEqualTo(REFUSED_STREAM);
+    }
+  }
+
+  @Test
+  void delaysPipelinedCacheMissesOfSlowClient() throws IOException {
+    int calls = 120;
+    int valueBytes = 60_000;
+    ManualTables tables = new ManualTables();
+    SteppedCluster cluster = TestServer.alone(tables.store);
+    ServerSettings settings = TestSettings.SERVER.withMemoryBytes(4 << 20);
+    CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+    // The clock stands still, so the connection never counts as stalled.
+    try (GrpcTestServer port = new GrpcTestServer(new TestServer(cluster, settings, () -> 0));
+        RawHttp2 client = new RawHttp2(port.served)) {
+      IntStream.range(0, calls).forEach(key -> port.put("k" + key, valueBytes));
+      synchronized (cluster) {
+        tables.spill();
+      }
+      tables.beforeRead = unblocked::join;
+      tables.readBytes.set(0);
+      try {
+        for (int key = 0; key < calls; key++) {
+          ByteString name = ByteString.copyFromUtf8("k" + key);
+          client.open(2 * key + 1, "KV/Range");
+          client.data(2 * key + 1, RangeRequest.newBuilder().setKey(name).build());
+        }
+        client.sync();
+      } finally {
+        unblocked.complete(true);
+      }
+      Await.until("all values are read", () -> tables.readBytes.get() >= calls * valueBytes);
+      client.sync();
+
+      client.send(RawHttp2.WINDOW_UPDATE, 0, 0, new byte[] {1, 0, 0, 0});
+      for (int call = 0; call < calls; call++) {
+        client.await(RawHttp2.Frame::isTrailers);
+      }
+      int receivedBytes =
+          client.sync().stream()
+              .filter(frame -> frame.type() == RawHttp2.DATA)
+              .mapToInt(frame -> frame.payload().length())
+              .sum();
+      assertThat(receivedBytes).isGreaterThan(calls * valueBytes);
     }
   }
 
