@@ -45,7 +45,11 @@ final class Ranges {
     Consumer<KeyValue> add =
         pair -> {
           budget.addToList(pair, request.keysOnly());
-          pairs.add(pair);
+          if (request.sortTarget() == SortTarget.VALUE) {
+            pairs.addLoaded(pair);
+          } else {
+            pairs.add(pair);
+          }
         };
     if (isBounded(request) || request.sortTarget() != SortTarget.KEY) {
       TopPairs best = best(tree, loader, request, limit, budget);

@@ -123,7 +123,8 @@ class LargeResponseTest {
   @Test
   void readWaitsForMemoryOfStalledConnections() {
     // A key from a table takes 20 times the memory of a reference to one in the store.
-    int batches = TinyTables.ENABLED ? 8 : 160;
+    int batches = TinyTables.ENABLED ? 8 : 60;
+    int responses = TinyTables.ENABLED ? 16 : 32;
     for (int batch = 0; batch < batches; batch++) {
       List<RequestOp> puts = new ArrayList<>();
       for (int key = 0; key < 128; key++) {
@@ -132,8 +133,11 @@ class LargeResponseTest {
       port.served.cluster.await(port.local.propose(new TxnRequest(List.of(), puts, List.of())));
     }
     long reached = metric("balsa_limit_reached_total");
-    // Each response needs 160 kB for its list, so they cannot all start before one is closed.
-    Stream.generate(() -> stall("/v3/kv/range")).limit(16).toList().forEach(RawHttp::receive);
+    // The responses need 3 MB together, so they cannot all start before one is closed.
+    Stream.generate(() -> stall("/v3/kv/range"))
+        .limit(responses)
+        .toList()
+        .forEach(RawHttp::receive);
     assertThat(metric("balsa_limit_reached_total")).isGreaterThan(reached);
     assertThat(port.range(RANGE).getKvsCount()).isEqualTo(KEYS + batches * 128);
   }

@@ -20,6 +20,7 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
   private final List<List<KeyValue>> chunks;
   private final int size;
   private final long heapBytes;
+  private final long sharedBytes;
   private final boolean keysOnly;
   private final boolean reversed;
 
@@ -38,6 +39,7 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
     this.chunks = builder.chunks;
     this.size = builder.size;
     this.heapBytes = builder.heapBytes - builder.unloadedBytes;
+    this.sharedBytes = builder.sharedBytes;
     this.keysOnly = keysOnly;
     this.reversed = reversed;
   }
@@ -57,6 +59,11 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
       bytes += pair.heapBytes();
     }
     return bytes;
+  }
+
+  /** Returns the part of {@link #heapBytes} that is known to be values in the store's memory. */
+  public static long sharedBytes(List<KeyValue> pairs) {
+    return pairs instanceof PairList list ? list.sharedBytes : 0;
   }
 
   /** Returns the size of the largest value that {@link #get} loads from a table, or 0 if none. */
@@ -104,11 +111,18 @@ public final class PairList extends AbstractList<KeyValue> implements RandomAcce
     private final List<List<KeyValue>> chunks = new ArrayList<>();
     private int size;
     private long heapBytes;
+    private long sharedBytes;
     private long unloadedBytes;
     private int unloadedBytesMax;
 
-    /** Appends a pair. */
+    /** Appends a pair as it was found in the store. */
     public void add(KeyValue pair) {
+      sharedBytes += pair.hasValue() ? pair.valueLength() : 0;
+      addLoaded(pair);
+    }
+
+    /** Appends a pair whose value may have been loaded from a table. */
+    public void addLoaded(KeyValue pair) {
       if (size++ % CHUNK_PAIRS == 0) {
         chunks.add(new ArrayList<>());
       }

@@ -32,6 +32,7 @@ public final class LazyMessage {
   private final long sizeBytes;
   private final long ownBytes;
   private final long sourceBytes;
+  private final long sharedBytes;
 
   private LazyMessage(
       Message others,
@@ -39,12 +40,14 @@ public final class LazyMessage {
       List<?> elements,
       IntToLongFunction sizes,
       long ownBytes,
-      long sourceBytes) {
+      long sourceBytes,
+      long sharedBytes) {
     this.others = others;
     this.field = field;
     this.elements = elements;
     this.ownBytes = ownBytes;
     this.sourceBytes = sourceBytes;
+    this.sharedBytes = sharedBytes;
     long bytes = others.getSerializedSize();
     if (field != null) {
       for (int i = 0; i < elements.size(); i++) {
@@ -64,7 +67,7 @@ public final class LazyMessage {
         ownBytes += value instanceof List<?> list ? (long) ELEMENT_BYTES * list.size() : 0;
       }
     }
-    return new LazyMessage(message, null, List.of(), _ -> 0, ownBytes, 0);
+    return new LazyMessage(message, null, List.of(), _ -> 0, ownBytes, 0, 0);
   }
 
   /**
@@ -79,13 +82,15 @@ public final class LazyMessage {
    */
   public static LazyMessage of(
       Message.Builder others, int number, int count, IntFunction<Object> create, long sourceBytes) {
-    return of(others, number, count, create, index -> sizeBytes(create.apply(index)), sourceBytes);
+    IntToLongFunction sizes = index -> sizeBytes(create.apply(index));
+    return of(others, number, count, create, sizes, sourceBytes, 0);
   }
 
   /**
    * Like {@link #of(Message.Builder, int, int, IntFunction, long)}, but creates no element yet.
    *
    * @param sizes returns the size of the element at an index, in protobuf's wire format
+   * @param sharedBytes see {@link #sharedBytes}
    */
   public static LazyMessage of(
       Message.Builder others,
@@ -93,7 +98,8 @@ public final class LazyMessage {
       int count,
       IntFunction<Object> create,
       IntToLongFunction sizes,
-      long sourceBytes) {
+      long sourceBytes,
+      long sharedBytes) {
     List<Object> elements =
         new AbstractList<>() {
           @Override
@@ -108,7 +114,7 @@ public final class LazyMessage {
         };
     long ownBytes = OBJECT_BYTES + (long) REFERENCE_BYTES * count;
     return new LazyMessage(
-        others.build(), field(others, number), elements, sizes, ownBytes, sourceBytes);
+        others.build(), field(others, number), elements, sizes, ownBytes, sourceBytes, sharedBytes);
   }
 
   /**
@@ -117,13 +123,15 @@ public final class LazyMessage {
   public static LazyMessage nesting(Message.Builder others, int number, List<LazyMessage> nested) {
     long ownBytes = OBJECT_BYTES;
     long sourceBytes = 0;
+    long sharedBytes = 0;
     for (LazyMessage each : nested) {
       ownBytes += each.ownBytes;
       sourceBytes += each.sourceBytes;
+      sharedBytes += each.sharedBytes;
     }
     IntToLongFunction sizes = index -> nested.get(index).sizeBytes;
     return new LazyMessage(
-        others.build(), field(others, number), nested, sizes, ownBytes, sourceBytes);
+        others.build(), field(others, number), nested, sizes, ownBytes, sourceBytes, sharedBytes);
   }
 
   private static FieldDescriptor field(Message.Builder message, int number) {
@@ -149,6 +157,11 @@ public final class LazyMessage {
   /** Returns the memory of the elements of its sources, which it may share with the store. */
   public long sourceBytes() {
     return sourceBytes;
+  }
+
+  /** Returns the part of {@link #sourceBytes} that it shares even with a store that has tables. */
+  public long sharedBytes() {
+    return sharedBytes;
   }
 
   /** Creates all elements and returns the whole message. Intended for small messages. */

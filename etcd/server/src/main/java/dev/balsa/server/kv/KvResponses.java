@@ -67,7 +67,8 @@ final class KvResponses {
             pairs.size(),
             index -> Protos.pair(pairs.get(index)),
             index -> Protos.sizeBytes(PairList.peek(pairs, index)),
-            PairList.heapBytes(pairs));
+            PairList.heapBytes(pairs),
+            PairList.sharedBytes(pairs));
   }
 
   private static LazyMessage txn(TxnResponse txn, ResponseHeader header) {

@@ -47,7 +47,7 @@ final class PinnedViews {
      * Replaces what this reader retains.
      *
      * @param newSince the counts of the view that it has read
-     * @param dataBytes the size of the pairs and other data; at most {@link StoreView#heapBytes}
+     * @param dataBytes the size of the pairs and other data that it shares with the store
      * @param nodeBytes {@link StoreView#nodeBytes}, or 0 if it retains no tree
      */
     void hold(Discarded newSince, long dataBytes, long nodeBytes) {

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run
  * more than once.
+ *
+ * <p>This class is long because unary reads, streams and writes share one way to count memory.
  */
 public final class StoreReads {
   /** The number of keys that a read may visit on the event loop. */
@@ -44,8 +46,8 @@ public final class StoreReads {
   private static final ApiError TOO_MANY_PAIRS =
       ApiError.of(
           ApiError.RESOURCE_EXHAUSTED,
-          "balsa: the keys of the range do not fit in memory; set a limit, use RangeStream, or"
-              + " raise "
+          "balsa: the keys of the request do not fit in memory; set a limit, use RangeStream, read"
+              + " a later revision, or raise "
               + Limit.MEMORY.flag());
 
   /** Computes a result from a view, on any thread. */
@@ -92,7 +94,8 @@ public final class StoreReads {
         call,
         serializable,
         view -> {
-          RequestBudget budget = budget(call, INLINE_KEYS_MAX, _ -> {});
+          RequestBudget budget =
+              budget(call, INLINE_KEYS_MAX, bytes -> holdInline(call, view, bytes));
           LazyMessage response;
           try {
             response = TableReads.cachedOnly(() -> read.from(view, budget));
@@ -110,6 +113,29 @@ public final class StoreReads {
             new Unary(call, read).transfer(view, response, budget);
           }
         });
+  }
+
+  /** Leaves a read that needs a reservation to a worker. */
+  private static void holdInline(Call call, StoreView view, long bytes) {
+    if (needsReservation(call, view, bytes)) {
+      throw new KvException(KvError.TOO_MANY_KEYS);
+    }
+  }
+
+  /**
+   * Returns whether a read must reserve the memory that it has filled. Without tables, that memory
+   * belongs to the store, but the limit is the same so that all members respond alike.
+   *
+   * @throws ApiException if no reservation can be that large
+   */
+  private static boolean needsReservation(Call call, StoreView view, long bytes) {
+    if (bytes <= UNRESERVED_BYTES_MAX) {
+      return false;
+    }
+    if (bytes > call.memory().reservationBytesMax()) {
+      throw new ApiException(TOO_MANY_PAIRS);
+    }
+    return view.hasTables();
   }
 
   /** Sends a small response if the connection has memory for it. Called on the event loop. */
@@ -156,29 +182,28 @@ public final class StoreReads {
           }
           StoreView view = member.store().view();
           Pinning large = new Pinning(call);
-          large.pin.hold(since, view.hasTables() ? shared(view, 0, readsTables) : pairBytes, 0);
+          long sharedBytes =
+              view.hasTables() ? PairList.sum(response, PairList::sharedBytes) : pairBytes;
+          large.pin.hold(since, retained(view, sharedBytes, readsTables), 0);
           if (readsTables) {
             large.transfer.readTables(readers, view.pin());
           }
           long ownBytes =
               Long.BYTES * PairList.sum(response, List::size)
-                  + unshared(view, pairBytes)
+                  + (pairBytes - sharedBytes)
                   + Math.min(deferredBytes, member.limits().commandBytesMax());
           large.transfer.start(() -> message.apply(response), ownBytes);
         });
   }
 
-  /** Pairs that were read from tables belong to the response alone. */
-  private static long unshared(StoreView view, long pairBytes) {
-    return view.hasTables() ? pairBytes : 0;
+  /** Returns the memory that a message may have read from tables, which belongs to it alone. */
+  private static long copiedBytes(LazyMessage message) {
+    return message.sourceBytes() - message.sharedBytes();
   }
 
   /** Returns how much of the store's memory a response retains. Loading values takes a view. */
-  private static long shared(StoreView view, long pairBytes, boolean readsTables) {
-    if (view.hasTables()) {
-      return readsTables ? view.heapBytes() : 0;
-    }
-    return Math.min(pairBytes, view.heapBytes());
+  private static long retained(StoreView view, long sharedBytes, boolean readsTables) {
+    return readsTables ? Math.max(sharedBytes, view.heapBytes()) : sharedBytes;
   }
 
   private RequestBudget budget(Call call, long keysMax, LongConsumer beforeHolding) {
@@ -252,7 +277,7 @@ public final class StoreReads {
     private @Nullable Void attempt(StoreView view) {
       call.checkAccess(view);
       pin.hold(view.discarded(), view.heapBytes(), view.nodeBytes());
-      RequestBudget budget = budget(call, Long.MAX_VALUE, view.hasTables() ? this::hold : _ -> {});
+      RequestBudget budget = budget(call, Long.MAX_VALUE, bytes -> hold(view, bytes));
       R result;
       try {
         result = read.from(view, budget);
@@ -272,11 +297,9 @@ public final class StoreReads {
       return null;
     }
 
-    private void hold(long bytes) {
-      if (bytes > UNRESERVED_BYTES_MAX && !transfer.tryReserve(bytes)) {
-        throw bytes > call.memory().reservationBytesMax()
-            ? new ApiException(TOO_MANY_PAIRS)
-            : new NoMemoryException(bytes);
+    private void hold(StoreView view, long bytes) {
+      if (needsReservation(call, view, bytes) && !transfer.tryReserve(bytes)) {
+        throw new NoMemoryException(bytes);
       }
     }
 
@@ -289,7 +312,7 @@ public final class StoreReads {
     /** Starts the transfer, or drops the messages and reads again once it has the memory. */
     final void start(StoreView view, Stream stream, long nodeBytes, boolean readsTables) {
       if (transfer.reserve(stream.ownBytes(), this::queueLater)) {
-        pin.hold(view.discarded(), shared(view, stream.storeBytes(), readsTables), nodeBytes);
+        pin.hold(view.discarded(), retained(view, stream.storeBytes(), readsTables), nodeBytes);
         if (readsTables) {
           transfer.readTables(readers, view.pin());
         }
@@ -323,9 +346,12 @@ public final class StoreReads {
 
     void transfer(StoreView view, LazyMessage response, RequestBudget budget) {
       isTransfer = true;
+      boolean hasTables = view.hasTables();
       long ownBytes =
-          response.ownBytes() + unshared(view, response.sourceBytes()) + budget.deferredBytes();
-      Stream only = new Stream(ResponseTransfer.only(response), ownBytes, response.sourceBytes());
+          response.ownBytes() + (hasTables ? copiedBytes(response) : 0) + budget.deferredBytes();
+      long storeBytes =
+          hasTables ? response.sharedBytes() : Math.min(response.sourceBytes(), view.heapBytes());
+      Stream only = new Stream(ResponseTransfer.only(response), ownBytes, storeBytes);
       start(view, only, 0, budget.deferredBytes() > 0);
     }
   }
@@ -339,7 +365,7 @@ public final class StoreReads {
     void deliver(StoreView view, Stream stream, RequestBudget budget) {
       Iterator<LazyMessage> messages = stream.messages();
       boolean hasTables = view.hasTables();
-      long ownBytes = stream.ownBytes() + unshared(view, budget.heldBytes());
+      long ownBytes = stream.ownBytes() + (hasTables ? budget.heldBytes() : 0);
       Iterator<LazyMessage> checked =
           new Iterator<>() {
             @Override
@@ -352,12 +378,13 @@ public final class StoreReads {
               store.checkAccess(call);
               LazyMessage next = orCompacted(messages::next);
               if (hasTables) {
-                transfer.charge(ownBytes + next.sourceBytes());
+                transfer.charge(ownBytes + copiedBytes(next));
               }
               return next;
             }
           };
-      start(view, new Stream(checked, ownBytes, stream.storeBytes()), view.nodeBytes(), hasTables);
+      long storeBytes = Math.min(stream.storeBytes(), view.heapBytes());
+      start(view, new Stream(checked, ownBytes, storeBytes), view.nodeBytes(), hasTables);
     }
 
     /** A stream cannot move to a newer view, so its revision is gone with its files. */

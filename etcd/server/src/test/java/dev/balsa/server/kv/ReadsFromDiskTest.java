@@ -11,6 +11,7 @@ import dev.balsa.etcd.client.BlockingStream;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.kv.KeyValue;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
+import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import dev.balsa.etcd.rpc.RangeStreamResponse;
@@ -19,6 +20,7 @@ import dev.balsa.etcd.rpc.TxnRequest;
 import dev.balsa.etcd.rpc.WatchCreateRequest;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
+import dev.balsa.kv.requests.LeaseGrantRequest;
 import dev.balsa.kv.requests.PutRequest;
 import dev.balsa.kv.table.NotCachedException;
 import dev.balsa.log.files.CorruptFileException;
@@ -30,20 +32,25 @@ import dev.balsa.server.stepped.SteppedCluster;
 import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server whose store has tables, on a disk that a test controls. */
 class ReadsFromDiskTest {
   private static final Duration WAIT = Await.TIMEOUT;
   private static final int MEMORY_BYTES = 4 << 20;
+  private static final long LEASE = 7;
 
   private final ManualTables tables = new ManualTables();
   private final SteppedCluster cluster = TestServer.alone(tables.store);
@@ -121,14 +128,53 @@ class ReadsFromDiskTest {
     assertThat(deleted.getPrevKvsList()).isEqualTo(pairs);
   }
 
-  @Test
-  void keysLargerThanTheMemoryBudgetNeedLimitOrStream() throws IOException {
-    fill(40, 1, "x".repeat(50_000));
-    assertThatThrownBy(() -> port.range(ALL))
-        .cause()
-        .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the keys of the range do not fit");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keysLargerThanTheMemoryBudgetNeedLimitOrStream(boolean inTables) throws IOException {
+    cluster.await(port.local.propose(new LeaseGrantRequest(LEASE, 1000)));
+    put(40, 1, "x".repeat(50_000), LEASE);
+    if (inTables) {
+      spill();
+    }
+    assertThat(tables.store.view().hasTables()).isEqualTo(inTables);
+    assertTooLarge(() -> port.range(ALL));
+    var leaseKeys = LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build();
+    assertTooLarge(() -> port.client.call(Rpc.LEASE_TIME_TO_LIVE, leaseKeys, WAIT));
     assertThat(port.range(ALL.toBuilder().setLimit(10).build()).getKvsList()).hasSize(10);
     assertThat(streamAll().getKvsList()).hasSize(40);
+  }
+
+  @Test
+  void keysFromTheCacheCountTowardTheMemoryBudget() throws IOException {
+    fill(1, 1, "x".repeat(50_000));
+    assertThat(port.range(ALL).getKvsList()).hasSize(1);
+    RequestOp range = RequestOp.newBuilder().setRequestRange(ALL).build();
+    var txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(40, range)).build();
+    assertTooLarge(() -> port.client.call(Rpc.TXN, txn, WAIT));
+  }
+
+  private static void assertTooLarge(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .cause()
+        .hasMessageContaining("RESOURCE_EXHAUSTED: balsa: the keys of the request do not fit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"range", "stream", "delete"})
+  void valuesThatAreNotYetInTablesAreNotCharged(String request) throws IOException {
+    fill(1, 1, "");
+    put(30, MEMORY_BYTES / 25, "", 0);
+    var delete = DeleteRangeRequest.newBuilder().setKey(ALL.getKey()).setRangeEnd(ALL.getKey());
+    List<KeyValue> pairs =
+        switch (request) {
+          case "range" -> port.range(ALL).getKvsList();
+          case "stream" -> stream(ALL.toBuilder().setKeysOnly(true).build()).getKvsList();
+          default ->
+              port.client
+                  .call(Rpc.DELETE_RANGE, delete.setPrevKv(true).build(), WAIT)
+                  .getPrevKvsList();
+        };
+    assertThat(pairs).hasSize(30);
   }
 
   @Test
@@ -155,9 +201,9 @@ class ReadsFromDiskTest {
     fill(1, 2000, "");
     tables.beforeRead =
         () -> {
-          throw new CorruptFileException("keys", "rot");
+          throw new CorruptFileException("keys", "bad checksum");
         };
-    String error = "UNAVAILABLE: balsa: the state file keys is corrupt: rot";
+    String error = "UNAVAILABLE: balsa: the state file keys is corrupt: bad checksum";
     assertThatThrownBy(() -> get(0)).cause().hasMessageContaining(error);
     assertThatThrownBy(this::streamAll).cause().hasMessageContaining(error);
     assertThatThrownBy(() -> next(watch(WatchCreateRequest.newBuilder().setStartRevision(1))))
@@ -185,10 +231,19 @@ class ReadsFromDiskTest {
   }
 
   private void fill(int count, int valueBytes, String keySuffix) throws IOException {
+    put(count, valueBytes, keySuffix, 0);
+    spill();
+  }
+
+  private void put(int count, int valueBytes, String keySuffix, long lease) {
     for (int i = 0; i < count; i++) {
       Bytes value = Bytes.utf8(Integer.toString(i % 10).repeat(valueBytes));
-      cluster.await(port.local.propose(PutRequest.of(Bytes.utf8("k" + i + keySuffix), value)));
+      PutRequest put = PutRequest.of(Bytes.utf8("k" + i + keySuffix), value);
+      cluster.await(port.local.propose(put.withLease(lease)));
     }
+  }
+
+  private void spill() throws IOException {
     synchronized (cluster) {
       tables.spill();
     }
@@ -203,8 +258,12 @@ class ReadsFromDiskTest {
   }
 
   private RangeResponse streamAll() {
+    return stream(ALL);
+  }
+
+  private RangeResponse stream(RangeRequest request) {
     RangeResponse.Builder whole = RangeResponse.newBuilder();
-    try (var stream = port.client.stream(Rpc.RANGE_STREAM, ALL)) {
+    try (var stream = port.client.stream(Rpc.RANGE_STREAM, request)) {
       for (RangeStreamResponse chunk; (chunk = stream.next(WAIT)) != null; ) {
         whole.mergeFrom(chunk.getRangeResponse());
       }
