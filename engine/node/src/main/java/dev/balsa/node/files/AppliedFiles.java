@@ -56,6 +56,10 @@ public final class AppliedFiles {
   private final long snapshotDelayNanos;
   private final List<Started> jobs = new ArrayList<>();
   private final List<CompletableFuture<?>> closers = new ArrayList<>();
+
+  /** Earlier lists that the state machine may still read, because it failed to switch from them. */
+  private final List<PinnedFiles> replaced = new ArrayList<>();
+
   private final AtomicBoolean mayBeCorrupt = new AtomicBoolean();
   private final AtomicLong pauses = new AtomicLong();
   private volatile PinnedFiles inUse;
@@ -107,6 +111,7 @@ public final class AppliedFiles {
     state.open(reader.files().files());
     machine.restore(reader.content());
     inUse.close();
+    releaseReplaced();
     inUse = new PinnedFiles(list, reader.files().files(), reader.files().files().pin());
     scope = new FileTask.Scope(list);
     durableIndex = reader.meta().index();
@@ -147,11 +152,10 @@ public final class AppliedFiles {
     spill = wasSpill ? null : spill;
     jobs.removeIf(started -> started.job() == task.job());
     if (result != null) {
-      PinnedFiles before = inUse;
-      try (before) {
-        inUse = result;
-        Objects.requireNonNull(state).use(result.files(), task.job());
-      }
+      replaced.add(inUse);
+      inUse = result;
+      Objects.requireNonNull(state).use(result.files(), task.job());
+      releaseReplaced();
       // A new file may have been reported before it was in use.
       mayBeCorrupt.set(true);
       durableIndex = wasSpill ? frozenIndex : durableIndex;
@@ -161,6 +165,11 @@ public final class AppliedFiles {
     } else {
       jobs.add(new Started(task.job(), clock.nanos() + RETRY_NANOS));
     }
+  }
+
+  private void releaseReplaced() {
+    replaced.forEach(PinnedFiles::close);
+    replaced.clear();
   }
 
   /**
