@@ -2,6 +2,7 @@ package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.Effect;
 import dev.balsa.core.Message;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -32,13 +33,16 @@ final class FollowerCommits implements Property {
   public void turned(Member member, long nowNanos, List<Effect> effects) {
     Asked now = asked.of(member);
     if (now.requests == 1) {
-      for (int i = 0; i < effects.size(); i++) {
-        if (effects.get(i) instanceof Effect.Send send
-            && send.message() instanceof Message.AppendEntriesResponse response
-            && response.success()
+      List<Message.AppendEntriesResponse> responses = new ArrayList<>();
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send(Message.AppendEntriesResponse response)
             && response.to() == now.leader) {
-          check(member, now, response);
+          responses.add(response);
         }
+      }
+      // A rejected request commits nothing, even if the same turn acknowledges an earlier one.
+      if (responses.stream().allMatch(Message.AppendEntriesResponse::success)) {
+        responses.forEach(response -> check(member, now, response));
       }
     }
     now.requests = 0;
