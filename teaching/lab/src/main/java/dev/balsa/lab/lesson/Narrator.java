@@ -148,6 +148,10 @@ public final class Narrator implements NodeObserver {
       return;
     }
     Probe before = probes.get(to);
+    if (before != null && request.prevLogIndex() == before.prevLogIndex()) {
+      // The leader ignored a late rejection and is repeating its probe.
+      return;
+    }
     probes.put(to, new Probe(request.prevLogIndex(), before == null ? 2 : before.probes() + 1));
     output.accept(
         address(to)

@@ -147,7 +147,12 @@ final class LogRepairScenario {
   }
 
   private void probes(List<String> logged, boolean oneStep) {
-    long rejections = logged.stream().filter(line -> line.contains(Narrator.STEP)).count();
+    // If the leader's first request is lost, it first steps back over its own no-op entry.
+    String overNoOp = "-> " + (LEADER_TERMS.size() + 1) + ".";
+    long rejections =
+        logged.stream()
+            .filter(line -> line.contains(Narrator.STEP) && !line.endsWith(overNoOp))
+            .count();
     long probes = rejections + 1;
     long most = oneStep ? CONFLICTING + 1 : CONFLICTING_TERMS + 1;
     report.check(

@@ -70,6 +70,14 @@ class NarratorTest {
   }
 
   @Test
+  void doesNotCountRepeatedProbeAfterLateRejection() {
+    turn(List.of(rejection(10)), List.of(probe(9)));
+    turn(List.of(rejection(11)), List.of(probe(9)));
+    assertThat(lines)
+        .containsExactly("node 3 rejected AppendEntries with prevLogIndex 10: nextIndex 11 -> 10.");
+  }
+
+  @Test
   void logsReplacedEntries() {
     turn(List.of(), List.of(written(11)));
     turn(List.of(), List.of(written(4)));
