@@ -43,7 +43,7 @@ public final class ApplyCost {
   /** The keys that a range or a lease is assumed to gain before the write is applied. */
   private static final long ADDED_KEYS = 256;
 
-  /** The minimum for copying, hashing or comparing one stored value. */
+  /** The minimum for copying or comparing one stored value. */
   private static final long VALUE_VISITS_MIN = 64;
 
   private static final int VALUE_BYTES_PER_VISIT = 128;
@@ -70,8 +70,7 @@ public final class ApplyCost {
    */
   public static long visits(Request request, StoreView view) {
     return switch (request) {
-      // Unlike a transaction, these cannot fail after removing a value, so its put paid for that.
-      case PutRequest put when !put.prevKv() && !put.ignoreValue() -> CHANGE_VISITS;
+      case PutRequest put when !readsValue(put) -> CHANGE_VISITS;
       case DeleteRangeRequest delete when delete.rangeEnd().isEmpty() -> CHANGE_VISITS;
       default -> new ApplyCost(view).of(request);
     };
@@ -79,7 +78,8 @@ public final class ApplyCost {
 
   private long of(Request request) {
     return switch (request) {
-      case PutRequest put -> CHANGE_VISITS + value(put.key());
+      case PutRequest put ->
+          CHANGE_VISITS + (readsValue(put) ? value(put.key()) : VALUE_VISITS_MIN);
       case DeleteRangeRequest delete ->
           scan(delete.key(), delete.rangeEnd(), CHANGE_VISITS, Long.MAX_VALUE);
       case RangeRequest range -> range(range);
@@ -98,6 +98,10 @@ public final class ApplyCost {
       case AuthRequest _ -> ADDED_KEYS + view.auth().sizeBytes() / AUTH_BYTES_PER_VISIT;
       case ControlRequest _ -> CHANGE_VISITS;
     };
+  }
+
+  private static boolean readsValue(PutRequest put) {
+    return put.prevKv() || put.ignoreValue();
   }
 
   private long sum(List<RequestOp> ops) {

@@ -88,6 +88,12 @@ class ApplyCostTest {
   }
 
   @Test
+  void costOfPutDoesNotDependOnTheValueThatItReplaces() {
+    TxnRequest replace = otherwise(PutRequest.of(utf8("large"), Bytes.EMPTY));
+    assertThat(ApplyCost.visits(replace, FULL)).isEqualTo(ApplyCost.visits(replace, EMPTY));
+  }
+
+  @Test
   void costIsProportionalToTheValuesThatAreRead() {
     StoreView view = EMPTY;
     for (int i = 0; i < 20; i++) {
