@@ -71,6 +71,7 @@
     <!-- A module may add Error Prone flags, and options for its test JVM. -->
     <errorprone.module.args />
     <surefire.jvm.args />
+    <surefire.pages />
 
     <!-- JUnit tag expressions. A tier's profile turns its own expression on and the quick one off. -->
     <tier.quick>none() | quick</tier.quick>
@@ -319,7 +320,7 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${tier.quick} | ${tier.lint} | ${tier.system} | ${tier.browser} | ${tier.faults}</groups>
             <!-- A fixed heap and processor count keep results independent of the machine's size. -->
-            <argLine>-Xms256m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -ea -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
+            <argLine>-Xms256m -Xmx512m -XX:ActiveProcessorCount=2 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m ${surefire.pages} -ea -Dbalsa.effort=${balsa.effort} --sun-misc-unsafe-memory-access=deny --enable-native-access=ALL-UNNAMED ${surefire.jvm.args} @{coverage.agent}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -442,6 +443,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- A short-lived JVM spends much of its time in page faults. Only Linux supports this option. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <surefire.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.pages>
+      </properties>
     </profile>
 
     <!-- Test tiers, which can be combined: -Psystem,browser. See CONTRIBUTING.md. -->

@@ -15,7 +15,6 @@
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <surefire.pages/>
   </properties>
 
   <dependencies>
@@ -55,7 +54,7 @@
         </property>
       </activation>
       <properties>
-        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m ${surefire.pages}</surefire.jvm.args>
+        <surefire.jvm.args>-XX:TieredStopAtLevel=4 -Xms1g -Xmx1g -Xmn600m</surefire.jvm.args>
       </properties>
     </profile>
     <!--
@@ -72,18 +71,6 @@
       <id>simulator-quick-on</id>
       <properties>
         <tier.quick>none() | quick</tier.quick>
-      </properties>
-    </profile>
-    <!-- Same as for "balsa simulate". Only Linux supports this option. -->
-    <profile>
-      <id>huge-pages</id>
-      <activation>
-        <file>
-          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
-        </file>
-      </activation>
-      <properties>
-        <surefire.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</surefire.pages>
       </properties>
     </profile>
   </profiles>
