@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Machine {
   /** The maximum clock rate error during the liveness phase, in millionths. */
+  private static final int READ_PAUSE_TIMEOUTS_MAX = 50;
+
   private static final long HEALED_SKEW_MAX = 200_000;
 
   private final World world;
@@ -425,7 +427,9 @@ public final class Machine {
     long nanos = reads == 0 ? 0 : reads * pace.readNanos();
     if (nanos > 0) {
       world.mark(SimMarks.SLOW_TABLE_READ);
-      pauseApplier(world.nowNanos() + nanos);
+      // Healing cannot shorten a pause that has begun, so it must end within the liveness deadline.
+      long nanosMax = READ_PAUSE_TIMEOUTS_MAX * world.plan().electionNanos();
+      pauseApplier(world.nowNanos() + Math.min(nanos, nanosMax));
     }
   }
 
