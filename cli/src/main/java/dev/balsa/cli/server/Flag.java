@@ -180,7 +180,7 @@ enum Flag {
       TUNING,
       "N",
       "10",
-      "From 0 to 10. A leader transfers leadership to an up-to-date member with a higher "
+      "From 1 to 10. A leader transfers leadership to an up-to-date member with a higher "
           + "priority, so lower it on the members that should not lead."),
   MAX_LEARNERS(TUNING, "N", "1", "Maximum number of learners that etcd's clients may add."),
   MAX_SCANNED_KEYS(

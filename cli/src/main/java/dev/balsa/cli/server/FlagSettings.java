@@ -36,7 +36,7 @@ final class FlagSettings {
     int election = electionMillis(flags);
     int heartbeat =
         flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / FormDefault.HEARTBEATS_MIN.of(flags));
-    int priority = flags.integer(Flag.LEADER_PRIORITY, 0, Settings.PRIORITY_MAX);
+    int priority = flags.integer(Flag.LEADER_PRIORITY, 1, Settings.PRIORITY_MAX);
     if (!flags.isLab()) {
       HeapPlan.check(configuredHeapBytes());
     }

@@ -22,17 +22,18 @@ public final class Witness implements StateMachine {
   /**
    * Validates the settings of a member.
    *
-   * @throws IllegalArgumentException if the member is a witness with a nonzero priority
+   * @throws IllegalArgumentException if the member is a witness with a nonzero priority, or a
+   *     regular member with priority 0, to which a witness would never transfer leadership
    */
   public static void check(NodeSettings settings, StateMachine machine) {
     int priority = settings.consensus().priority();
-    if (machine instanceof Witness && priority != 0) {
+    if ((machine instanceof Witness) != (priority == 0)) {
       throw new IllegalArgumentException(
           "member "
               + settings.member()
-              + " is a witness and has priority "
+              + " has priority "
               + priority
-              + "; a witness must have priority 0");
+              + "; a witness must have priority 0, and a regular member at least 1");
     }
   }
 

@@ -235,4 +235,13 @@ class WitnessTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("a witness must have priority 0");
   }
+
+  @Test
+  void rejectsRegularMemberWithPriorityOfWitness() {
+    NodeSettings usual = NodeSettings.of(1, new Configuration(List.of(1L)), 7);
+    NodeSettings lowest = usual.withConsensus(usual.consensus().withPriority(0));
+    assertThatThrownBy(() -> Witness.check(lowest, new ListMachine()))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("a regular member at least 1");
+  }
 }

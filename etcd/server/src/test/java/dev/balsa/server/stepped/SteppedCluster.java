@@ -74,9 +74,15 @@ public final class SteppedCluster {
   }
 
   private synchronized SteppedMember start(long id, Kind kind, @Nullable Store store) {
+    int priority =
+        switch (kind) {
+          case HIGH_PRIORITY -> Settings.PRIORITY_MAX;
+          case LOW_PRIORITY -> 1;
+          case WITNESS -> 0;
+        };
     NodeSettings settings =
         NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
-            .withConsensus(kind == Kind.HIGH_PRIORITY ? CONSENSUS : CONSENSUS.withPriority(0))
+            .withConsensus(CONSENSUS.withPriority(priority))
             .withLimits(LIMITS);
     members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS, store));
     runUntilIdle();

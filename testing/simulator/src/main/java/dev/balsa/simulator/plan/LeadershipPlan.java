@@ -37,7 +37,9 @@ public record LeadershipPlan(
     boolean unequal = random.below(3) == 0;
     List<Integer> priorities = new ArrayList<>();
     for (int i = 0; i < members; i++) {
-      priorities.add(unequal ? random.between(0, Settings.PRIORITY_MAX) : Settings.PRIORITY_MAX);
+      int priority = unequal ? random.between(0, Settings.PRIORITY_MAX) : Settings.PRIORITY_MAX;
+      // Priority 0 is reserved for witnesses.
+      priorities.add(Math.max(1, priority));
     }
     boolean transfers = random.below(2) == 0;
     long transferNanos = random.logUniform(10L, 200L) * electionMillis * MILLI;
