@@ -77,7 +77,7 @@ class GrpcFramesTest {
       } finally {
         unblocked.complete(true);
       }
-      Await.until("all values are read", () -> tables.readBytes.get() >= calls * valueBytes);
+      Await.until("all values are read", () -> tables.readBytes.get() >= (long) calls * valueBytes);
       client.sync();
 
       client.send(RawHttp2.WINDOW_UPDATE, 0, 0, new byte[] {1, 0, 0, 0});
