@@ -8,7 +8,7 @@
 
   <groupId>dev.balsa.peers</groupId>
   <artifactId>peers</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-rc.1</version>
   <packaging>pom</packaging>
 
   <modules>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.balsa.peers</groupId>
     <artifactId>peers</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>jraft</artifactId>

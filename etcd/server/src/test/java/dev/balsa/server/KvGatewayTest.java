@@ -272,8 +272,8 @@ class KvGatewayTest {
       served.local.heal();
       assertThat(served.get("/version").body())
           .startsWith(
-              "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"0.")
-          .doesNotContain("$");
+              "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",\"balsa\":\"")
+          .containsPattern("\"balsa\":\"\\d+\\.\\d+\\.\\d+");
       assertThat(served.get("/balsa/status").json().get("store").get("keys").asLong()).isEqualTo(1);
       assertThat(served.get("/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
       served.loseQuorum();

@@ -1,7 +1,9 @@
 package dev.balsa.architecture;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testing.LintTest;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the links and test names in the documentation are valid. */
+/** Checks that the links, test names and versions in the documentation are valid. */
 final class DocTest {
   private static final Path ROOT = Sources.root();
   private static final Pattern RELATIVE_LINK =
@@ -58,6 +60,17 @@ final class DocTest {
             .isEmpty();
       }
     }
+  }
+
+  @Test
+  @LintTest
+  void pagesAndExamplesHaveTheVersionOfTheBuild() throws Exception {
+    Process check =
+        new ProcessBuilder(ROOT.resolve("bin/set-version").toString(), "--check")
+            .redirectErrorStream(true)
+            .start();
+    assertThat(check.getInputStream()).asString(UTF_8).isEmpty();
+    assertThat(check.waitFor()).isZero();
   }
 
   private static List<String> brokenLinks(Path page, String text) {
