@@ -120,7 +120,7 @@ class NumberedFlagsTest {
         "--witness --rejoin --election-timeout 900 --client-rate 50 --client-bytes 1MiB"
             + " --scrub-rate 8MiB --scrub-every 90.5 --quota-backend-bytes 16MiB"
             + " --store-memory-bytes 0 --store-cache-bytes 1MiB --quota-memory-bytes 2MiB"
-            + " --auto-compaction-retention 1h --balsa-keep-history --balsa-enable-events";
+            + " --auto-compaction-retention 1h --keep-history --enable-events";
     for (ServerConfig config : List.of(numbered(line), named(line))) {
       MemberSettings member = config.cluster().memberSettings();
       assertThat(config.cluster().part())

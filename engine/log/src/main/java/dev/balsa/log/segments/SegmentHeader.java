@@ -39,7 +39,7 @@ public record SegmentHeader(
    * owner, 32 segmentBytes, 36 group, 40 firstIndex, 48 lastTerm, 56 term, 64 vote, 72 sequence, 80
    * chain, 84 start index, 92 start term, 100 zeros, then the stamp. The checksum is not seeded
    * with the owner, so that errors can identify a file from another directory. It treats the stamp
-   * as zeros, as versions 1 and 2 did, so that errors can identify those versions too.
+   * as zeros, because the stamp is added afterward.
    */
   public static final int BYTES = Sectors.CONTENT_BYTES;
 

@@ -378,7 +378,7 @@ class LogStartTest {
   }
 
   private static void setVersion(MemoryDisk disk, String name, int version) {
-    // Versions before 3 had no stamps.
+    // The checksum treats the stamp as zeros.
     ByteBuffer file = ByteBuffer.wrap(disk.bytes(name)).putInt(12, version).putLong(504, 0);
     file.putInt(8, new Checksum(0, 0).of(file, 12, 512));
   }

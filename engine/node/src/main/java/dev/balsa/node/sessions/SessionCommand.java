@@ -152,10 +152,6 @@ public sealed interface SessionCommand {
         in.end();
         yield alive;
       }
-      case 4 ->
-          throw in.malformed(
-              "is from an older version, which applied session commands in any order; "
-                  + "this version cannot read that log, so start with an empty data directory");
       case 5 -> new Plain(in.rest());
       case 6 ->
           new Numbered(
