@@ -20,6 +20,16 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <!-- Writes the version into version.properties. -->
+        <filtering>true</filtering>
+      </resource>
+    </resources>
+  </build>
+
   <profiles>
     <!-- The tests of balsa-groups reuse this module's fixtures. -->
     <profile>

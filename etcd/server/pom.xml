@@ -67,16 +67,6 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <!-- Writes the version into version.properties. -->
-        <filtering>true</filtering>
-      </resource>
-    </resources>
-  </build>
-
   <profiles>
     <!-- The fuzz targets reuse this module's fixtures. -->
     <profile>

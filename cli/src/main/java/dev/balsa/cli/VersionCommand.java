@@ -1,6 +1,7 @@
 package dev.balsa.cli;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.node.Build;
 import dev.balsa.server.config.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -22,7 +23,7 @@ final class VersionCommand implements Runnable, IVersionProvider {
 
   @Override
   public String[] getVersion() {
-    return new String[] {"balsa " + Version.TEXT};
+    return new String[] {"balsa " + Build.current().version()};
   }
 
   @Override
@@ -32,7 +33,7 @@ final class VersionCommand implements Runnable, IVersionProvider {
         .println(
             json
                 ? new JsonWriter()
-                    .text("version", Version.TEXT)
+                    .text("version", Build.current().version())
                     .text("etcdVersion", Version.ETCD)
                     .text("javaVersion", Runtime.version().toString())
                     .end()

@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.node.Build;
 import dev.balsa.node.RemovedException;
 import dev.balsa.server.Server;
 import dev.balsa.server.config.Version;
@@ -158,7 +159,7 @@ public final class ServerCommand implements Callable<Integer> {
     configureJdk();
     Flags flags = Flags.of(arguments, System.getenv());
     if (flags.isOn(Flag.VERSION)) {
-      out.printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Version.TEXT);
+      out.printf("etcd Version: %s%nBalsa Version: %s%n", Version.ETCD, Build.current().version());
       return ExitCode.DONE.number();
     }
     // Only 'balsa etcd' has a default identity. Here, a missing --node is probably a mistake.

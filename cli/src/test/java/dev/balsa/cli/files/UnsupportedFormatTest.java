@@ -84,7 +84,7 @@ class UnsupportedFormatTest {
   void rejectsSnapshotWithNewerConfiguration() throws IOException {
     Path file = data.resolve(SnapshotHeader.fileName(1, 1));
     byte[] bytes = Files.readAllBytes(file);
-    bytes[SnapshotHeader.CONFIGURATION] = 99;
+    bytes[SnapshotHeader.CONFIGURATION] = (byte) 199;
     Files.write(file, bytes);
     assertRejected("log", "verify", data.toString());
   }
@@ -94,7 +94,7 @@ class UnsupportedFormatTest {
     // Entry rejects such a payload, so it is changed after the check.
     byte[] payload = ConfigurationCodec.encode(new Configuration(List.of(1L))).toArray();
     Entry entry = new Entry(2, 1, EntryKind.CONFIGURATION, Bytes.wrap(payload));
-    payload[0] = 99;
+    payload[0] = (byte) 199;
     try (DataDirectory directory =
             DataDirectory.open(data, cluster.clusterId(), 1, cluster.bootstrap());
         SegmentedLog log = directory.openLog(cluster.memberSettings().log())) {
@@ -102,7 +102,7 @@ class UnsupportedFormatTest {
       log.sync();
     }
     Throwable thrown = catchThrowable(() -> cluster.start(1).close());
-    assertThat(thrown).hasMessageContaining("format version 99");
+    assertThat(thrown).hasMessageContaining("configuration format 199");
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertThat(data.resolve("lost-1")).doesNotExist();
   }

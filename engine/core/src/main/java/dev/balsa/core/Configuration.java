@@ -26,13 +26,16 @@ import java.util.function.LongPredicate;
  * @param next the target voters, while some of them are catching up; those that do not yet vote
  *     receive the log as learners do (dissertation §4.2.1)
  * @param addresses the known addresses, in ascending order of member ID
+ * @param level the {@linkplain ClusterLevel cluster level}, which is in force only once the
+ *     configuration is committed
  */
 public record Configuration(
     List<Long> voters,
     List<Long> outgoing,
     List<Long> learners,
     List<Long> next,
-    List<Address> addresses) {
+    List<Address> addresses,
+    int level) {
   /*
    * Implementation note: learners may overlap with outgoing, or with voters during staging, because
    * a demoted voter votes until the change completes. Learners never overlap with the target
@@ -85,6 +88,7 @@ public record Configuration(
    * @throws IllegalArgumentException if the lists are invalid or inconsistent
    */
   public Configuration {
+    ClusterLevel.check(level);
     voters = ascending("voters", voters, VOTERS_MAX);
     outgoing = ascending("outgoing", outgoing, VOTERS_MAX);
     learners = ascending("learners", learners, LEARNERS_MAX);
@@ -120,6 +124,16 @@ public record Configuration(
     }
   }
 
+  /** Creates a configuration at {@link ClusterLevel#FIRST}. */
+  public Configuration(
+      List<Long> voters,
+      List<Long> outgoing,
+      List<Long> learners,
+      List<Long> next,
+      List<Address> addresses) {
+    this(voters, outgoing, learners, next, addresses, ClusterLevel.FIRST);
+  }
+
   /**
    * Creates a stable configuration without learners or addresses, for drivers that resolve
    * addresses themselves.
@@ -148,6 +162,11 @@ public record Configuration(
       before = member;
     }
     return List.copyOf(members);
+  }
+
+  /** Returns a copy with the same members at the given level. */
+  public Configuration withLevel(int newLevel) {
+    return new Configuration(voters, outgoing, learners, next, addresses, newLevel);
   }
 
   /** Returns whether this is {@link #NONE}, which has no voters. */

@@ -10,13 +10,14 @@ import java.util.List;
  */
 public final class ConfigurationCodec {
   /*
-   * Format: a version byte; the voters, outgoing, learners and next lists, each as a one-byte count
+   * Format: the level byte; the voters, outgoing, learners and next lists, each as a one-byte count
    * followed by eight bytes per member; and a one-byte count of addresses, each consisting of an
    * eight-byte member ID, a two-byte length and the address in UTF-8. Numbers are big-endian.
+   *
+   * The layout is the same at every level, because the entry that raises the level is written while
+   * the old level is in force: an older build must be able to store it, and to truncate it. A first
+   * byte above 127 is reserved for other layouts.
    */
-  /** The format version, which is the first byte of every encoded configuration. */
-  public static final int VERSION = 1;
-
   private static final int MEMBERS_MAX = 3 * Configuration.VOTERS_MAX + Configuration.LEARNERS_MAX;
 
   /** The maximum length of an encoded configuration, in bytes. */
@@ -25,9 +26,14 @@ public final class ConfigurationCodec {
 
   private ConfigurationCodec() {}
 
+  /** Returns whether this release can decode a configuration that begins with the given byte. */
+  public static boolean isKnownFormat(byte first) {
+    return ClusterLevel.isValid(first);
+  }
+
   /** Encodes a configuration. */
   public static Bytes encode(Configuration configuration) {
-    ByteWriter out = new ByteWriter(64).octet(VERSION);
+    ByteWriter out = new ByteWriter(64).octet(configuration.level());
     write(configuration.voters(), out);
     write(configuration.outgoing(), out);
     write(configuration.learners(), out);
@@ -52,10 +58,10 @@ public final class ConfigurationCodec {
    */
   public static Configuration decode(Bytes bytes) {
     ByteReader in = new ByteReader("a configuration", bytes);
-    int version = in.octet("its version");
-    if (version != VERSION) {
+    int level = in.octet("its level");
+    if (!ClusterLevel.isValid(level)) {
       throw new MalformedBytesException(
-          "unsupported configuration format version " + version + "; expected " + VERSION);
+          "unsupported configuration format " + level);
     }
     List<Long> voters = members(in);
     List<Long> outgoing = members(in);
@@ -68,7 +74,7 @@ public final class ConfigurationCodec {
       addresses.add(new Address(member, in.text("an address", length)));
     }
     in.end();
-    return new Configuration(voters, outgoing, learners, next, addresses);
+    return new Configuration(voters, outgoing, learners, next, addresses, level);
   }
 
   private static List<Long> members(ByteReader in) {

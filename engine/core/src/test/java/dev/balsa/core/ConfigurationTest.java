@@ -123,9 +123,9 @@ class ConfigurationTest {
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(longer)))
         .hasMessage("a configuration of 15 bytes has 1 trailing bytes, at byte 14");
     byte[] newer = bytes.clone();
-    newer[0] = 2;
+    newer[0] = (byte) 128;
     assertThatThrownBy(() -> ConfigurationCodec.decode(Bytes.wrap(newer)))
-        .hasMessage("unsupported configuration format version 2; expected 1");
+        .hasMessage("unsupported configuration format 128");
     byte[] noAddress =
         ConfigurationCodec.encode(
                 new Configuration(List.of(1L), NONE, NONE, NONE, List.of(new Address(1, "a"))))

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     1,048,576, and the same on all members
  * @param scrub the rate at which durable data is reread to detect corruption
  * @param files the settings for a state that is stored in files
+ * @param build the build that this member runs; {@link Build#current()} except in simulations
  */
 public record NodeSettings(
     long member,
@@ -31,7 +32,8 @@ public record NodeSettings(
     long seed,
     int entriesBetweenHashes,
     ScrubLimits scrub,
-    Files files) {
+    Files files,
+    Build build) {
   /** The default value of {@code entriesBetweenHashes}. */
   public static final int ENTRIES_BETWEEN_HASHES_DEFAULT = 1024;
 
@@ -97,7 +99,7 @@ public record NodeSettings(
     }
   }
 
-  /** Creates settings with the default {@code files}. */
+  /** Creates settings with the default {@code files} and the current build. */
   public NodeSettings(
       long member,
       Configuration configuration,
@@ -116,7 +118,8 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         scrub,
-        Files.DEFAULT);
+        Files.DEFAULT,
+        Build.current());
   }
 
   /** Creates settings with the default {@code entriesBetweenHashes} and {@code scrub}. */
@@ -160,7 +163,8 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         scrub,
-        files);
+        files,
+        build);
   }
 
   /** Returns a copy with the given node limits. */
@@ -174,7 +178,8 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         scrub,
-        files);
+        files,
+        build);
   }
 
   /** Returns a copy with the given snapshot limits. */
@@ -188,7 +193,8 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         scrub,
-        files);
+        files,
+        build);
   }
 
   /** Returns a copy with the given scrub limits. */
@@ -202,7 +208,8 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         newScrub,
-        files);
+        files,
+        build);
   }
 
   /** Returns a copy with the given settings for state files. */
@@ -216,6 +223,12 @@ public record NodeSettings(
         seed,
         entriesBetweenHashes,
         scrub,
-        newFiles);
+        newFiles,
+        build);
+  }
+
+  /** Returns a copy with the given build. */
+  public NodeSettings withBuild(Build newBuild) {
+    return new NodeSettings(member, configuration, consensus, limits, snapshots, seed, entriesBetweenHashes, scrub, files, newBuild);
   }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
  *     {@link FileState.Need#PAUSE}
  * @param repairing whether the state has a corrupt file, and is not used until another member's
  *     snapshot has replaced it
+ * @param levels the cluster level and the builds of the members
  */
 public record NodeStatus(
     long member,
@@ -38,12 +39,27 @@ public record NodeStatus(
     long messagesDropped,
     boolean witness,
     boolean paused,
-    boolean repairing) {
+    boolean repairing,
+    Levels levels) {
   /** Copies the mutable parts. */
   public NodeStatus {
     core = core.immutableCopy();
     followersMillis = Map.copyOf(followersMillis);
     pendingVotesMillis = Map.copyOf(pendingVotesMillis);
+  }
+
+  /**
+   * The cluster level and the builds, as one member knows them.
+   *
+   * @param level the {@linkplain dev.balsa.core.ClusterLevel level} in force on this member
+   * @param build this member's build
+   * @param peerBuilds the builds of the other members that are connected, by member ID
+   */
+  public record Levels(int level, Build build, Map<Long, Build> peerBuilds) {
+    /** Copies the map. */
+    public Levels {
+      peerBuilds = Map.copyOf(peerBuilds);
+    }
   }
 
   /** The lifecycle phase of a node. */

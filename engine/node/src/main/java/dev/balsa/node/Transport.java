@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Configuration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages between nodes. Messages may be lost or reordered. Consensus messages may also be
@@ -31,6 +32,22 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
+   * Returns the build that a member named in the handshake of its current connection, or null if it
+   * is not connected or the transport does not exchange builds. The cluster level cannot be raised
+   * while a member's build is unknown. Must not block.
+   */
+  default @Nullable Build build(long member) {
+    return null;
+  }
+
+  /**
+   * Reports that a cluster level is in force, so that members with older builds can be rejected.
+   * The level of a configuration passed to {@link #members} may still be rolled back; this one is
+   * committed and recorded. Called from any thread; must not block.
+   */
+  default void level(int level) {}
+
+  /**
    * Updates the members and any addresses recorded in the log. A transport with fixed addresses may
    * ignore this call. Called on the consensus thread; must not block.
    */
@@ -50,5 +67,11 @@ public interface Transport extends AutoCloseable {
      * arrive.
      */
     default void disconnected(long member) {}
+
+    /**
+     * Called when an authenticated member of this cluster reports a level in force that this
+     * member's build does not support. A node then stops.
+     */
+    default void levelUnsupported(int level) {}
   }
 }

@@ -108,7 +108,8 @@ class ReplicaReplacementTest {
             0,
             false,
             false,
-            false);
+            false,
+ new NodeStatus.Levels(1, Build.current(), Map.of()));
     replacement.joinRequested(
         status,
         successor,

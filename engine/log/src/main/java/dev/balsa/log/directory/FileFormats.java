@@ -1,6 +1,6 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.core.ConfigurationCodec;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
@@ -85,9 +85,8 @@ public final class FileFormats {
       }
       if (magic == SnapshotHeader.MAGIC && prefix.limit() > SnapshotHeader.CONFIGURATION) {
         int inner = Byte.toUnsignedInt(prefix.get(SnapshotHeader.CONFIGURATION));
-        if (inner > ConfigurationCodec.VERSION) {
-          throw new UnsupportedFormatException(
-              "the configuration in " + file, inner, ConfigurationCodec.VERSION);
+        if (inner > ClusterLevel.TEST) {
+          throw new UnsupportedFormatException("the configuration in " + file + " has the unknown format " + inner);
         }
       }
     }

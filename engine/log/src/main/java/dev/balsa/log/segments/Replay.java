@@ -134,7 +134,7 @@ public final class Replay implements SegmentScan.Visitor {
       return record.kind() > LogRecord.START;
     }
     if (record.entryKind() == EntryKind.CONFIGURATION.number()) {
-      return record.payloadBytes() > 0 && record.payload(file).at(0) != ConfigurationCodec.VERSION;
+      return record.payloadBytes() > 0 && !ConfigurationCodec.isKnownFormat(record.payload(file).at(0));
     }
     return unreadable(record, file) != null;
   }

@@ -142,8 +142,8 @@ public class MessageCodecTest {
             + "0000000000000008"
             + "02"
             + "00000001"
-            + "07",
-        "unsupported configuration format version 7; expected 1");
+            + "87",
+        "unsupported configuration format 135");
     rejected("", "a message of 0 bytes is truncated in message kind, at byte 0");
     rejected("63", "message kind 99 is unknown to this version");
     rejected("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");

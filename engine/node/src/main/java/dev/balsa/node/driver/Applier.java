@@ -2,6 +2,7 @@ package dev.balsa.node.driver;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
@@ -90,6 +91,7 @@ final class Applier implements Agent {
   /** The configuration as of the last applied entry, which is stored in snapshots. */
   private Configuration configuration;
 
+  private volatile int level = ClusterLevel.FIRST;
   private long commitIndex;
   private long appliedTerm;
   private long expiryNanos;
@@ -305,6 +307,7 @@ final class Applier implements Agent {
       if (meta.index() < appliedIndex.get() + (repair.isActive() ? 0 : 1)) {
         return;
       }
+      enterLevel(meta.configuration().level());
       files.restore(reader);
     } catch (CorruptFileException e) {
       commitIndex = Math.max(commitIndex, wanted.index());
@@ -426,6 +429,7 @@ final class Applier implements Agent {
       }
     } else if (entry.kind() == EntryKind.CONFIGURATION) {
       configuration = entry.configuration();
+      enterLevel(configuration.level());
     }
     appliedIndex.lazySet(entry.index());
     appliedTerm = entry.term();
@@ -433,6 +437,17 @@ final class Applier implements Agent {
     observers.applied(entry, result);
     pending.applied(entry.index(), entry.term(), result);
     reads.take(entry.index(), entry.term()).forEach(this::confirmed);
+  }
+
+  private void enterLevel(int committed) {
+    if (committed > level) {
+      level = committed;
+    }
+  }
+
+  /** Returns the level in force. May be called from any thread. */
+  int level() {
+    return level;
   }
 
   private void expire() {

@@ -417,7 +417,13 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         messagesDropped.get(),
         witness,
         applier.isPaused(),
-        applier.isRepairing());
+        applier.isRepairing(),
+        new NodeStatus.Levels(level(), settings.build(), PeerBuilds.of(context.transport(), settings.member(), now)));
+  }
+
+  /** Returns the cluster level in force, at which commands must be encoded. Does not allocate. */
+  public int level() {
+    return applier.level();
   }
 
   /** Returns the status of the state files. Takes time proportional to their number. */

@@ -9,9 +9,9 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.server.config.Version;
 import dev.balsa.server.rpc.ServedMember;
 import java.util.Locale;
 
@@ -23,7 +23,7 @@ final class StatusMessages {
     Identity identity = member.identity();
     NodeStatus status = member.node().status();
     return MemberStatus.newBuilder()
-        .setVersion(Version.TEXT)
+        .setVersion(Build.current().version())
         .setMember(identity.memberId())
         .setCluster(hex(identity.formedId()))
         .setDirectory(hex(identity.directoryId()))

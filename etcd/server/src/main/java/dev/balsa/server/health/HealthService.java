@@ -5,6 +5,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.Version;
@@ -191,7 +192,7 @@ public final class HealthService {
                 .text("etcdserver", Version.ETCD)
                 .text("etcdcluster", Version.ETCD_CLUSTER)
                 .text("storage", Version.ETCD_CLUSTER)
-                .text("balsa", Version.TEXT)
+                .text("balsa", Build.current().version())
                 .end()));
   }
 }

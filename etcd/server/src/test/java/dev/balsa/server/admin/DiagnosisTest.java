@@ -8,6 +8,7 @@ import dev.balsa.core.CoreStatus;
 import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.RoleName;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.NodeStatus.Phase;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
+  private static final NodeStatus.Levels LEVELS = new NodeStatus.Levels(1, Build.current(), Map.of());
   private static final MembershipView THREE =
       new MembershipView(new Configuration(List.of(1L, 2L, 3L)), 0, true);
 
@@ -53,7 +55,7 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false);
+    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false, LEVELS);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -103,7 +105,7 @@ class DiagnosisTest {
   void reportsPause() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus paused =
-        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false);
+        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false, LEVELS);
 
     assertThat(Diagnosis.lines(paused, List.of()).getFirst())
         .startsWith("This member applies no entries until");
@@ -114,7 +116,7 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false, LEVELS);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
@@ -127,7 +129,7 @@ class DiagnosisTest {
   void reportsRepair() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus repairing =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true, LEVELS);
     assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
         .startsWith("A state file is corrupt or missing");
   }
