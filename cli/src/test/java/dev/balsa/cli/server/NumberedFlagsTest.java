@@ -11,6 +11,7 @@ import dev.balsa.kv.AutoCompaction;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.node.Build;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.server.Advertisement;
@@ -124,7 +125,7 @@ class NumberedFlagsTest {
     for (ServerConfig config : List.of(numbered(line), named(line))) {
       MemberSettings member = config.cluster().memberSettings();
       assertThat(config.cluster().part())
-          .isEqualTo(new MemberConfig.Part(false, true, true, List.of()));
+          .isEqualTo(new MemberConfig.Part(false, true, true, List.of(), Build.current()));
       assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
       assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
       assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);

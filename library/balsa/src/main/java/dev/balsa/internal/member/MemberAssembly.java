@@ -278,6 +278,7 @@ public record MemberAssembly(
                 : cluster.memberSettings().consensus())
         .withLimits(cluster.memberSettings().node())
         .withSnapshots(cluster.memberSettings().snapshots())
+        .withBuild(cluster.part().build())
         .withScrub(cluster.memberSettings().scrub())
         .withFiles(NodeSettings.Files.DEFAULT.withPrefetch(RealThreads.INSTANCE.readers()));
   }

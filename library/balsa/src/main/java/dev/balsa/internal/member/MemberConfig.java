@@ -12,6 +12,7 @@ import dev.balsa.net.HostPort;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.Transport;
 import java.nio.ByteBuffer;
@@ -56,9 +57,13 @@ public record MemberConfig(
 
   /** How a member takes part in the cluster. */
   public record Part(
-      boolean joins, boolean rejoins, boolean witness, List<MachineType<?, ?, ?>> machines) {
+      boolean joins,
+      boolean rejoins,
+      boolean witness,
+      List<MachineType<?, ?, ?>> machines,
+      Build build) {
     /** An initial member that stores the full state. */
-    static final Part DEFAULT = new Part(false, false, false, List.of());
+    static final Part DEFAULT = new Part(false, false, false, List.of(), Build.current());
   }
 
   /** Creates an observer for a member that is about to start. */
@@ -185,23 +190,28 @@ public record MemberConfig(
    * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
-    return part(new Part(true, part.rejoins(), part.witness(), part.machines()));
+    return part(new Part(true, part.rejoins(), part.witness(), part.machines(), part.build()));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
-    return part(new Part(part.joins(), true, part.witness(), part.machines()));
+    return part(new Part(part.joins(), true, part.witness(), part.machines(), part.build()));
   }
 
   public MemberConfig witness() {
-    return part(new Part(part.joins(), part.rejoins(), true, part.machines()));
+    return part(new Part(part.joins(), part.rejoins(), true, part.machines(), part.build()));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> factory) {
     var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
-    return part(new Part(part.joins(), part.rejoins(), part.witness(), machines));
+    return part(new Part(part.joins(), part.rejoins(), part.witness(), machines, part.build()));
+  }
+
+  /** Returns a copy for a member that acts as another build, for tests of upgrades. */
+  public MemberConfig build(Build build) {
+    return part(new Part(part.joins(), part.rejoins(), part.witness(), part.machines(), build));
   }
 
   private MemberConfig part(Part newPart) {
