@@ -9,7 +9,7 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.MemberChanges;
-import dev.balsa.simulator.faults.TableDamages;
+import dev.balsa.simulator.faults.TableCorruptions;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
@@ -43,7 +43,7 @@ final class LivenessPhase {
   private final StaleReads staleReads;
   private final StoreClients storeClients;
   private final MemberChanges changes;
-  private final TableDamages tables;
+  private final TableCorruptions tables;
   private final SeededRandom random;
   private final long electionNanos;
   private final List<Machine> healed = new ArrayList<>();
@@ -57,7 +57,7 @@ final class LivenessPhase {
       StaleReads staleReads,
       StoreClients storeClients,
       MemberChanges changes,
-      TableDamages tables) {
+      TableCorruptions tables) {
     this.world = world;
     this.clients = clients;
     this.staleReads = staleReads;
@@ -143,7 +143,7 @@ final class LivenessPhase {
     good.removeIf(machine -> !mayHeal(machine));
     // Completing a membership change or repairing a table may require all remaining members.
     boolean needsAll =
-        world.plan().membership().any() || world.plan().faults().containsKey(Fault.DAMAGED_TABLE);
+        world.plan().membership().any() || world.plan().faults().containsKey(Fault.CORRUPT_TABLE);
     int least = needsAll ? good.size() : world.size() / 2 + 1;
     int count = random.between(least, good.size());
     while (healed.size() < count) {

@@ -94,7 +94,7 @@ public final class Run {
         world.digest().value(),
         world.events(),
         world.nowNanos(),
-        clients.answered(),
+        clients.completed(),
         world.size(),
         world.marks());
   }

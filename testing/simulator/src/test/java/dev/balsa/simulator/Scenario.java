@@ -329,14 +329,14 @@ public final class Scenario {
   /**
    * Corrupts a member's durable data. In a single-member cluster this may destroy the only copy.
    *
-   * @param damage the name of a {@link CorruptionKind} constant
+   * @param corruption the name of a {@link CorruptionKind} constant
    */
-  public void corrupt(long member, String damage) {
-    CorruptionKind kind = CorruptionKind.valueOf(damage);
+  public void corrupt(long member, String corruption) {
+    CorruptionKind kind = CorruptionKind.valueOf(corruption);
     Machine machine = world.machine(member);
     await(
-        damage,
-        () -> world.size() == 1 ? machine.disk().damage(kind) : machine.loss().damage(kind));
+        corruption,
+        () -> world.size() == 1 ? machine.disk().corrupt(kind) : machine.loss().corrupt(kind));
   }
 
   /** Adds the given delay to each subsequent sync of a member's disk. */

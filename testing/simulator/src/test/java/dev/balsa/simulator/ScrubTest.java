@@ -42,15 +42,15 @@ class ScrubTest {
     s.run(TIMEOUTS);
     assertThat(s.isUp(s.leader())).isTrue();
     if (!s.isUp(corrupted)) {
-      assertThat(s.times(SimMarks.DAMAGE_FOUND_RUNNING)).isEqualTo(1);
+      assertThat(s.times(SimMarks.CORRUPTION_FOUND_RUNNING)).isEqualTo(1);
       return true;
     }
     // The corruption must then be in unused space or in the active segment.
     machine.kill();
     try {
       OpenedLog.of(machine.disk(), machine.logSettings(), corrupted);
-    } catch (DamagedLogException damage) {
-      assertThat(damage.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
+    } catch (DamagedLogException corruption) {
+      assertThat(corruption.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
     }
     return false;
   }

@@ -73,7 +73,7 @@ final class SecondJvm {
     try {
       Path directory = Files.createTempDirectory("balsa-commands");
       Path given = Files.write(directory.resolve("commands"), commands);
-      Path results = directory.resolve("answers");
+      Path results = directory.resolve("results");
       Path printed = directory.resolve("printed");
       Process process =
           new ProcessBuilder(

@@ -50,7 +50,7 @@ final class SimulatedThreads implements ApplicationThreads {
 
   @Override
   public Executor callbacks() {
-    return task -> start("balsa-answer", task);
+    return task -> start("balsa-response", task);
   }
 
   @Override

@@ -31,7 +31,7 @@ final class ClientPort {
     void because(Outcome outcome, @Nullable Throwable failure);
   }
 
-  private record Call<T>(RequestLifecycle lifecycle, Consumer<T> answered, Ended ended) {
+  private record Call<T>(RequestLifecycle lifecycle, Consumer<T> onResponse, Ended ended) {
     void giveUp() {
       end(lifecycle.giveUp(), null);
     }
@@ -42,7 +42,7 @@ final class ClientPort {
 
     void respond(T response) {
       if (lifecycle.answer()) {
-        answered.accept(response);
+        onResponse.accept(response);
       }
     }
 
@@ -76,8 +76,8 @@ final class ClientPort {
     closed = true;
   }
 
-  void write(Bytes command, Consumer<Bytes> answered, Ended ended) {
-    Call<Bytes> call = call(answered, ended);
+  void write(Bytes command, Consumer<Bytes> onResponse, Ended ended) {
+    Call<Bytes> call = call(onResponse, ended);
     if (isLong(command.length())) {
       work(new Work(call, () -> propose(call, command), () -> {}));
     } else {
@@ -98,14 +98,14 @@ final class ClientPort {
             call.fail(failure);
           } else if (call.lifecycle.isOpen()) {
             call.lifecycle.applied();
-            answer(call, response, response.length());
+            respond(call, response, response.length());
           }
         });
   }
 
   <T> void read(
-      Supplier<CompletableFuture<T>> query, Sized<T> size, Consumer<T> answered, Ended ended) {
-    Call<T> call = call(answered, ended);
+      Supplier<CompletableFuture<T>> query, Sized<T> size, Consumer<T> onResponse, Ended ended) {
+    Call<T> call = call(onResponse, ended);
     CompletableFuture<T> future = query.get();
     process.requestSubmitted();
     var unused =
@@ -113,7 +113,7 @@ final class ClientPort {
           if (failure != null) {
             call.fail(failure);
           } else {
-            answer(call, response, size.bytes(response));
+            respond(call, response, size.bytes(response));
           }
         });
   }
@@ -123,8 +123,8 @@ final class ClientPort {
     int bytes(T response);
   }
 
-  private <T> Call<T> call(Consumer<T> answered, Ended ended) {
-    Call<T> call = new Call<>(new RequestLifecycle(), answered, ended);
+  private <T> Call<T> call(Consumer<T> onResponse, Ended ended) {
+    Call<T> call = new Call<>(new RequestLifecycle(), onResponse, ended);
     if (!limits.isIdle()) {
       later(limits.timeoutNanos(), () -> expire(call));
     }
@@ -135,7 +135,7 @@ final class ClientPort {
     return !limits.isIdle() && bytes >= limits.longBytes();
   }
 
-  private <T> void answer(Call<T> call, T response, int bytes) {
+  private <T> void respond(Call<T> call, T response, int bytes) {
     if (!isLong(bytes)) {
       call.respond(response);
     } else if (responsesBytes + bytes > limits.responsesBytesMax()) {

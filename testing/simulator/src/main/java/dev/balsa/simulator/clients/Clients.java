@@ -61,7 +61,7 @@ public final class Clients {
   private long moment;
   private long appliedIndex;
   private int values;
-  private long answered;
+  private long completed;
   private boolean quiet;
 
   public Clients(World world, SeededRandom random) {
@@ -76,8 +76,8 @@ public final class Clients {
   }
 
   /** Returns the number of requests that received a response. */
-  public long answered() {
-    return answered;
+  public long completed() {
+    return completed;
   }
 
   /** Returns the number of pending requests to the given machines. */
@@ -178,7 +178,7 @@ public final class Clients {
             response -> response.value().length(),
             response -> {
               lastSeen.put(key, response.value());
-              answered(pending, new Action.Read(response.value()));
+              completed(pending, new Action.Read(response.value()));
             },
             (outcome, failure) -> ended(pending, outcome, failure));
   }
@@ -200,7 +200,7 @@ public final class Clients {
     port(process)
         .write(
             command,
-            response -> answered(pending, withResult(action, isDone(response))),
+            response -> completed(pending, withResult(action, isDone(response))),
             (outcome, failure) -> ended(pending, outcome, failure));
   }
 
@@ -225,11 +225,11 @@ public final class Clients {
     return ++moment;
   }
 
-  private void answered(PendingRequest pending, Action action) {
+  private void completed(PendingRequest pending, Action action) {
     if (isOver(pending)) {
       return;
     }
-    answered++;
+    completed++;
     if (pending.fate != null) {
       pending.fate.inHistory = history.size();
     }
@@ -259,7 +259,7 @@ public final class Clients {
   /** Handles a request that completed with an outcome but no result. */
   private void ended(PendingRequest pending, Outcome outcome, @Nullable Throwable failure) {
     if (outcome == Outcome.DONE && pending.action instanceof Action.Write) {
-      answered(pending, pending.action);
+      completed(pending, pending.action);
       return;
     }
     if (isOver(pending)) {

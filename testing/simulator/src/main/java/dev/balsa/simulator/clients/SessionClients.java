@@ -148,7 +148,7 @@ final class SessionClients {
   private void ended(Bytes command, @Nullable Bytes result, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (result != null) {
-      once.answered(command, result);
+      once.completed(command, result);
     } else if (cause instanceof NotDone) {
       once.notDone(command);
     } else {

@@ -196,14 +196,14 @@ public final class Inode {
     System.arraycopy(bytes, 0, seen, position, bytes.length);
   }
 
-  /** Damages the contents, which must be durable, at a random position. */
-  void damage(FileDamage kind, SeededRandom random) {
+  /** Corrupts the contents, which must be durable, at a random position. */
+  void corrupt(FileCorruption kind, SeededRandom random) {
     int position = random.below(durableBytes);
     int sector = position / SimDisk.SECTOR_BYTES;
     int from = sector * SimDisk.SECTOR_BYTES;
     byte[] bytes = durable(from, Math.min(durableBytes, from + SimDisk.SECTOR_BYTES));
     switch (kind) {
-      case ROT -> bytes[position - from] ^= (byte) (1 << random.below(Byte.SIZE));
+      case BIT_FLIP -> bytes[position - from] ^= (byte) (1 << random.below(Byte.SIZE));
       case LOST_WRITE -> Arrays.fill(bytes, (byte) 0);
       case READ_ERROR -> unreadableSector = sector;
       case MISSING -> {}

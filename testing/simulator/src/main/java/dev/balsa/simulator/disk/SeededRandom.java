@@ -19,7 +19,11 @@ public final class SeededRandom {
     this.state = seed;
   }
 
-  /** Returns an independent generator for the given purpose. */
+  /**
+   * Returns an independent generator for the given purpose. The text of the purpose is part of the
+   * seed, so it must never be reworded: the seeds of past failures and of planted bugs would
+   * produce other runs.
+   */
   public SeededRandom fork(String purpose) {
     return new SeededRandom(mixed(origin ^ mixed(purpose.hashCode() * GOLDEN)));
   }

@@ -47,7 +47,7 @@ public final class SimDisk implements Disk {
   private final SeededRandom random;
   private final FileNames fileNames = new FileNames();
   private final List<DiskStep> inFlight = new ArrayList<>();
-  private final Set<String> damagedNames = new HashSet<>();
+  private final Set<String> corruptedNames = new HashSet<>();
   private @Nullable Fault armed;
   private @Nullable DiskCorruption corruption;
   private @Nullable Consumer<DiskStep> listener;
@@ -80,33 +80,33 @@ public final class SimDisk implements Disk {
    *
    * @return false if steps are in flight or no suitable target exists
    */
-  public boolean damage(CorruptionKind kind) {
+  public boolean corrupt(CorruptionKind kind) {
     return corruption != null
         && inFlight.isEmpty()
         && corruption.strike(kind, fileNames.durableFiles());
   }
 
   /**
-   * Damages one durable file.
+   * Corrupts one durable file.
    *
    * @return the file, or null if steps are in flight or the file is missing
    */
-  public @Nullable Inode damage(String name, FileDamage kind, SeededRandom own) {
+  public @Nullable Inode corrupt(String name, FileCorruption kind, SeededRandom own) {
     Inode file = fileNames.durable().get(name);
     if (file == null || !inFlight.isEmpty() || fileNames.seen().get(name) != file) {
       return null;
     }
-    damagedNames.add(name);
-    file.damage(kind, own);
-    if (kind == FileDamage.MISSING) {
+    corruptedNames.add(name);
+    file.corrupt(kind, own);
+    if (kind == FileCorruption.MISSING) {
       fileNames.lose(name);
     }
     return file;
   }
 
-  /** Returns whether a file of this name may ever have been damaged or failed a read. */
-  public boolean wasDamaged(String name) {
-    return damage() != null || damagedNames.contains(name);
+  /** Returns whether a file of this name may ever have been corrupted or failed a read. */
+  public boolean wasCorrupted(String name) {
+    return corruption() != null || corruptedNames.contains(name);
   }
 
   /** Returns the files whose names would survive a power failure. */
@@ -115,7 +115,7 @@ public final class SimDisk implements Disk {
   }
 
   /** Returns the corruption applied to this disk, or null. */
-  public @Nullable CorruptionKind damage() {
+  public @Nullable CorruptionKind corruption() {
     return corruption == null ? null : corruption.done();
   }
 
@@ -359,7 +359,7 @@ public final class SimDisk implements Disk {
       checkOpen();
       int length = (int) Math.min(into.remaining(), Math.max(0, file.sizeBytes() - position));
       if (fails(Fault.READ) || (length > 0 && file.isUnreadable((int) position, length))) {
-        damagedNames.add(name);
+        corruptedNames.add(name);
         throw new InjectedException("injected read error at position " + position);
       }
       if (length > 0) {

@@ -34,22 +34,22 @@ final class DataLosses {
   private boolean isNextNoticed() {
     return !world.plan().membership().rejoins()
         || world.machines().stream()
-            .noneMatch(each -> each.loss().isLost() || each.disk().damage() != null);
+            .noneMatch(each -> each.loss().isLost() || each.disk().corruption() != null);
   }
 
   /** Corrupts a disk once it is idle and contains a suitable target. */
-  void damage(Machine machine, CorruptionKind kind, SeededRandom own) {
-    damage(machine, kind, own, 0);
+  void corrupt(Machine machine, CorruptionKind kind, SeededRandom own) {
+    corrupt(machine, kind, own, 0);
   }
 
-  private void damage(Machine machine, CorruptionKind kind, SeededRandom own, int tried) {
+  private void corrupt(Machine machine, CorruptionKind kind, SeededRandom own, int tried) {
     if (!nemesis.isOver()
         && world.atlas().admits(machine.member())
-        && !(isNextNoticed() && machine.loss().damage(kind))
+        && !(isNextNoticed() && machine.loss().corrupt(kind))
         && tried < TRIES_MAX) {
       world.at(
           world.nowNanos() + own.below(electionNanos / 4),
-          () -> damage(machine, kind, own, tried + 1));
+          () -> corrupt(machine, kind, own, tried + 1));
     }
   }
 

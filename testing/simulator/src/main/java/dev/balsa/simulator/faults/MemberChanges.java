@@ -149,7 +149,7 @@ public final class MemberChanges {
       }
     }
 
-    /** Returns the next change, which never leaves the undamaged members without a majority. */
+    /** Returns the next change, which never leaves the intact members without a majority. */
     MembershipTarget change(NodeStatus leader) {
       MembershipTarget drawn = drawn();
       return world.atlas().mayDecide(drawn.voters())

@@ -52,7 +52,7 @@ public final class Nemesis {
   private final SeededRandom handOvers;
   private final SeededRandom leases;
   private final DataLosses losses;
-  private final TableDamages tables;
+  private final TableCorruptions tables;
   private boolean over;
 
   public Nemesis(World world, SeededRandom random) {
@@ -67,7 +67,7 @@ public final class Nemesis {
     this.leases = random.fork("leases");
     this.electionNanos = world.plan().electionNanos();
     this.losses = new DataLosses(world, this);
-    this.tables = new TableDamages(world, this);
+    this.tables = new TableCorruptions(world, this);
   }
 
   /** Starts injecting faults. */
@@ -75,7 +75,7 @@ public final class Nemesis {
     world
         .plan()
         .faults()
-        .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.name())));
+        .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.label())));
   }
 
   /** Stops injecting faults; existing faults remain. */
@@ -83,7 +83,7 @@ public final class Nemesis {
     over = true;
   }
 
-  public TableDamages tables() {
+  public TableCorruptions tables() {
     return tables;
   }
 
@@ -144,20 +144,20 @@ public final class Nemesis {
       }
       case CLOCK -> machine.skewClock(own.pick(List.of(1_000L, 100_000L, CLOCK_SKEW_MAX)));
       case SLOW_APPLY -> machine.pauseApplier(until);
-      case FLIPPED_BITS -> losses.damage(machine, CorruptionKind.FLIPPED_BITS, own);
-      case ZEROED_PAGE -> losses.damage(machine, CorruptionKind.ZEROED_PAGE, own);
-      case PHANTOM_WRITE -> losses.damage(machine, CorruptionKind.PHANTOM_WRITE, own);
-      case MISDIRECTED_WRITE -> losses.damage(machine, CorruptionKind.MISDIRECTED_WRITE, own);
-      case BENT_STATE -> world.corruption().corrupt(machine);
+      case FLIPPED_BITS -> losses.corrupt(machine, CorruptionKind.FLIPPED_BITS, own);
+      case ZEROED_PAGE -> losses.corrupt(machine, CorruptionKind.ZEROED_PAGE, own);
+      case PHANTOM_WRITE -> losses.corrupt(machine, CorruptionKind.PHANTOM_WRITE, own);
+      case MISDIRECTED_WRITE -> losses.corrupt(machine, CorruptionKind.MISDIRECTED_WRITE, own);
+      case DIVERGED_STATE -> world.corruption().corrupt(machine);
       case OLD_DIRECTORY -> {
         if (!world.checker().cluster().decidesAlone(machine.member())) {
           losses.putBackLater(machine, own);
         }
       }
-      case DAMAGED_TABLE -> tables.damage(machine, own);
+      case CORRUPT_TABLE -> tables.corrupt(machine, own);
       case WIPED -> losses.wipe(machine, own);
-      case COPY -> losses.copyBeside(machine);
-      case STRANGER -> {
+      case CLONED_DIRECTORY -> losses.copyBeside(machine);
+      case MISTAKEN_JOIN -> {
         Incarnation process = leader == null ? null : leader.process();
         if (process != null) {
           process

@@ -124,7 +124,7 @@ public final class Linearizability {
     private S state;
     private @Nullable Moment at;
     private long steps;
-    private int answeredLeft;
+    private int completedLeft;
     private List<Integer> longest = List.of();
     private int stuck = -1;
 
@@ -150,7 +150,7 @@ public final class Linearizability {
         Moment itsReturn = new Moment(i, null);
         timed.add(new Timed(operation.invoked(), false, new Moment(i, itsReturn)));
         if (operation.completed()) {
-          answeredLeft++;
+          completedLeft++;
         }
         timed.add(new Timed(operation.returned(), true, itsReturn));
       }
@@ -167,7 +167,7 @@ public final class Linearizability {
     /** Continues the search for the given number of steps; returns null if it is unfinished. */
     @Nullable Verdict advance(long sliceSteps, long stepsMax) {
       long pause = steps + sliceSteps;
-      while (answeredLeft > 0) {
+      while (completedLeft > 0) {
         if (steps >= stepsMax) {
           return new Verdict.OutOfSteps(key, steps);
         }
@@ -216,7 +216,7 @@ public final class Linearizability {
       call.lift();
       returnOf(call).lift();
       if (operation.completed()) {
-        answeredLeft--;
+        completedLeft--;
       }
       return next;
     }
@@ -226,7 +226,7 @@ public final class Linearizability {
       returnOf(call).putBack();
       call.putBack();
       if (operation(call.operation).completed()) {
-        answeredLeft++;
+        completedLeft++;
       }
     }
 

@@ -15,10 +15,10 @@ public interface Model<S, A> {
   /**
    * Returns the state after an action.
    *
-   * @param answered whether the result in {@code action} was observed; if not, any result is valid
+   * @param completed whether the result in {@code action} was observed; if not, any result is valid
    * @return null if the object cannot produce that result in this state
    */
-  @Nullable S step(S state, A action, boolean answered);
+  @Nullable S step(S state, A action, boolean completed);
 
   /** Returns whether an action never changes the state, and can be ignored if it has no result. */
   boolean isReadOnly(A action);

@@ -30,14 +30,14 @@ public record Register(String initial) implements Model<String, Register.Action>
   }
 
   @Override
-  public @Nullable String step(String state, Action action, boolean answered) {
+  public @Nullable String step(String state, Action action, boolean completed) {
     return switch (action) {
-      case Action.Read read -> !answered || read.seen().equals(state) ? state : null;
+      case Action.Read read -> !completed || read.seen().equals(state) ? state : null;
       case Action.Write write -> write.value();
       case Action.Append append -> state.equals(ABSENT) ? append.value() : state + append.value();
       case Action.CompareAndSet cas -> {
         boolean done = cas.expected().equals(state);
-        if (answered && done != cas.done()) {
+        if (completed && done != cas.done()) {
           yield null;
         }
         yield done ? cas.value() : state;

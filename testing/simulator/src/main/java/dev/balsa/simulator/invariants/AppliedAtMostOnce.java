@@ -125,7 +125,7 @@ public final class AppliedAtMostOnce {
   }
 
   /** Called when a client receives a result. */
-  public void answered(Bytes command, Bytes result) {
+  public void completed(Bytes command, Bytes result) {
     Fate fate = fates.get(command);
     if (fate == null || fate.result == null || !result.equals(fate.result)) {
       throw new InvariantViolation(

@@ -27,7 +27,7 @@ final class EveryRequestGetsResponse implements Property {
   public void turned(Member member, long nowNanos, List<Effect> effects) {
     for (int i = 0; i < requests.size(); i++) {
       Message request = requests.get(i);
-      if (isDue(member, request) && !isAnswered(request, effects)) {
+      if (isDue(member, request) && !hasResponse(request, effects)) {
         throw new InvariantViolation(
             "a server responds to every request", member + " does not respond to " + request);
       }
@@ -42,12 +42,12 @@ final class EveryRequestGetsResponse implements Property {
         || request.term() == member.term;
   }
 
-  private static boolean isAnswered(Message request, List<Effect> effects) {
+  private static boolean hasResponse(Message request, List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
-      boolean answered =
+      boolean responded =
           switch (effects.get(i)) {
-            case Effect.Send send -> answers(request, send.message());
-            case Effect.Persist write -> answers(request, write.thenSend());
+            case Effect.Send send -> respondsTo(request, send.message());
+            case Effect.Persist write -> respondsTo(request, write.thenSend());
             case Effect.Noted note ->
                 note.mark() == Mark.VOTE_IGNORED
                     || note.mark() == Mark.VOTE_REPEATED
@@ -57,23 +57,23 @@ final class EveryRequestGetsResponse implements Property {
             case Effect.EntriesLost lost -> true;
             default -> false;
           };
-      if (answered) {
+      if (responded) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean answers(Message request, List<Message> messages) {
+  private static boolean respondsTo(Message request, List<Message> messages) {
     for (int i = 0; i < messages.size(); i++) {
-      if (answers(request, messages.get(i))) {
+      if (respondsTo(request, messages.get(i))) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean answers(Message request, Message response) {
+  private static boolean respondsTo(Message request, Message response) {
     boolean sameKind =
         switch (request) {
           case Message.RequestVote vote -> response instanceof Message.RequestVoteResponse;

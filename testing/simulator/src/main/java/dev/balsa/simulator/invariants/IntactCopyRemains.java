@@ -20,13 +20,13 @@ final class IntactCopyRemains implements Property {
   }
 
   @Override
-  public void damaged(Member member) {
+  public void corrupted(Member member) {
     check(cluster.committed.lastIndex(), cluster.committed.lastTerm());
   }
 
   private void check(long index, long term) {
     for (Member member : cluster.members()) {
-      if (!member.damaged && member.keeps(index, term)) {
+      if (!member.corrupted && member.keeps(index, term)) {
         return;
       }
     }

@@ -48,7 +48,7 @@ public final class InvariantChecker {
   private final Property[] starting;
   private final Property[] beginning;
   private final Property[] restoring;
-  private final Property[] damaged;
+  private final Property[] corrupted;
   private final Property[] snapshotSent;
   private final Property[] keeping;
   private final Property[] knowing;
@@ -114,7 +114,7 @@ public final class InvariantChecker {
     this.starting = which(all, "starting");
     this.beginning = which(all, "beginning");
     this.restoring = which(all, "restoring");
-    this.damaged = which(all, "damaged");
+    this.corrupted = which(all, "corrupted");
     this.snapshotSent = which(all, "snapshotSent");
     this.keeping = which(all, "keeping");
     this.knowing = which(all, "knowing");
@@ -209,10 +209,10 @@ public final class InvariantChecker {
   }
 
   /** Called when a member's disk is corrupted. */
-  public void damaged(long id) {
+  public void corrupted(long id) {
     Member member = cluster.member(id);
-    member.damaged = true;
-    Arrays.stream(damaged).forEach(each -> each.damaged(member));
+    member.corrupted = true;
+    Arrays.stream(corrupted).forEach(each -> each.corrupted(member));
   }
 
   /** Called when a member detects that its disk is corrupt. */

@@ -42,7 +42,7 @@ public final class Member {
   boolean hasCorruptFile;
 
   /** True if the member's disk is corrupt. */
-  boolean damaged;
+  boolean corrupted;
 
   /** The durable log before an older copy of the directory was restored. */
   final ObservedLog heldOnce = new ObservedLog();

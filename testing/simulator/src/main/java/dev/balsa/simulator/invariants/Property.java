@@ -90,5 +90,5 @@ interface Property {
   default void readmitting(Member leader, long former, long nowNanos) {}
 
   /** Called when a member's durable data is corrupted. */
-  default void damaged(Member member) {}
+  default void corrupted(Member member) {}
 }

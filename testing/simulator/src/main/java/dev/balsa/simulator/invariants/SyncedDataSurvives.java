@@ -21,7 +21,7 @@ final class SyncedDataSurvives implements Property {
   @Override
   public void starting(Member member, HardState state, ObservedLog found, LogId snapshot) {
     // A corrupt snapshot is deleted if the log still has all its entries; otherwise startup fails.
-    if (snapshot.index() < member.snapshotIndex && !member.damaged) {
+    if (snapshot.index() < member.snapshotIndex && !member.corrupted) {
       throw new InvariantViolation(
           NAME,
           member

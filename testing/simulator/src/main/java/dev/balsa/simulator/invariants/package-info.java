@@ -82,10 +82,10 @@
  * <tr><td>a corrupt member does not participate</td><td>rule
  * D3</td><td>CorruptMemberIsFenced</td></tr>
  * <tr><td>no result depends on files</td><td>decision 0095</td><td>machine.ModelStore</td></tr>
- * <tr><td>listed files are durable; a list is whole</td><td>decision
+ * <tr><td>listed files are durable; a list is complete</td><td>decision
  * 0097</td><td>machine.StateFileCheck</td></tr>
- * <tr><td>a damaged table is repaired under the same ID</td><td>decision
- * 0098</td><td>faults.TableDamages</td></tr>
+ * <tr><td>a corrupt table is repaired under the same ID</td><td>decision
+ * 0098</td><td>faults.TableCorruptions</td></tr>
  * </table>
  */
 @NullMarked

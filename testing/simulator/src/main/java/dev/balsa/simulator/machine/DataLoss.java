@@ -32,8 +32,8 @@ public final class DataLoss {
    *
    * @return false if that is not currently possible
    */
-  public boolean damage(CorruptionKind kind) {
-    if (!directory.disk().damage(kind)) {
+  public boolean corrupt(CorruptionKind kind) {
+    if (!directory.disk().corrupt(kind)) {
       return false;
     }
     world.trace(member(), "is corrupted: " + kind);
@@ -48,7 +48,7 @@ public final class DataLoss {
 
   private void hit() {
     world.atlas().hit(member());
-    world.checker().damaged(member());
+    world.checker().corrupted(member());
   }
 
   /** Returns a copy of the durable data. */
@@ -112,7 +112,7 @@ public final class DataLoss {
    * aside, as an operator would.
    */
   void heal() {
-    if (directory.disk().damage() != null || isLost()) {
+    if (directory.disk().corruption() != null || isLost()) {
       machine.kill();
     }
     if (isLost()) {

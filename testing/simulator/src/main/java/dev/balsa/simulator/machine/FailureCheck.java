@@ -36,14 +36,14 @@ final class FailureCheck {
       world.trace(machine.member(), "detects that it lost entries");
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
-    } else if (root instanceof DamagedLogException damaged
-        && ListedFile.isStateFile(damaged.file())
-        && machine.disk().wasDamaged(damaged.file())
+    } else if (root instanceof DamagedLogException corrupted
+        && ListedFile.isStateFile(corrupted.file())
+        && machine.disk().wasCorrupted(corrupted.file())
         && process.raft().configuration().members().size() == 1) {
-      world.trace(machine.member(), "has no other member to repair " + damaged.file());
+      world.trace(machine.member(), "has no other member to repair " + corrupted.file());
     } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
-        && machine.disk().damage() != null) {
-      world.mark(SimMarks.DAMAGE_FOUND_RUNNING);
+        && machine.disk().corruption() != null) {
+      world.mark(SimMarks.CORRUPTION_FOUND_RUNNING);
       world.checker().rejected(machine.member());
     } else {
       throw new InvariantViolation(

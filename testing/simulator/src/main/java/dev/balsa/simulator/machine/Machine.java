@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * and pauses.
  */
 public final class Machine {
-  /** The maximum clock rate error during the liveness phase, in millionths. */
+  /** The longest pause of a state machine for slow table reads, in election timeouts. */
   private static final int READ_PAUSE_TIMEOUTS_MAX = 50;
 
+  /** The maximum clock rate error during the liveness phase, in millionths. */
   private static final long HEALED_SKEW_MAX = 200_000;
 
   private final World world;
@@ -154,8 +155,8 @@ public final class Machine {
         world.mark(SimMarks.STARTED_FULL);
       }
       return opened;
-    } catch (DamagedLogException damaged) {
-      reject(damaged);
+    } catch (DamagedLogException corrupted) {
+      reject(corrupted);
       return rejects ? null : open();
     } catch (InjectedException | DiskFullException failed) {
       if (failed instanceof DiskFullException && existed) {
@@ -176,14 +177,14 @@ public final class Machine {
    * until it is repaired. With automatic rejoining, the data is set aside.
    */
   private void reject(DamagedLogException found) {
-    CorruptionKind damage = disk().damage();
-    if (damage == null) {
+    CorruptionKind corruption = disk().corruption();
+    if (corruption == null) {
       throw new InvariantViolation(
           "a crash does not corrupt the log",
           "member " + member() + " failed to start: " + found.getMessage());
     }
     world.trace(member(), "fails to start: " + found.getMessage());
-    world.mark(damage.noticed());
+    world.mark(corruption.noticed());
     scrubCheck.found(found);
     world.checker().rejected(member());
     disk().exit();
@@ -257,10 +258,10 @@ public final class Machine {
 
   /** Checks at the end of a run that unread corruption is either detected now or harmless. */
   public void examine() {
-    if (disk().damage() == null || rejects) {
+    if (disk().corruption() == null || rejects) {
       return;
     }
-    world.mark(SimMarks.DAMAGE_UNREAD);
+    world.mark(SimMarks.CORRUPTION_UNREAD);
     disk().disarm();
     if (process != null) {
       process.readBack();

@@ -60,8 +60,8 @@ final class ScrubCheck {
   }
 
   /** Called when a process detects corruption at startup. */
-  void found(DamagedLogException damage) {
-    if (due && damage.file().endsWith(SEGMENT) && damage.file().compareTo(open) < 0) {
+  void found(DamagedLogException corruption) {
+    if (due && corruption.file().endsWith(SEGMENT) && corruption.file().compareTo(open) < 0) {
       throw new InvariantViolation(
           "corruption in unused data is detected",
           "member "
@@ -69,7 +69,7 @@ final class ScrubCheck {
               + " did not detect the corruption for "
               + livedNanos / 1_000_000
               + " ms: "
-              + damage.getMessage());
+              + corruption.getMessage());
     }
   }
 

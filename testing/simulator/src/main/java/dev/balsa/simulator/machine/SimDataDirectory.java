@@ -33,7 +33,7 @@ public final class SimDataDirectory {
   private final long machine;
   private final SeededRandom random;
   private final SeededRandom lives;
-  private final boolean mayCorruption;
+  private final boolean corruptible;
   private final Plan plan;
   private Configuration initial;
   private Identity identity;
@@ -52,7 +52,7 @@ public final class SimDataDirectory {
     this.random = random;
     this.lives = random.fork("lives");
     this.plan = plan;
-    this.mayCorruption = plan.damages();
+    this.corruptible = plan.corruptsDisks();
     this.initial = plan.began(machine);
     this.identity = blank(machine);
     this.disk = blankDisk(random.fork("disk"));
@@ -67,7 +67,7 @@ public final class SimDataDirectory {
 
   private SimDisk blankDisk(SeededRandom own) {
     SimDisk made = new SimDisk(own);
-    if (mayCorruption) {
+    if (corruptible) {
       made.enableCorruption();
     }
     return made;

@@ -90,8 +90,8 @@ public final class StateCorruption {
       world.mark(SimMarks.DIVERGENCE_UNDECIDED);
     }
     if (corruptions.stream()
-        .noneMatch(bend ->
-            divergence.hashes().containsKey(bend.member()) && names(divergence, bend.index()))) {
+        .noneMatch(each ->
+            divergence.hashes().containsKey(each.member()) && names(divergence, each.index()))) {
       throw new InvariantViolation(
           "a divergence report has the correct index",
           "member "
@@ -130,19 +130,19 @@ public final class StateCorruption {
     dueAtOnce.clear();
     long electionNanos = world.plan().electionNanos();
     long deadline = world.nowNanos() + FOUND_TIMEOUTS_MAX * electionNanos;
-    Map<Machine, Incarnation> bent = new LinkedHashMap<>();
+    Map<Machine, Incarnation> diverged = new LinkedHashMap<>();
     for (Machine machine : healed) {
       Incarnation process = machine.process();
       if (process != null && process.corruptedIndex() > 0) {
-        bent.put(machine, process);
+        diverged.put(machine, process);
       }
     }
-    while (!bent.values().stream().allMatch(process -> isUncovered(process, healed))) {
+    while (!diverged.values().stream().allMatch(process -> isUncovered(process, healed))) {
       if (world.nowNanos() >= deadline) {
         throw new InvariantViolation(
             "a divergent state is detected",
             "no divergence was detected among "
-                + bent.keySet().stream().map(Machine::id).toList()
+                + diverged.keySet().stream().map(Machine::id).toList()
                 + " after "
                 + corruptions.subList(
                     Math.max(0, corruptions.size() - LISTED_MAX), corruptions.size())
@@ -154,7 +154,7 @@ public final class StateCorruption {
       }
       world.runUntil(world.nowNanos() + electionNanos / 2);
     }
-    while (!bent.isEmpty() && !healed.stream().allMatch(Machine::isUp)) {
+    while (!diverged.isEmpty() && !healed.stream().allMatch(Machine::isUp)) {
       if (world.nowNanos() >= deadline + FOUND_TIMEOUTS_MAX * electionNanos) {
         throw new InvariantViolation("a divergent member restarts", "timed out");
       }

@@ -34,7 +34,7 @@ import java.util.TreeMap;
  * {@link ModelStore} after every crash and after some of the changes to the list.
  */
 public final class StateFileCheck {
-  private static final String WHOLE = "a list is whole";
+  private static final String WHOLE = "a list is complete";
   private static final String DURABLE = "listed files are durable";
   private static final int COMPARED_ONE_IN = 16;
 
@@ -79,8 +79,8 @@ public final class StateFileCheck {
 
   /** Checks that a fault was injected into the file that the member reports. */
   public void checkJustified(CorruptFileException corrupt) {
-    if (!machine.disk().wasDamaged(ListedFile.fileName(corrupt.name()))) {
-      throw violation("only a damaged table is reported as corrupt", corrupt.toString());
+    if (!machine.disk().wasCorrupted(ListedFile.fileName(corrupt.name()))) {
+      throw violation("only a corrupt table is reported as corrupt", corrupt.toString());
     }
   }
 
@@ -106,7 +106,7 @@ public final class StateFileCheck {
       unlisted.remove(file.fileName());
       Inode durable = disk.durableFiles().get(file.fileName());
       boolean isWhole = durable != null && durable.durableBytes() == file.sizeBytes();
-      if (!isWhole && !disk.wasDamaged(file.fileName())) {
+      if (!isWhole && !disk.wasCorrupted(file.fileName())) {
         throw violation(DURABLE, name + " names " + file.name() + ", which is not durable");
       }
     }
@@ -147,7 +147,7 @@ public final class StateFileCheck {
         && machine.disk().freeBytes() < machine.logSettings().segmentBytes()) {
       world.mark(SimMarks.TABLE_WITHOUT_SPACE);
     }
-    if (ListedFile.isStateFile(name) && !machine.disk().wasDamaged(name)) {
+    if (ListedFile.isStateFile(name) && !machine.disk().wasCorrupted(name)) {
       for (ListedFile file : durableList()) {
         if (file.fileName().equals(name)) {
           throw violation(DURABLE, name + " is deleted while the durable list names it");
@@ -174,7 +174,7 @@ public final class StateFileCheck {
     try (Disk.File file = SimDisk.holding(random, Map.of(snapshot, durable)).open(snapshot)) {
       return SnapshotScan.of(snapshot, file, null).header().hasFiles();
     } catch (IOException e) {
-      if (machine.disk().damage() == null) {
+      if (machine.disk().corruption() == null) {
         throw violation(WHOLE, e.toString());
       }
       return false;
@@ -191,9 +191,9 @@ public final class StateFileCheck {
     ByteBuffer bytes = ByteBuffer.wrap(list.durable(0, list.durableBytes()));
     try {
       return FileList.decode(bytes, meta, machine.logSettings().owner()).files();
-    } catch (DamagedSnapshotException damaged) {
-      if (machine.disk().damage() == null) {
-        throw violation(DURABLE, damaged.toString());
+    } catch (DamagedSnapshotException corrupted) {
+      if (machine.disk().corruption() == null) {
+        throw violation(DURABLE, corrupted.toString());
       }
       return List.of();
     }
@@ -218,7 +218,7 @@ public final class StateFileCheck {
   /** Compares the state that would survive a power failure with the model, if it has changed. */
   public void compare() {
     comparisonDue = false;
-    if (compared || machine.disk().damage() != null) {
+    if (compared || machine.disk().corruption() != null) {
       return;
     }
     compared = true;

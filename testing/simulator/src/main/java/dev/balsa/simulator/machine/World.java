@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class World {
   /** The maximum number of events at one instant; more indicate an infinite loop. */
-  private static final int EVENTS_AT_ONCE_MAX = 200_000;
+  private static final int EVENTS_PER_INSTANT_MAX = 200_000;
 
   /**
    * The loggers that are disabled to suppress expected failures. The references are kept because
@@ -62,7 +62,7 @@ public final class World {
   private @Nullable InvariantViolation broken;
   private long nowNanos;
   private long events;
-  private int eventsAtOnce;
+  private int eventsAtInstant;
   private boolean requiresWakeUps;
 
   /** Observes the members in order to check their results and inject faults at critical moments. */
@@ -140,14 +140,14 @@ public final class World {
   public void step() {
     long next = schedule.nextNanos();
     Runnable action = schedule.take();
-    eventsAtOnce = next == nowNanos ? eventsAtOnce + 1 : 0;
+    eventsAtInstant = next == nowNanos ? eventsAtInstant + 1 : 0;
     nowNanos = next;
     events++;
     action.run();
     if (broken != null) {
       throw broken;
     }
-    if (eventsAtOnce > EVENTS_AT_ONCE_MAX) {
+    if (eventsAtInstant > EVENTS_PER_INSTANT_MAX) {
       throw new InvariantViolation("time advances", "infinite event loop at " + nowNanos);
     }
   }

@@ -101,9 +101,9 @@ public final class SimMarks {
       "replacement requested to join while its predecessor was active";
   public static final String READMITTED = "replacement admitted";
   public static final String NOT_READMITTED = "replacement not yet admitted";
-  public static final String DAMAGE_FOUND_RUNNING = "corruption detected by a running node";
+  public static final String CORRUPTION_FOUND_RUNNING = "corruption detected by a running node";
   public static final String OLD_DIRECTORY_REJECTED = "outdated directory rejected by a peer";
-  public static final String DAMAGE_UNREAD = "corruption never read";
+  public static final String CORRUPTION_UNREAD = "corruption never read";
   public static final String FLIP_NOTICED = "flipped bits detected";
   public static final String ZEROS_NOTICED = "zeroed page detected";
   public static final String PHANTOM_NOTICED = "lost write detected";
@@ -114,8 +114,8 @@ public final class SimMarks {
   public static final String TABLES_DROPPED = "change tables dropped without copying";
   public static final String TABLES_RECEIVED = "tables received from another member";
   public static final String OWN_TABLES_KEPT = "own change tables kept in a transfer";
-  public static final String TABLE_READ_FAILED = "read of a damaged table failed";
-  public static final String TABLE_DAMAGE_HEALED = "damaged table replaced";
+  public static final String TABLE_READ_FAILED = "read of a corrupt table failed";
+  public static final String TABLE_CORRUPTION_HEALED = "corrupt table replaced";
   public static final String STATE_REPAIRED = "state repaired from another member";
   public static final String SLOW_TABLE_READ = "state machine waited for a table";
   public static final String READER_RAN = "reader thread prefetched or read a table";
@@ -213,9 +213,9 @@ public final class SimMarks {
           JOIN_REQUESTED_EARLY,
           READMITTED,
           NOT_READMITTED,
-          DAMAGE_FOUND_RUNNING,
+          CORRUPTION_FOUND_RUNNING,
           OLD_DIRECTORY_REJECTED,
-          DAMAGE_UNREAD,
+          CORRUPTION_UNREAD,
           FLIP_NOTICED,
           ZEROS_NOTICED,
           PHANTOM_NOTICED,
@@ -231,7 +231,7 @@ public final class SimMarks {
           TABLES_RECEIVED,
           OWN_TABLES_KEPT,
           TABLE_READ_FAILED,
-          TABLE_DAMAGE_HEALED,
+          TABLE_CORRUPTION_HEALED,
           STATE_REPAIRED,
           SLOW_TABLE_READ,
           READER_RAN,

@@ -52,28 +52,43 @@ public enum Fault {
   /** A data directory is replaced with an older copy. */
   OLD_DIRECTORY(true),
   /** A state machine diverges from the others on one command. */
-  BENT_STATE(true),
+  DIVERGED_STATE(true),
   /** A data directory is wiped; used only in runs with automatic rejoining. */
   WIPED(true),
   /** A machine that was given a member's ID by mistake requests to join. */
-  STRANGER(true),
+  MISTAKEN_JOIN(true),
   /** A clone of a data directory is started while the original is running. */
-  COPY(true),
+  CLONED_DIRECTORY(true),
 
   /** A table is corrupted, unreadable or missing; used only in runs with tables. */
-  DAMAGED_TABLE(true);
+  CORRUPT_TABLE(true);
 
   /** The faults that corrupt or remove synced data. */
-  public static final List<Fault> DAMAGES =
+  public static final List<Fault> CORRUPTIONS =
       List.of(FLIPPED_BITS, ZEROED_PAGE, PHANTOM_WRITE, MISDIRECTED_WRITE, OLD_DIRECTORY);
 
   /** The faults that are selected separately from the others. */
-  static final Set<Fault> RARE = Set.of(BENT_STATE, WIPED, STRANGER, COPY, DAMAGED_TABLE);
+  static final Set<Fault> RARE =
+      Set.of(DIVERGED_STATE, WIPED, MISTAKEN_JOIN, CLONED_DIRECTORY, CORRUPT_TABLE);
 
   private final boolean needsPeers;
 
   Fault(boolean needsPeers) {
     this.needsPeers = needsPeers;
+  }
+
+  /**
+   * Returns the label of this fault's random stream. A renamed fault keeps its former name here,
+   * because another label would change the runs of all recorded seeds.
+   */
+  public String label() {
+    return switch (this) {
+      case DIVERGED_STATE -> "BENT_STATE";
+      case MISTAKEN_JOIN -> "STRANGER";
+      case CLONED_DIRECTORY -> "COPY";
+      case CORRUPT_TABLE -> "DAMAGED_TABLE";
+      default -> name();
+    };
   }
 
   /** Returns whether this fault is meaningless or fatal in a single-member cluster. */

@@ -171,7 +171,7 @@ public record Plan(
   public boolean isWitness(long machine) {
     return leadership.witness() == machine
         && !membership.any()
-        && !faults.containsKey(Fault.BENT_STATE);
+        && !faults.containsKey(Fault.DIVERGED_STATE);
   }
 
   /**
@@ -196,8 +196,8 @@ public record Plan(
   }
 
   /** Returns whether disks may be corrupted. */
-  public boolean damages() {
-    return Fault.DAMAGES.stream().anyMatch(faults::containsKey);
+  public boolean corruptsDisks() {
+    return Fault.CORRUPTIONS.stream().anyMatch(faults::containsKey);
   }
 
   /**
@@ -205,7 +205,7 @@ public record Plan(
    * mask it.
    */
   public boolean journals() {
-    return disk.journaled() && !damages();
+    return disk.journaled() && !corruptsDisks();
   }
 
   /** Returns the election timeout in nanoseconds. */

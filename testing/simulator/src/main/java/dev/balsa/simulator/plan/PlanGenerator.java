@@ -28,7 +28,7 @@ final class PlanGenerator {
   private static final int FAULT_FREE_ONE_IN = 20;
 
   /** One in this many eligible seeds has disk corruption. */
-  private static final int DAMAGE_ONE_IN = 3;
+  private static final int CORRUPTION_ONE_IN = 3;
 
   /** One in this many seeds has rate-limited links. */
   private static final int SLOW_LINKS_ONE_IN = 4;
@@ -45,14 +45,17 @@ final class PlanGenerator {
     return new SeededRandom(seed).fork("tables").below(TABLES_ONE_IN) == 0;
   }
 
-  /** Adds tables to a plan, and damage to them if no other fault destroys data. */
+  /** Adds tables to a plan, and corruption to them if no other fault destroys data. */
   private static Plan withTables(Plan plan) {
     SeededRandom random = new SeededRandom(plan.seed()).fork("table faults");
     Map<Fault, Long> faults = new TreeMap<>(plan.faults());
     // A diverged state machine takes no snapshots here, so one with tables would pause forever.
-    faults.remove(Fault.BENT_STATE);
-    if (!faults.isEmpty() && !plan.damages() && !plan.membership().any() && random.below(4) > 0) {
-      faults.put(Fault.DAMAGED_TABLE, random.logUniform(SECOND / 2, 10 * SECOND));
+    faults.remove(Fault.DIVERGED_STATE);
+    if (!faults.isEmpty()
+        && !plan.corruptsDisks()
+        && !plan.membership().any()
+        && random.below(4) > 0) {
+      faults.put(Fault.CORRUPT_TABLE, random.logUniform(SECOND / 2, 10 * SECOND));
     }
     Plan.Disk disk = plan.disk();
     return plan.with(
@@ -240,7 +243,7 @@ final class PlanGenerator {
     boolean alone = configuration.voters().size() == 1;
     Map<Fault, Long> faults = new TreeMap<>();
     for (Fault fault : Fault.values()) {
-      if (Fault.DAMAGES.contains(fault) || Fault.RARE.contains(fault)) {
+      if (Fault.CORRUPTIONS.contains(fault) || Fault.RARE.contains(fault)) {
         continue;
       }
       boolean chosen = random.below(2) == 0;
@@ -251,7 +254,7 @@ final class PlanGenerator {
     }
     if (!membership.any()) {
       // These faults assume fixed membership.
-      damages(random.fork("damage"), configuration, faults);
+      chooseDiskCorruption(random.fork("damage"), configuration, faults);
       chooseStateCorruption(random.fork("bends"), configuration, faults);
     } else if (membership.rejoins()) {
       chooseDataLosses(random.fork("losses of the past"), faults);
@@ -262,27 +265,27 @@ final class PlanGenerator {
   /** Adds data loss faults, which can be frequent because affected members rejoin. */
   private static void chooseDataLosses(SeededRandom random, Map<Fault, Long> faults) {
     faults.put(Fault.WIPED, random.logUniform(5 * SECOND, 60 * SECOND));
-    faults.put(Fault.STRANGER, random.logUniform(5 * SECOND, 60 * SECOND));
-    for (Fault fault : Fault.DAMAGES) {
+    faults.put(Fault.MISTAKEN_JOIN, random.logUniform(5 * SECOND, 60 * SECOND));
+    for (Fault fault : Fault.CORRUPTIONS) {
       boolean chosen = random.below(2) == 0;
       long meanNanos = random.logUniform(5 * SECOND, 100 * SECOND);
       if (chosen) {
         faults.put(fault, meanNanos);
       }
     }
-    faults.put(Fault.COPY, random.logUniform(5 * SECOND, 60 * SECOND));
+    faults.put(Fault.CLONED_DIRECTORY, random.logUniform(5 * SECOND, 60 * SECOND));
   }
 
   /**
    * Adds corruption faults to only a few seeds, because a member that detects corruption stays down
    * and a smaller cluster covers fewer events.
    */
-  private static void damages(
+  private static void chooseDiskCorruption(
       SeededRandom random, Configuration configuration, Map<Fault, Long> faults) {
-    if (configuration.voters().size() < 3 || random.below(DAMAGE_ONE_IN) > 0) {
+    if (configuration.voters().size() < 3 || random.below(CORRUPTION_ONE_IN) > 0) {
       return;
     }
-    for (Fault fault : Fault.DAMAGES) {
+    for (Fault fault : Fault.CORRUPTIONS) {
       boolean chosen = random.below(2) == 0;
       long meanNanos = random.logUniform(5 * SECOND, 100 * SECOND);
       if (chosen) {
@@ -300,7 +303,7 @@ final class PlanGenerator {
     boolean chosen = random.below(2) == 0;
     long meanNanos = random.logUniform(2 * SECOND, 40 * SECOND);
     if (chosen && configuration.voters().size() >= 3) {
-      faults.put(Fault.BENT_STATE, meanNanos);
+      faults.put(Fault.DIVERGED_STATE, meanNanos);
     }
   }
 }

@@ -196,7 +196,7 @@ public final class TableClients {
     }
   }
 
-  /** Compares all of a view with the model. A read that finds damage is tried a second time. */
+  /** Compares all of a view with the model. A read that finds corruption is tried a second time. */
   public static void readAll(World world, Incarnation process, StoreView view) {
     Runnable comparison = () -> world.model().compareAll(RIGHT, view);
     if (!process.machine().stateFiles().read(comparison)) {

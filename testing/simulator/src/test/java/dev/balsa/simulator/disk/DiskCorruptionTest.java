@@ -51,7 +51,7 @@ class DiskCorruptionTest {
       assertThat(strikes(disk, kind)).as("%s of the only write", kind).isFalse();
       write(disk, file, 512, "2");
       assertThat(strikes(disk, kind)).as("%s of a write with a successor", kind).isTrue();
-      assertThat(disk.damage()).isEqualTo(kind);
+      assertThat(disk.corruption()).isEqualTo(kind);
       assertThat(text(disk, "a")).startsWith(".").contains("2");
       boolean landed = (text(disk, "a") + text(disk, "b")).contains("1");
       assertThat(landed).isEqualTo(kind == CorruptionKind.MISDIRECTED_WRITE);
@@ -82,7 +82,7 @@ class DiskCorruptionTest {
 
   private static boolean strikes(SimDisk disk, CorruptionKind kind) {
     for (int i = 0; i < TRIES; i++) {
-      if (disk.damage(kind)) {
+      if (disk.corrupt(kind)) {
         return true;
       }
     }
@@ -95,8 +95,8 @@ class DiskCorruptionTest {
     write(disk, disk.create("a"), 0, "1");
     disk.sync();
     disk.settle();
-    assertThat(disk.damage(CorruptionKind.ZEROED_PAGE)).isFalse();
-    assertThat(disk.damage()).isNull();
+    assertThat(disk.corrupt(CorruptionKind.ZEROED_PAGE)).isFalse();
+    assertThat(disk.corruption()).isNull();
   }
 
   @Test
@@ -106,10 +106,10 @@ class DiskCorruptionTest {
     disk.sync();
     write(disk, file, 0, "1");
     file.write(512, ByteBuffer.wrap("2".getBytes(UTF_8)));
-    assertThat(disk.damage(CorruptionKind.FLIPPED_BITS)).isFalse();
+    assertThat(disk.corrupt(CorruptionKind.FLIPPED_BITS)).isFalse();
     disk.settle();
-    assertThat(disk.damage(CorruptionKind.FLIPPED_BITS)).isTrue();
-    assertThat(disk.damage(CorruptionKind.FLIPPED_BITS)).as("a second time").isFalse();
+    assertThat(disk.corrupt(CorruptionKind.FLIPPED_BITS)).isTrue();
+    assertThat(disk.corrupt(CorruptionKind.FLIPPED_BITS)).as("a second time").isFalse();
   }
 
   /** After any corruption, the log is either intact or fails to open (rules D2, D3). */
@@ -122,7 +122,7 @@ class DiskCorruptionTest {
       SimDisk disk = disk(attempt);
       SeededRandom random = new SeededRandom(attempt).fork("log");
       List<Entry> entries = fill(disk, random);
-      if (!disk.damage(kind)) {
+      if (!disk.corrupt(kind)) {
         continue;
       }
       if (random.below(2) == 0) {

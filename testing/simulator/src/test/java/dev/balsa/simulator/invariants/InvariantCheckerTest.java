@@ -301,17 +301,17 @@ class InvariantCheckerTest {
   void detectsCorruptionOfLastIntactCopy() {
     allStore(write(1, null, entry(1, 1)));
     commits(1, 1);
-    checker.damaged(1);
-    checker.damaged(2);
-    breaks("an intact copy of committed entries remains", () -> checker.damaged(3));
+    checker.corrupted(1);
+    checker.corrupted(2);
+    breaks("an intact copy of committed entries remains", () -> checker.corrupted(3));
   }
 
   @Test
   void detectsCommitOnCorruptDisksOnly() {
     stores(1, write(1, null, entry(1, 1)));
     stores(2, write(1, null, entry(1, 1)));
-    checker.damaged(1);
-    checker.damaged(2);
+    checker.corrupted(1);
+    checker.corrupted(2);
     breaks("an intact copy of committed entries remains", () -> commits(1, 1));
   }
 
@@ -320,7 +320,7 @@ class InvariantCheckerTest {
     String property = "a corrupt member does not participate";
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
-    checker.damaged(2);
+    checker.corrupted(2);
     checker.sent(acknowledges(2, 1, 1));
     checker.rejected(2);
     breaks(property, () -> checker.sent(acknowledges(2, 1, 1)));
@@ -334,7 +334,7 @@ class InvariantCheckerTest {
     leads(1, 1);
     allStore(write(1, new HardState(1, 1), entry(1, 1)));
     checker.ended(2);
-    checker.damaged(2);
+    checker.corrupted(2);
     checker.forgot(2, Recovered.NOTHING, List.of());
     checker.turned(2, 0, List.of(), List.of(new Effect.RoleChanged(RoleName.FOLLOWER, 0)));
     breaks(property, () -> checker.sent(acknowledges(2, 1, 1)));

@@ -14,7 +14,7 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   static final int SAFETY_SECONDS = 45;
 
   /** The factor by which corruption is more frequent, so that it still occurs in short runs. */
-  private static final int DAMAGE_TIMES = 6;
+  private static final int CORRUPTION_TIMES = 6;
 
   private final boolean tables;
 
@@ -27,10 +27,11 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   Plan plan(long seed) {
     return Plan.of(seed, tables)
         .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
-        .moreFrequent(Fault.DAMAGES, DAMAGE_TIMES)
+        .moreFrequent(Fault.CORRUPTIONS, CORRUPTION_TIMES)
         .moreFrequent(
-            List.of(Fault.MISDIRECTED_WRITE, Fault.BENT_STATE, Fault.WIPED, Fault.STRANGER),
-            DAMAGE_TIMES);
+            List.of(
+                Fault.MISDIRECTED_WRITE, Fault.DIVERGED_STATE, Fault.WIPED, Fault.MISTAKEN_JOIN),
+            CORRUPTION_TIMES);
   }
 
   /** Returns the property that a seed violates, or null. */

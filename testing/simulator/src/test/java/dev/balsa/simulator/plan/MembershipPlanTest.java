@@ -36,11 +36,11 @@ class MembershipPlanTest {
   void omitsFaultsThatAssumeFixedMembership() {
     assertThat(moving)
         .allSatisfy(plan -> {
-          assertThat(plan.faults()).doesNotContainKey(Fault.BENT_STATE);
+          assertThat(plan.faults()).doesNotContainKey(Fault.DIVERGED_STATE);
           if (!plan.membership().rejoins()) {
             assertThat(plan.faults())
-                .doesNotContainKeys(Fault.WIPED, Fault.STRANGER)
-                .doesNotContainKeys(Fault.DAMAGES.toArray(new Fault[0]));
+                .doesNotContainKeys(Fault.WIPED, Fault.MISTAKEN_JOIN)
+                .doesNotContainKeys(Fault.CORRUPTIONS.toArray(new Fault[0]));
           }
         });
   }
@@ -53,7 +53,9 @@ class MembershipPlanTest {
           assertThat(plan.configuration().voters()).hasSizeGreaterThanOrEqualTo(3);
           assertThat(
                   plan.faults().isEmpty()
-                      || plan.faults().keySet().containsAll(List.of(Fault.WIPED, Fault.STRANGER)))
+                      || plan.faults()
+                          .keySet()
+                          .containsAll(List.of(Fault.WIPED, Fault.MISTAKEN_JOIN)))
               .isTrue();
         });
   }

@@ -73,8 +73,8 @@ class ClientStoriesTest {
           }
           while (!writes.getLast().isDone()) {
             s.run(0.0002);
-            long answered = writes.stream().filter(CompletableFuture::isDone).count();
-            assertThat(answered).isLessThanOrEqualTo(s.appliedIndex(leader) - before);
+            long completed = writes.stream().filter(CompletableFuture::isDone).count();
+            assertThat(completed).isLessThanOrEqualTo(s.appliedIndex(leader) - before);
           }
         });
   }

@@ -18,7 +18,7 @@ class DivergenceStoriesTest {
     }
   }
 
-  private static void bend(Scenario s, long odd) {
+  private static void diverge(Scenario s, long odd) {
     DivergenceSteps.diverge(s, odd);
     s.write(s.leader(), "x", "1");
     s.settle(s.others());
@@ -31,7 +31,7 @@ class DivergenceStoriesTest {
         3,
         s -> {
           long leader = s.leader();
-          bend(s, s.others(leader).getFirst());
+          diverge(s, s.others(leader).getFirst());
           writes(s);
           s.await("the divergent member to stop", () -> s.times(FOUND) == 1);
           assertThat(s.isUp(leader)).isTrue();
@@ -48,7 +48,7 @@ class DivergenceStoriesTest {
         3,
         s -> {
           long odd = s.leader();
-          bend(s, odd);
+          diverge(s, odd);
           writes(s);
           s.await("the divergent member to stop", () -> s.times(FOUND) == 1);
           s.run(20);
@@ -65,7 +65,7 @@ class DivergenceStoriesTest {
         s -> {
           long leader = s.leader();
           DivergenceSteps.diverge(s, leader);
-          bend(s, s.others(leader).getFirst());
+          diverge(s, s.others(leader).getFirst());
           writes(s);
           s.await("reports from all three members", () -> s.times(UNDECIDED) >= 3);
           s.run(20);

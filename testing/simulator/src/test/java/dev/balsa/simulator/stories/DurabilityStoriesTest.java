@@ -2,7 +2,7 @@ package dev.balsa.simulator.stories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.simulator.Damages;
+import dev.balsa.simulator.CorruptionKinds;
 import dev.balsa.simulator.Scenario;
 import dev.balsa.simulator.SlowDisks;
 import dev.balsa.simulator.marks.SimMarks;
@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scenarios for durability and disk faults. */
 class DurabilityStoriesTest {
-  static List<String> damages() {
-    return Damages.names();
+  static List<String> corruptionKinds() {
+    return CorruptionKinds.names();
   }
 
   /** Known bug: a sole voter acknowledged a write before syncing it. */
@@ -50,8 +50,8 @@ class DurabilityStoriesTest {
 
   /** Known bug: a node with a flipped bit became leader and deleted intact data on the others. */
   @ParameterizedTest
-  @MethodSource("damages")
-  void b44CorruptMemberNeitherLeadsNorVotes(String damage) {
+  @MethodSource("corruptionKinds")
+  void b44CorruptMemberNeitherLeadsNorVotes(String corruption) {
     int[] rejected = {0};
     Scenario.play(
         3,
@@ -63,7 +63,7 @@ class DurabilityStoriesTest {
           long next = s.others(old).getFirst();
           long third = s.others(old, next).getFirst();
           s.settle(s.others());
-          s.corrupt(next, damage);
+          s.corrupt(next, corruption);
           s.cutPower(old, next, third);
           s.tryToStart(next);
           s.start(third);
@@ -84,8 +84,8 @@ class DurabilityStoriesTest {
 
   /** A sole voter cannot be repaired from a peer, so it fails to start rather than lose data. */
   @ParameterizedTest
-  @MethodSource("damages")
-  void b44CorruptSoleVoterStaysDownOrLosesNothing(String damage) {
+  @MethodSource("corruptionKinds")
+  void b44CorruptSoleVoterStaysDownOrLosesNothing(String corruption) {
     int[] rejected = {0};
     Scenario.playWithoutLivenessCheck(
         1,
@@ -94,7 +94,7 @@ class DurabilityStoriesTest {
           for (int i = 0; i < 40; i++) {
             s.write(1, "x" + i, "1");
           }
-          s.corrupt(1, damage);
+          s.corrupt(1, corruption);
           s.cutPower(1L);
           s.tryToStart(1);
           if (!s.isUp(1)) {

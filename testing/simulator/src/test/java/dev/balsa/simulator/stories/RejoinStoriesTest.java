@@ -49,11 +49,11 @@ class RejoinStoriesTest {
           long leader = MembershipSteps.leader(s);
           s.propose(leader, "x", 40);
           s.settle(s.others());
-          long damaged = s.others(leader).getFirst();
-          s.corrupt(damaged, "ZEROED_PAGE");
-          s.kill(damaged);
-          s.start(damaged);
-          RejoinSteps.awaitVote(s, damaged);
+          long corrupted = s.others(leader).getFirst();
+          s.corrupt(corrupted, "ZEROED_PAGE");
+          s.kill(corrupted);
+          s.start(corrupted);
+          RejoinSteps.awaitVote(s, corrupted);
           s.settle(s.others());
         });
   }

@@ -43,18 +43,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DataSeedsTest {
   /** Checks that calls receive consecutive sequence numbers, starting at 1. */
   private static final class Sequence {
-    private final TreeSet<Long> answered = new TreeSet<>(Set.of(0L));
+    private final TreeSet<Long> completed = new TreeSet<>(Set.of(0L));
     private long begun;
 
     void take(Supplier<Long> call) {
-      long before = answered.last();
+      long before = completed.last();
       begun++;
       try {
         long place = call.get();
         assertThat(place)
             .as("each call counts once, in real-time order")
             .isBetween(before + 1, begun);
-        assertThat(answered.add(place)).as("sequence numbers are unique").isTrue();
+        assertThat(completed.add(place)).as("sequence numbers are unique").isTrue();
       } catch (RejectedException nothingHappened) {
         begun--;
         throw nothingHappened;
@@ -95,7 +95,7 @@ class DataSeedsTest {
       AtomicLong names = new AtomicLong();
       run.play(program ->
           places.take(() -> {
-            long known = places.answered.last();
+            long known = places.completed.last();
             return program.balsa.transaction(tx -> {
               DistributedSet<Long> claimed = program.balsa.set("s", Long.class).within(tx);
               assertThat(known == 0 || claimed.contains(known))
@@ -125,16 +125,16 @@ class DataSeedsTest {
   void takes(long seed) {
     try (RecipeRun run = new RecipeRun(seed)) {
       AtomicLong next = new AtomicLong();
-      AtomicInteger unanswered = new AtomicInteger();
+      AtomicInteger pending = new AtomicInteger();
       List<Long> taken = new ArrayList<>();
       run.play(program -> {
         DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextBoolean()) {
           queue.put(next.incrementAndGet());
         } else {
-          unanswered.incrementAndGet();
+          pending.incrementAndGet();
           Optional.ofNullable(queue.poll(ofSeconds(2))).ifPresent(taken::add);
-          unanswered.decrementAndGet();
+          pending.decrementAndGet();
         }
       });
       List<Long> removed = values(history(run, "/queue/q/").map(Change::before));
@@ -145,7 +145,7 @@ class DataSeedsTest {
           .as("at most once")
           .doesNotHaveDuplicates()
           .isSubsetOf(removed)
-          .hasSizeGreaterThanOrEqualTo(removed.size() - unanswered.get());
+          .hasSizeGreaterThanOrEqualTo(removed.size() - pending.get());
     }
   }
 
@@ -223,7 +223,7 @@ class DataSeedsTest {
     try (RecipeRun run = new RecipeRun(seed)) {
       Map<Balsa, DistributedMap<String, Long>> caches = new HashMap<>();
       Map<Balsa, Long> seen = new HashMap<>();
-      TreeMap<Duration, Long> answered = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
+      TreeMap<Duration, Long> completed = new TreeMap<>(Map.of(ofSeconds(-9), 0L));
       run.cluster.member(1).map("m", Long.class).put("x", 0L);
       run.play(program -> {
         var near =
@@ -232,10 +232,10 @@ class DataSeedsTest {
         if (run.random.nextBoolean()) {
           long written = near.compute("x", number -> number + 1);
           seen.merge(program.balsa, written, Math::max);
-          answered.put(run.cluster.elapsed(), written);
+          completed.put(run.cluster.elapsed(), written);
         }
         long known = seen.getOrDefault(program.balsa, 0L);
-        long old = answered.floorEntry(run.cluster.elapsed().minusMillis(1010)).getValue();
+        long old = completed.floorEntry(run.cluster.elapsed().minusMillis(1010)).getValue();
         long read = near.get("x");
         assertThat(read)
             .as("reads show own writes and are monotonic")

@@ -208,14 +208,14 @@ class HoldSeedsTest {
   void deliveries(long seed) throws InterruptedException {
     try (RecipeRun run = new RecipeRun(seed)) {
       AtomicLong next = new AtomicLong();
-      List<Long> answered = new ArrayList<>();
+      List<Long> completed = new ArrayList<>();
       Map<Long, Holders> holders = new HashMap<>();
       run.play(program -> {
         DistributedQueue<Long> queue = program.balsa.queue("q", Long.class);
         if (run.random.nextInt(5) < 2) {
           long element = next.incrementAndGet();
           queue.put(element);
-          answered.add(element);
+          completed.add(element);
           return;
         }
         try (Delivery<Long> job = queue.receive(ofSeconds(2))) {
@@ -236,7 +236,7 @@ class HoldSeedsTest {
       assertThat(found)
           .as("each element has its effect once")
           .doesNotHaveDuplicates()
-          .containsAll(answered);
+          .containsAll(completed);
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.balsa.simulator.faults;
 
 import dev.balsa.log.files.ListedFile;
-import dev.balsa.simulator.disk.FileDamage;
+import dev.balsa.simulator.disk.FileCorruption;
 import dev.balsa.simulator.disk.Inode;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
@@ -14,52 +14,51 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Damages tables on a minority of the members, and checks that each member gets rid of the damage
- * without a new ID. Unlike a corrupt log, a corrupt table is repaired, so a member can be hit
- * again.
+ * Corrupts tables on a minority of the members, and checks that each member repairs them without a
+ * new ID. Unlike a corrupt log, a corrupt table is repaired, so a member can be hit again.
  */
-public final class TableDamages {
+public final class TableCorruptions {
   private static final int TRIES_MAX = 20;
 
-  /** The time for the scrubber to find a damaged table and for the repair, in election timeouts. */
+  /** The time for the scrubber to find a corrupt table and for the repair, in election timeouts. */
   private static final int REPAIR_TIMEOUTS_MAX = 1_000;
 
-  private record Damage(Machine machine, long member, ListedFile table, Inode file) {}
+  private record Corruption(Machine machine, long member, ListedFile table, Inode file) {}
 
   private final World world;
   private final Nemesis nemesis;
-  private final List<Damage> open = new ArrayList<>();
+  private final List<Corruption> open = new ArrayList<>();
 
-  TableDamages(World world, Nemesis nemesis) {
+  TableCorruptions(World world, Nemesis nemesis) {
     this.world = world;
     this.nemesis = nemesis;
   }
 
-  /** Damages a listed table once the disk is idle, if a majority keeps intact tables. */
-  void damage(Machine machine, SeededRandom own) {
-    damage(machine, own, 0);
+  /** Corrupts a listed table once the disk is idle, if a majority keeps intact tables. */
+  void corrupt(Machine machine, SeededRandom own) {
+    corrupt(machine, own, 0);
   }
 
-  private void damage(Machine machine, SeededRandom own, int tried) {
+  private void corrupt(Machine machine, SeededRandom own, int tried) {
     List<ListedFile> tables = machine.stateFiles().durableList();
     if (nemesis.isOver() || tables.isEmpty() || !admits(machine)) {
       return;
     }
     ListedFile table = own.pick(tables);
-    FileDamage kind = own.pick(List.of(FileDamage.values()));
-    Inode file = machine.disk().damage(table.fileName(), kind, own);
+    FileCorruption kind = own.pick(List.of(FileCorruption.values()));
+    Inode file = machine.disk().corrupt(table.fileName(), kind, own);
     if (file != null) {
-      world.trace(machine.member(), "has a damaged table: " + kind + " in " + table.name());
-      open.add(new Damage(machine, machine.member(), table, file));
+      world.trace(machine.member(), "has a corrupt table: " + kind + " in " + table.name());
+      open.add(new Corruption(machine, machine.member(), table, file));
       Incarnation process = machine.process();
-      // Otherwise, a job or the scrubber finds the damage.
+      // Otherwise, a job or the scrubber finds the corruption.
       if (process != null && !process.isWitness() && own.below(2) == 0) {
         TableClients.readAll(world, process, process.store().view());
       }
     } else if (tried < TRIES_MAX) {
       world.at(
           world.nowNanos() + own.below(world.plan().electionNanos()),
-          () -> damage(machine, own, tried + 1));
+          () -> corrupt(machine, own, tried + 1));
     }
   }
 
@@ -69,34 +68,34 @@ public final class TableDamages {
     long intact =
         world.machines().stream()
             .filter(each -> each != machine && !world.plan().isWitness(each.id()))
-            .filter(each -> open.stream().noneMatch(damage -> damage.machine == each))
+            .filter(each -> open.stream().noneMatch(corruption -> corruption.machine == each))
             .count();
     return intact > world.size() / 2;
   }
 
   private void removeHealed() {
-    open.removeIf(damage -> {
-      Inode now = damage.machine.disk().durableFiles().get(damage.table.fileName());
+    open.removeIf(corruption -> {
+      Inode now = corruption.machine.disk().durableFiles().get(corruption.table.fileName());
       boolean healed =
-          (now != null && now != damage.file)
-              || !damage.machine.stateFiles().durableList().contains(damage.table);
+          (now != null && now != corruption.file)
+              || !corruption.machine.stateFiles().durableList().contains(corruption.table);
       if (healed) {
-        world.mark(SimMarks.TABLE_DAMAGE_HEALED);
+        world.mark(SimMarks.TABLE_CORRUPTION_HEALED);
       }
       return healed;
     });
   }
 
-  /** Runs the cluster, whose members must all be healthy, until no listed table is damaged. */
+  /** Runs the cluster, whose members must all be healthy, until no listed table is corrupt. */
   public void awaitRepairs() {
     long electionNanos = world.plan().electionNanos();
     long deadline = world.nowNanos() + REPAIR_TIMEOUTS_MAX * electionNanos;
     for (removeHealed(); !open.isEmpty(); removeHealed()) {
-      Damage damage = open.getFirst();
-      if (world.nowNanos() >= deadline || damage.machine.member() != damage.member) {
+      Corruption corruption = open.getFirst();
+      if (world.nowNanos() >= deadline || corruption.machine.member() != corruption.member) {
         throw new InvariantViolation(
-            "a damaged table is repaired under the same ID",
-            "member " + damage.member + " did not repair " + damage.table.name());
+            "a corrupt table is repaired under the same ID",
+            "member " + corruption.member + " did not repair " + corruption.table.name());
       }
       world.runUntil(world.nowNanos() + electionNanos);
     }

@@ -1,9 +1,9 @@
 package dev.balsa.simulator.disk;
 
-/** The ways to damage a file that is never written again. */
-public enum FileDamage {
+/** The ways to corrupt a file that is never written again. */
+public enum FileCorruption {
   /** One bit flips. */
-  ROT,
+  BIT_FLIP,
 
   /** One sector never reached the disk and reads as zeros. */
   LOST_WRITE,

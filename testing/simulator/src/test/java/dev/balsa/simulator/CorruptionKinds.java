@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The kinds of disk corruption, by the names that scenarios use. */
-public final class Damages {
-  private Damages() {}
+public final class CorruptionKinds {
+  private CorruptionKinds() {}
 
   public static List<String> names() {
     return Arrays.stream(CorruptionKind.values()).map(Enum::name).toList();
