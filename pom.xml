@@ -277,6 +277,15 @@
           <version>3.6.2</version>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.8</version>
@@ -736,7 +745,7 @@
       </build>
     </profile>
 
-    <!-- What Maven Central requires beside each jar: sources, Javadoc and a POM without a parent. See bin/release. -->
+    <!-- What Maven Central requires beside each jar: sources, Javadoc and a POM without a parent; and an SBOM. See bin/release. -->
     <profile>
       <id>libraries</id>
       <build>
@@ -768,6 +777,18 @@
               <execution>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
                 </goals>
               </execution>
             </executions>

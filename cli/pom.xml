@@ -203,7 +203,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -211,7 +210,6 @@
                   <goal>makeBom</goal>
                 </goals>
                 <configuration>
-                  <outputFormat>json</outputFormat>
                   <outputName>components</outputName>
                 </configuration>
               </execution>
