@@ -9,6 +9,7 @@
 
   <name>Balsa parent</name>
   <description>Raft consensus for Java that you can embed, run and watch.</description>
+  <!-- PLACEHOLDER: url, developers and scm. See docs/internals/releasing.md. -->
   <url>https://balsa.dev</url>
   <licenses>
     <license>
@@ -100,6 +101,7 @@
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
+    <version.japicmp>0.27.0</version.japicmp>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
@@ -738,6 +740,40 @@
                 <goals>
                   <goal>mutationCoverage</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Fetches japicmp, and writes the class paths that it needs. See bin/check-api. -->
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>${version.maven-dependency-plugin}</version>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>compile</includeScope>
+                  <outputFile>${project.build.directory}/class-path</outputFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>japicmp</id>
+                <configuration>
+                  <artifact>com.github.siom79.japicmp:japicmp:${version.japicmp}:jar:jar-with-dependencies</artifact>
+                  <outputDirectory>${project.build.directory}/api</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -53,6 +53,7 @@ jobs:
           apt-get -q update
           apt-get -q install -y --no-install-recommends \
             binutils bzip2 ca-certificates curl git iproute2 jq procps unzip xz-utils
+          git config --system --add safe.directory "$GITHUB_WORKSPACE" # the runner owns the checkout, not root
       - uses: actions/checkout@v7
         with:
           persist-credentials: false

@@ -17,8 +17,6 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Netty returns a future for each write, but also reports failures through its pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
-    <!-- Not published, but bin/release builds it because the tests of balsa-client depend on it. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -87,6 +85,22 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The other public classes of this module are internal. -->
+    <profile>
+      <id>libraries</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourceFileIncludes>
+                <sourceFileInclude>dev/balsa/server/ClientPort.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -12,6 +12,7 @@
 
   <name>Balsa versions</name>
   <description>Bill of materials that aligns the versions of all Balsa libraries.</description>
+  <!-- PLACEHOLDER: url, developers and scm. See docs/internals/releasing.md. -->
   <url>https://balsa.dev</url>
   <licenses>
     <license>
@@ -30,6 +31,7 @@
     <url>https://balsa.dev</url>
   </scm>
 
+  <!-- bin/release publishes exactly these libraries. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -80,6 +82,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-etcd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -39,6 +39,16 @@ final class ExportsTest {
     assertThat(Exports.TYPES.stream().flatMap(type -> leaks(type).stream())).isEmpty();
   }
 
+  /** These types are promised too (see bin/check-api), but applications rarely need them. */
+  @Test
+  void theTestKitAndTheClientPortMentionOnlyExportedTypes() {
+    List<JavaClass> types = new ArrayList<>(Exports.of("testing/testkit"));
+    types.add(MAIN.get("dev.balsa.server.ClientPort"));
+    assertThat(types.stream().flatMap(type -> leaks(type).stream()))
+        .allMatch(
+            leak -> types.stream().anyMatch(type -> leak.endsWith(" mentions " + type.getName())));
+  }
+
   @Test
   void leaksAreFound() {
     assertThat(leaks(MAIN.get("dev.balsa.internal.member.EmbeddedMember")))
