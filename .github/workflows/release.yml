@@ -1,0 +1,146 @@
+# Publishes a tagged version. docs/internals/releasing.md lists the secrets and variables.
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+concurrency:
+  group: release-${{ github.ref }}
+
+defaults:
+  run:
+    shell: bash # enables pipefail
+
+# No job uses a cache, which another workflow could have written. The jobs that have secrets run neither Maven nor tests.
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    environment: release
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - run: bin/publish "$GITHUB_REF_NAME" check
+        env:
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+          REGISTRY: ${{ vars.REGISTRY }}
+          REGISTRY_USERNAME: ${{ vars.REGISTRY_USERNAME }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+
+  test:
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the API is compared with the previous tag
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+      - run: .ci/run
+
+  build:
+    needs: check
+    strategy:
+      matrix:
+        include:
+          # The files that do not depend on the architecture are built once.
+          - architecture: amd64
+            runner: ubuntu-24.04
+            parts: archive package image chart libraries components
+            tests: archive package image chart libraries examples spring publish
+          - architecture: arm64
+            runner: ubuntu-24.04-arm
+            parts: archive package image
+            tests: archive package
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 120
+    # The images get this container's C library. The tests need root, namespaces and containers.
+    container:
+      image: debian:bookworm
+      options: --privileged --init --tmpfs /run:exec
+    env:
+      DEBIAN_FRONTEND: noninteractive
+    steps:
+      - name: Install the tools that the image lacks
+        run: |
+          apt-get -q update
+          apt-get -q install -y --no-install-recommends \
+            binutils bzip2 ca-certificates curl git iproute2 jq procps unzip xz-utils
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/conformance/go.mod
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+      - run: bin/release ${{ matrix.parts }}
+      - name: Upload the files before any test tool runs
+        uses: actions/upload-artifact@v7
+        with:
+          name: release-${{ matrix.architecture }}
+          path: |
+            target/release/
+            !target/release/SHA256SUMS
+          if-no-files-found: error
+          retention-days: 14
+      - run: cp target/release/SHA256SUMS uploaded.sha256
+      - run: .ci/acceptance ${{ matrix.tests }} 2>&1 | tee acceptance.log
+      - name: Fail if a part was skipped
+        run: tail -n 1 acceptance.log | grep ', 0 skipped$'
+      - name: Fail if the tests rebuilt different files
+        run: diff uploaded.sha256 target/release/SHA256SUMS
+
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    environment: release
+    permissions:
+      contents: write # creates the release
+    env:
+      REGISTRY: ${{ vars.REGISTRY }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: release-*
+          merge-multiple: true
+          path: target/release
+      - run: bin/publish "$GITHUB_REF_NAME" sign
+        env:
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+      - run: bin/publish "$GITHUB_REF_NAME" stage
+        env:
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+      - run: bin/publish "$GITHUB_REF_NAME" registry
+        env:
+          REGISTRY_USERNAME: ${{ vars.REGISTRY_USERNAME }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+      - run: bin/publish "$GITHUB_REF_NAME" github
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: bin/publish "$GITHUB_REF_NAME" central
+        env:
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
