@@ -6,6 +6,7 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.node.Build;
 import dev.balsa.server.migration.EtcdImport;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class RestoreCommand implements Callable<Integer> {
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;
     if (Files.isDirectory(source)) {
-      LogBackup backup = LogBackup.open(source);
+      LogBackup backup = LogBackup.open(source, Build.current().highestLevel());
       long last = Objects.requireNonNullElse(toIndex, backup.lastIndex());
       try {
         target.create(new NewCluster.Backup(backup, last), force);

@@ -8,6 +8,7 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.node.Build;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ final class LogDirectory {
               + ". Specify a member's data directory, or --node K.",
           null);
     }
-    FileFormats.check(directory);
+    FileFormats.check(directory, Build.current().highestLevel());
     LogScanner scanner = LogScanner.of(directory);
     if (scanner.verify().segments() == 0) {
       throw new Failure(

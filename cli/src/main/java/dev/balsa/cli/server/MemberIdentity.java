@@ -11,6 +11,7 @@ import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.log.directory.StoredMember;
 import dev.balsa.net.Security;
+import dev.balsa.node.Build;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -91,7 +92,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
 
   private static @Nullable StoredMember stored(Flags flags) {
     try {
-      return StoredMember.at(flags.dataDirectory());
+      return StoredMember.at(flags.dataDirectory(), Build.current().highestLevel());
     } catch (DataDirectoryException e) {
       BalsaStartException.Kind kind = MemberAssembly.kind(e);
       if (kind == BalsaStartException.Kind.CORRUPT && flags.isOn(Flag.REJOIN)) {

@@ -71,7 +71,8 @@ class UnsupportedFormatTest {
     Map<Path, Integer> before = hashes();
 
     Throwable thrown = catchThrowable(() -> cluster.start(1).close());
-    assertThat(thrown).hasMessageContaining(suffix + " has format 99");
+    String found = suffix.startsWith("identity") ? " is at cluster level 99" : " has format 99";
+    assertThat(thrown).hasMessageContaining(suffix + found);
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertRejected("log", "verify", data.toString());
     assertRejected("log", "cat", data.toString());
@@ -105,6 +106,9 @@ class UnsupportedFormatTest {
     assertThat(thrown).hasMessageContaining("configuration format 199");
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertThat(data.resolve("lost-1")).doesNotExist();
+    assertRejected("log", "verify", data.toString());
+    assertRejected("backup", folder.resolve("backup").toString(), "--data-dir=" + data);
+    assertRejected("recover", "--id=1", "--as=other", "--yes", "--data-dir=" + data);
   }
 
   @Test
@@ -114,6 +118,8 @@ class UnsupportedFormatTest {
     Path manifest = backup.resolve("backup.properties");
     String text = Files.readString(manifest);
     Files.writeString(manifest, text.replace("format=1", "format=99"));
+    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+    Files.writeString(manifest, text.replace("level=1", "level=99"));
     assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
     Files.writeString(manifest, text);
     setNewerVersion(backup, ".segment");
@@ -134,7 +140,10 @@ class UnsupportedFormatTest {
 
   private static void assertRejected(String... line) {
     Run run = Run.of(line);
-    assertThat(run.err()).as(line[0]).contains("has format 99", "a newer version");
+    assertThat(run.err())
+        .as(line[0])
+        .containsPattern("(format|cluster level) 1?99")
+        .contains("version");
     assertThat(run.code()).isEqualTo(EXIT_CODE);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.Member;
 import dev.balsa.cli.Run;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.directory.StoredMember;
@@ -63,9 +64,11 @@ class EtcdDirectoryTest {
         .containsExactly(2380, 2382, 2384);
     assertThat(root.resolve("bumped/member")).doesNotExist();
 
-    StoredMember imported = StoredMember.at(root.resolve("bumped"));
+    StoredMember imported = StoredMember.at(root.resolve("bumped"), ClusterLevel.LATEST);
     config("bumped", "--wal-dir=" + wal);
-    assertThat(StoredMember.at(root.resolve("bumped"))).isNotNull().isEqualTo(imported);
+    assertThat(StoredMember.at(root.resolve("bumped"), ClusterLevel.LATEST))
+        .isNotNull()
+        .isEqualTo(imported);
   }
 
   @Test

@@ -3,6 +3,10 @@ package dev.balsa.log.backup;
 import static dev.balsa.log.directory.StagedDirectory.MANIFEST;
 import static java.util.stream.Collectors.toSet;
 
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.LogId;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.UnsupportedFormatException;
@@ -44,6 +48,7 @@ import java.util.function.Predicate;
  * @param directory the backup directory
  * @param id a random ID of the backup
  * @param time the creation time, according to the clock of the machine that created it
+ * @param level the cluster level at the last entry; a build below it cannot open the backup
  * @param snapshotIndex the last index in the snapshot, or 0 if there is none; the earliest index
  *     that can be restored
  * @param lastIndex the index of the last entry; the last entries may be uncommitted
@@ -54,6 +59,7 @@ public record LogBackup(
     Path directory,
     long id,
     Instant time,
+    int level,
     long snapshotIndex,
     long lastIndex,
     long stateFileBytes,
@@ -79,21 +85,27 @@ public record LogBackup(
    * sizes are verified.
    *
    * @param folder the target directory, which must be empty or not exist
+   * @param highestLevel the highest cluster level that the build supports
+   * @throws UnsupportedFormatException if the build cannot read the data directory
    * @throws IllegalArgumentException if the target is not empty or the data directory has no log
    * @throws DamagedLogException if the member's data is corrupt
    * @throws IOException if an I/O error occurs; no partial backup is left behind
    */
-  public static LogBackup create(Path directory, Path folder, Instant now) throws IOException {
+  public static LogBackup create(Path directory, Path folder, Instant now, int highestLevel)
+      throws IOException {
     DataDirectory.requireFinished(directory);
-    FileFormats.check(directory);
+    FileFormats.check(directory, highestLevel);
     if (FileDisk.at(directory).list().stream().noneMatch(name -> SegmentHeader.idOf(name) > 0)) {
       throw new IllegalArgumentException(
           "no log found in " + directory + "; specify the data directory of a single-group member");
     }
     try (StagedDirectory staged = new StagedDirectory(folder)) {
       LogScanner.Verdict copied = copy(directory, staged.path());
-      List<String> voters = DirectorySummary.voterAddresses(directory, staged.path());
-      LogBackup backup = of(copied, folder, new SecureRandom().nextLong(), now, voters);
+      List<String> voters = DirectorySummary.voterAddresses(directory, staged.path(), highestLevel);
+      int level = level(LogScanner.of(staged.path()), copied);
+      // The level may have been raised during the copy.
+      UnsupportedFormatException.checkLevel("the log in " + directory, level, highestLevel);
+      LogBackup backup = of(copied, folder, new SecureRandom().nextLong(), now, level, voters);
       Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
       sync(staged.path(), FileDisk.at(staged.path()).list());
       staged.publish();
@@ -130,10 +142,11 @@ public record LogBackup(
   /**
    * Opens a backup and verifies its entire contents.
    *
+   * @param highestLevel the highest cluster level that the build supports
    * @throws DamagedBackupException if the directory is not a complete, intact backup
-   * @throws UnsupportedFormatException if this release cannot read its format
+   * @throws UnsupportedFormatException if the build cannot read its level or format
    */
-  public static LogBackup open(Path directory) throws IOException {
+  public static LogBackup open(Path directory, int highestLevel) throws IOException {
     if (!FileDisk.at(directory).list().contains(MANIFEST)
         || Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
       throw new DamagedBackupException(directory, "not a backup, or the backup is incomplete");
@@ -141,11 +154,13 @@ public record LogBackup(
     try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
       Properties manifest = new Properties();
       manifest.load(in);
+      int level = Integer.parseInt(manifest.getProperty("level", ""));
+      UnsupportedFormatException.checkLevel("the backup " + directory, level, highestLevel);
       int format = Integer.parseInt(manifest.getProperty("format", ""));
       if (format != FORMAT) {
         throw new UnsupportedFormatException("the backup " + directory, format, FORMAT);
       }
-      FileFormats.check(directory);
+      FileFormats.check(directory, highestLevel);
       long id = Long.parseLong(manifest.getProperty("id", ""));
       long lastIndex = Long.parseLong(manifest.getProperty("lastIndex", ""));
       Instant time = Instant.parse(manifest.getProperty("time", ""));
@@ -153,11 +168,15 @@ public record LogBackup(
       LogScanner scanner = LogScanner.of(directory);
       LogScanner.Verdict verdict = verifyLog(scanner);
       requireIntact(scanner.verifyFiles(verdict.files(), /* readsContents= */ true));
-      LogBackup found = of(verdict, directory, id, time, voters);
+      LogBackup found = of(verdict, directory, id, time, level(scanner, verdict), voters);
       // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
         throw new DamagedBackupException(
             directory, "the last entry is " + found.lastIndex + " instead of " + lastIndex);
+      }
+      if (found.level != level) {
+        throw new DamagedBackupException(
+            directory, "the cluster level is " + found.level + " instead of " + level);
       }
       return found;
     } catch (DamagedLogException e) {
@@ -169,8 +188,24 @@ public record LogBackup(
   }
 
   private String manifest() {
-    return "format=%s%nvoters=%s%nid=%s%ntime=%s%nlastIndex=%s%n"
-        .formatted(FORMAT, String.join("\\n", voterAddresses), id, time, lastIndex);
+    return "level=%s%nformat=%s%nvoters=%s%nid=%s%ntime=%s%nlastIndex=%s%n"
+        .formatted(level, FORMAT, String.join("\\n", voterAddresses), id, time, lastIndex);
+  }
+
+  /** Includes uncommitted entries, because a restore commits them. */
+  private static int level(LogScanner log, LogScanner.Verdict verdict) throws IOException {
+    SnapshotMeta snapshot = verdict.snapshot();
+    int[] level = {snapshot == null ? ClusterLevel.FIRST : snapshot.configuration().level()};
+    FinalEntries.forEach(
+        log,
+        snapshot == null ? LogId.ORIGIN : snapshot.logStart(),
+        Long.MAX_VALUE,
+        entry -> {
+          if (entry.kind() == EntryKind.CONFIGURATION) {
+            level[0] = Math.max(level[0], entry.configuration().level());
+          }
+        });
+    return level[0];
   }
 
   private static LogScanner.Verdict verifyLog(LogScanner scanner) throws IOException {
@@ -188,11 +223,16 @@ public record LogBackup(
   }
 
   private static LogBackup of(
-      LogScanner.Verdict verdict, Path directory, long id, Instant time, List<String> voters) {
+      LogScanner.Verdict verdict,
+      Path directory,
+      long id,
+      Instant time,
+      int level,
+      List<String> voters) {
     long snapshotIndex = verdict.snapshot() == null ? 0 : verdict.snapshot().index();
     long lastIndex = Math.max(snapshotIndex, verdict.lastIndex());
     return new LogBackup(
-        directory, id, time, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
+        directory, id, time, level, snapshotIndex, lastIndex, verdict.files().sizeBytes(), voters);
   }
 
   private static List<Long> segments(Path directory) throws IOException {

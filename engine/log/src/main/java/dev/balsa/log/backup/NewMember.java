@@ -1,6 +1,7 @@
 package dev.balsa.log.backup;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -53,7 +54,7 @@ public record NewMember(
   }
 
   private interface LogInitializer {
-    void fill(SegmentedLog log) throws IOException;
+    void fill(DataDirectory data, SegmentedLog log) throws IOException;
   }
 
   /** Makes a defensive copy of the list. */
@@ -71,7 +72,7 @@ public record NewMember(
   }
 
   /**
-   * Creates the directory from a backup.
+   * Creates the directory from a backup, at the cluster level of the last restored entry.
    *
    * @param toIndex the last entry to restore, between the backup's snapshot index and last index
    * @param commands commands to apply after the restored entries
@@ -88,7 +89,8 @@ public record NewMember(
       create(
           staged,
           origin(backup, toIndex),
-          log -> {
+          backup.level(),
+          (data, log) -> {
             LogScanner scanner = LogScanner.of(backup.directory());
             LogScanner.Verdict found = scanner.verify();
             SnapshotMeta snapshot = found.snapshot();
@@ -96,15 +98,16 @@ public record NewMember(
             long term = Math.max(found.hardState().term(), start.term()) + 1;
             log.append(new HardState(term, HardState.NONE), List.of());
             if (snapshot != null) {
+              data.raiseLevel(snapshot.configuration().level());
               link(backup.directory(), staged.path(), found.files());
               String name = SnapshotHeader.fileName(snapshot);
               try (Disk.File file = FileDisk.at(backup.directory()).open(name)) {
                 SnapshotScan scan = SnapshotScan.of(name, file, null);
                 FileList files = scan.header().hasFiles() ? found.files() : null;
-                begin(log, start, SnapshotReader.content(scan)::transferTo, files);
+                begin(log, start, data.level(), SnapshotReader.content(scan)::transferTo, files);
               }
             }
-            copy(scanner, start, toIndex, log);
+            copy(scanner, start, toIndex, data, log);
             append(log, term, commands);
           });
     }
@@ -129,12 +132,13 @@ public record NewMember(
     create(
         target.staged(),
         List.of(stateHash, (long) commands.hashCode()),
-        log -> {
+        ClusterLevel.FIRST,
+        (data, log) -> {
           log.append(new HardState(1, HardState.NONE), List.of());
           if (files != null) {
             link(target.scratch(), target.staged().path(), files);
           }
-          begin(log, new LogId(1, 1), snapshot, files);
+          begin(log, new LogId(1, 1), data.level(), snapshot, files);
           append(log, 1, commands);
         });
   }
@@ -152,13 +156,15 @@ public record NewMember(
     return Bootstrap.unformed(clusterId, configuration().voters(), origin);
   }
 
-  private void create(StagedDirectory staged, List<Long> origin, LogInitializer filling)
+  private void create(
+      StagedDirectory staged, List<Long> origin, int highestLevel, LogInitializer filling)
       throws IOException {
     Bootstrap bootstrap = bootstrap(origin);
-    try (DataDirectory data = DataDirectory.open(staged.path(), clusterId, member, bootstrap);
+    try (DataDirectory data =
+            DataDirectory.open(staged.path(), clusterId, member, bootstrap, highestLevel);
         SegmentedLog log = data.openLog(settings)) {
       data.startedWith(voters);
-      filling.fill(log);
+      filling.fill(data, log);
       log.sync();
     }
     staged.publish();
@@ -178,9 +184,11 @@ public record NewMember(
     return new Configuration(ids, List.of(), List.of(), List.of(), voters);
   }
 
-  private void begin(SegmentedLog log, LogId start, Content content, @Nullable FileList files)
+  private void begin(
+      SegmentedLog log, LogId start, int level, Content content, @Nullable FileList files)
       throws IOException {
-    SnapshotMeta meta = new SnapshotMeta(start.index(), start.term(), configuration());
+    SnapshotMeta meta =
+        new SnapshotMeta(start.index(), start.term(), configuration().withLevel(level));
     try (SnapshotWriter writer = log.snapshots().create(meta, /* mayUseReserve= */ false, files)) {
       content.writeTo(writer);
       writer.commit();
@@ -198,7 +206,8 @@ public record NewMember(
    * Copies entries, preserving their indexes because sessions and state machines may have stored
    * them.
    */
-  private static void copy(LogScanner from, LogId start, long toIndex, SegmentedLog log)
+  private void copy(
+      LogScanner from, LogId start, long toIndex, DataDirectory data, SegmentedLog log)
       throws IOException {
     int[] unsyncedBytes = {0};
     FinalEntries.forEach(
@@ -206,13 +215,17 @@ public record NewMember(
         start,
         toIndex,
         entry -> {
-          boolean namesFormerMembers = entry.kind() == EntryKind.CONFIGURATION;
-          log.append(
-              null,
-              List.of(
-                  namesFormerMembers
-                      ? new Entry(entry.index(), entry.term(), EntryKind.NO_OP, Bytes.EMPTY)
-                      : entry));
+          Entry restored = entry;
+          if (entry.kind() == EntryKind.CONFIGURATION) {
+            // The former members are dropped, but the level rises at the same index as before.
+            int level = entry.configuration().level();
+            restored =
+                level > data.level()
+                    ? Entry.of(entry.index(), entry.term(), configuration().withLevel(level))
+                    : new Entry(entry.index(), entry.term(), EntryKind.NO_OP, Bytes.EMPTY);
+            data.raiseLevel(level);
+          }
+          log.append(null, List.of(restored));
           unsyncedBytes[0] += entry.sizeBytes();
           if (unsyncedBytes[0] > UNSYNCED_BYTES_MAX) {
             log.sync();

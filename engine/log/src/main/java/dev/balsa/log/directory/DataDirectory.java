@@ -1,10 +1,12 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
@@ -33,6 +35,7 @@ public final class DataDirectory implements AutoCloseable {
   private final DirectoryLock lock;
   private final FileDisk disk;
   private final IdentityFile identityFile;
+  private final int highestLevel;
 
   /** The highest segment number seen so far. Guarded by this. */
   private long newestSegment;
@@ -40,11 +43,23 @@ public final class DataDirectory implements AutoCloseable {
   private volatile @Nullable SegmentedLog openedLog;
 
   private DataDirectory(
-      Path directory, DirectoryLock lock, FileDisk disk, IdentityFile identityFile) {
+      Path directory,
+      DirectoryLock lock,
+      FileDisk disk,
+      IdentityFile identityFile,
+      int highestLevel) {
     this.directory = directory;
     this.lock = lock;
     this.disk = disk;
     this.identityFile = identityFile;
+    this.highestLevel = highestLevel;
+  }
+
+  /** Like {@link #open(Path, long, long, Bootstrap, int)}, for {@link ClusterLevel#LATEST}. */
+  public static DataDirectory open(
+      Path directory, long clusterId, long memberId, Bootstrap bootstrap)
+      throws DataDirectoryException {
+    return open(directory, clusterId, memberId, bootstrap, ClusterLevel.LATEST);
   }
 
   /**
@@ -55,23 +70,32 @@ public final class DataDirectory implements AutoCloseable {
    * @param bootstrap the value to store if the directory is new: {@link Bootstrap#of} or {@link
    *     Bootstrap#JOINING}. A replacement always joins. For an existing directory, {@link
    *     #bootstrap} returns the stored value
+   * @param highestLevel the highest cluster level that the member's build supports
    * @throws DataDirectoryException if the directory is in use, belongs to another cluster or
-   *     member, has missing or corrupt data, or is not writable; see {@link
+   *     member, is at a higher level, has missing or corrupt data, or is not writable; see {@link
    *     DataDirectoryException#problem}
    */
   public static DataDirectory open(
-      Path directory, long clusterId, long memberId, Bootstrap bootstrap)
+      Path directory, long clusterId, long memberId, Bootstrap bootstrap, int highestLevel)
       throws DataDirectoryException {
-    return open(directory, clusterId, memberId, bootstrap, new SecureRandom()::nextLong);
+    return open(
+        directory, clusterId, memberId, bootstrap, highestLevel, new SecureRandom()::nextLong);
   }
 
-  /** Like {@link #open(Path, long, long, Bootstrap)}, but with the given source of random IDs. */
+  /**
+   * Like {@link #open(Path, long, long, Bootstrap, int)}, but with the given source of random IDs.
+   */
   static DataDirectory open(
-      Path directory, long clusterId, long memberId, Bootstrap bootstrap, LongSupplier random)
+      Path directory,
+      long clusterId,
+      long memberId,
+      Bootstrap bootstrap,
+      int highestLevel,
+      LongSupplier random)
       throws DataDirectoryException {
     try {
       createDirectory(directory.toAbsolutePath());
-      FileFormats.check(directory);
+      FileFormats.check(directory, highestLevel);
       DirectoryLock lock = DirectoryLock.acquire(directory);
       boolean opened = false;
       try {
@@ -85,9 +109,10 @@ public final class DataDirectory implements AutoCloseable {
                 clusterId,
                 succeeds ? MemberId.successor(memberId, random) : memberId,
                 succeeds ? Bootstrap.JOINING : bootstrap,
+                highestLevel,
                 random);
         opened = true;
-        return new DataDirectory(real, lock, disk, identity);
+        return new DataDirectory(real, lock, disk, identity, highestLevel);
       } finally {
         if (!opened) {
           lock.close();
@@ -116,6 +141,27 @@ public final class DataDirectory implements AutoCloseable {
   /** Returns this member's identity, including the current boot counter. */
   public Identity identity() {
     return identityFile.identity();
+  }
+
+  /**
+   * Returns the highest {@linkplain ClusterLevel cluster level} that was recorded. Thread-safe;
+   * does not block.
+   */
+  public int level() {
+    return identityFile.level();
+  }
+
+  /**
+   * Durably records a cluster level, so that no build below it can open this directory. Call it
+   * before writing anything of that level. Has no effect unless the level is above {@link #level}.
+   * Thread-safe.
+   *
+   * @throws UnsupportedFormatException if this build does not support the level
+   * @throws IOException if an I/O error occurs; the call may be retried
+   */
+  public void raiseLevel(int level) throws IOException {
+    UnsupportedFormatException.checkLevel("the cluster", level, highestLevel);
+    identityFile.raiseLevel(level);
   }
 
   /** Returns the cluster's initial configuration, as stored at the first start. */

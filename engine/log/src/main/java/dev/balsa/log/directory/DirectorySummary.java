@@ -52,20 +52,21 @@ public record DirectorySummary(
    * Reads a data directory.
    *
    * @param memberId the member number
+   * @param highestLevel the highest cluster level that the build supports
    * @throws DataDirectoryException if the directory contains no member data, or for the same
    *     reasons as {@link DataDirectory#open}
    * @throws DamagedLogException if the log or a state file is corrupt
    * @throws IOException if a file cannot be read
    */
-  public static DirectorySummary at(Path directory, long clusterId, long memberId)
+  public static DirectorySummary at(Path directory, long clusterId, long memberId, int highestLevel)
       throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new DataDirectoryException(directory, new Problem.Empty());
     }
-    FileFormats.check(directory);
+    FileFormats.check(directory, highestLevel);
     DirectoryLock.rejectIfHeld(directory);
     FileDisk disk = FileDisk.at(directory.toRealPath());
-    IdentitySlot slot = IdentityFile.peek(disk, directory, clusterId, memberId);
+    IdentitySlot slot = IdentityFile.peek(disk, directory, clusterId, memberId, highestLevel);
     List<Long> segments = LogWalk.ids(disk, disk.list());
     if (slot == null || segments.isEmpty()) {
       throw new DataDirectoryException(directory, new Problem.Empty());
@@ -86,10 +87,11 @@ public record DirectorySummary(
    *
    * @param directory the member's data directory; the member may be running
    */
-  public static List<String> voterAddresses(Path directory, Path copy) throws IOException {
+  public static List<String> voterAddresses(Path directory, Path copy, int highestLevel)
+      throws IOException {
     IdentitySlot slot;
     try {
-      slot = IdentityFile.peek(FileDisk.at(directory), directory);
+      slot = IdentityFile.peek(FileDisk.at(directory), directory, highestLevel);
     } catch (DataDirectoryException lost) {
       return List.of();
     }

@@ -1,6 +1,5 @@
 package dev.balsa.log.directory;
 
-import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
@@ -12,15 +11,23 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Checks the format versions of the files in a data directory or a backup. */
+/**
+ * Checks the cluster level and the format versions of the files in a data directory or a backup.
+ */
 public final class FileFormats {
   /*
    * Every version of every file starts with 8 magic bytes and has its version at offset 12. No
    * checksum is verified, because another version may compute its checksum differently. As a
    * result, a corrupted version field is reported as an unsupported format. This errs on the safe
    * side: the member stops and keeps its files.
+   *
+   * The version of an identity slot is the cluster level. It is recorded before anything else of
+   * that level, so it also protects the formats that are not checked here: log entries, journal
+   * records and state files. In a backup, the manifest has that role.
    */
   private static final int VERSION_OFFSET = 12;
   private static final int PREFIX_BYTES = VERSION_OFFSET + Integer.BYTES;
@@ -37,58 +44,77 @@ public final class FileFormats {
    * Checks the identity files, segments, snapshots, and lists, including those of the journal and
    * of all groups. Changes no file and takes no lock. Does nothing if the directory does not exist.
    *
-   * @throws UnsupportedFormatException if this release cannot read one of the files
+   * @param highestLevel the highest cluster level that the build supports
+   * @throws UnsupportedFormatException if the build cannot read one of the files
    */
-  public static void check(Path directory) throws IOException {
-    checkFiles(directory);
-    checkFiles(directory.resolve(JOURNAL));
+  public static void check(Path directory, int highestLevel) throws IOException {
+    checkFiles(directory, highestLevel);
+    checkFiles(directory.resolve(JOURNAL), highestLevel);
     Path groups = directory.resolve(GROUPS);
     if (Files.isDirectory(groups)) {
       try (Stream<Path> directories = Files.list(groups)) {
         for (Path folder : directories.toList()) {
-          checkFiles(folder);
+          checkFiles(folder, highestLevel);
         }
       }
     }
   }
 
-  private static void checkFiles(Path directory) throws IOException {
+  private static void checkFiles(Path directory, int highestLevel) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
     }
-    for (String name : FileDisk.at(directory).list()) {
-      Path file = directory.resolve(name);
+    List<String> names = FileDisk.at(directory).list();
+    // The identity comes first, so that the message names the level rather than a format.
+    for (String name : names) {
       if (IdentityFile.isSlot(name)) {
-        checkFile(file, IdentitySlot.MAGIC, IdentitySlot.VERSION);
-      } else if (SegmentHeader.idOf(name) > 0) {
-        checkFile(file, SegmentHeader.MAGIC, SegmentHeader.VERSION);
+        Path file = directory.resolve(name);
+        UnsupportedFormatException.checkLevel(
+            "the file " + file, version(file, IdentitySlot.MAGIC), highestLevel);
+      }
+    }
+    for (String name : names) {
+      Path file = directory.resolve(name);
+      if (SegmentHeader.idOf(name) > 0) {
+        checkVersion(file, SegmentHeader.MAGIC, SegmentHeader.VERSION);
       } else if (SnapshotHeader.isSnapshot(name)) {
-        checkFile(file, SnapshotHeader.MAGIC, SnapshotHeader.VERSION);
+        checkVersion(file, SnapshotHeader.MAGIC, SnapshotHeader.VERSION);
+        checkSnapshotLevel(file, highestLevel);
       } else if (FileList.isList(name)) {
-        checkFile(file, FileList.MAGIC, FileList.VERSION);
+        checkVersion(file, FileList.MAGIC, FileList.VERSION);
       }
     }
   }
 
-  private static void checkFile(Path file, long magic, int supported) throws IOException {
-    ByteBuffer prefix;
-    try (InputStream in = Files.newInputStream(file)) {
-      prefix = ByteBuffer.wrap(in.readNBytes(SnapshotHeader.CONFIGURATION + 1));
-    } catch (NoSuchFileException deletedByRunningMember) {
-      return;
+  private static void checkSnapshotLevel(Path file, int highestLevel) throws IOException {
+    ByteBuffer prefix = prefix(file, SnapshotHeader.MAGIC);
+    if (prefix != null && prefix.limit() > SnapshotHeader.CONFIGURATION) {
+      int level = Byte.toUnsignedInt(prefix.get(SnapshotHeader.CONFIGURATION));
+      UnsupportedFormatException.checkLevel("the file " + file, level, highestLevel);
     }
-    if (prefix.limit() >= PREFIX_BYTES && prefix.getLong(0) == magic) {
-      long version = Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
-      // No release writes version 0, so let the checksum report it as corruption.
-      if (version != 0 && version != supported) {
-        throw new UnsupportedFormatException("the file " + file, version, supported);
-      }
-      if (magic == SnapshotHeader.MAGIC && prefix.limit() > SnapshotHeader.CONFIGURATION) {
-        int inner = Byte.toUnsignedInt(prefix.get(SnapshotHeader.CONFIGURATION));
-        if (inner > ClusterLevel.TEST) {
-          throw new UnsupportedFormatException("the configuration in " + file + " has the unknown format " + inner);
-        }
-      }
+  }
+
+  private static void checkVersion(Path file, long magic, int supported) throws IOException {
+    long version = version(file, magic);
+    // No release writes version 0, so let the checksum report it as corruption.
+    if (version != 0 && version != supported) {
+      throw new UnsupportedFormatException("the file " + file, version, supported);
+    }
+  }
+
+  /** Returns the version of a file, or 0 if it has none. */
+  private static long version(Path file, long magic) throws IOException {
+    ByteBuffer prefix = prefix(file, magic);
+    return prefix == null ? 0 : Integer.toUnsignedLong(prefix.getInt(VERSION_OFFSET));
+  }
+
+  /** Returns the first bytes of a file, or null if it is missing or of another kind. */
+  private static @Nullable ByteBuffer prefix(Path file, long magic) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      ByteBuffer prefix = ByteBuffer.wrap(in.readNBytes(SnapshotHeader.CONFIGURATION + 1));
+      return prefix.limit() >= PREFIX_BYTES && prefix.getLong(0) == magic ? prefix : null;
+    } catch (NoSuchFileException deletedByRunningMember) {
+      return null;
     }
   }
 }

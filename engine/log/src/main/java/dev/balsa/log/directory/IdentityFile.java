@@ -1,5 +1,6 @@
 package dev.balsa.log.directory;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.Disk;
 import dev.balsa.log.UnsupportedFormatException;
@@ -35,6 +36,9 @@ final class IdentityFile {
   private int currentSlot;
   private volatile IdentitySlot newest;
 
+  /** The level that both slots have reached. */
+  private volatile int level;
+
   private IdentityFile(Disk disk, int place, IdentitySlot newest) {
     this.disk = disk;
     this.currentSlot = place;
@@ -47,6 +51,7 @@ final class IdentityFile {
    *
    * @param directory used only in error messages
    * @param bootstrap stored if the directory is new
+   * @param highestLevel the highest cluster level that the build supports
    * @param random the source of the directory ID and the incarnation ID
    */
   static IdentityFile open(
@@ -55,6 +60,7 @@ final class IdentityFile {
       long clusterId,
       long memberId,
       Bootstrap bootstrap,
+      int highestLevel,
       LongSupplier random)
       throws IOException {
     List<String> names = disk.list();
@@ -64,15 +70,16 @@ final class IdentityFile {
         segment = name;
       }
     }
-    IdentitySlot a = read(disk, directory, names, 0);
-    IdentitySlot b = read(disk, directory, names, 1);
+    IdentitySlot a = read(disk, directory, names, 0, highestLevel);
+    IdentitySlot b = read(disk, directory, names, 1, highestLevel);
     IdentitySlot newest = newer(a, b);
     if (newest == null) {
       rejectUnlessNew(directory, names, segment);
       Identity none =
           new Identity(clusterId, memberId, random.getAsLong(), 0, List.of(), bootstrap.id());
       IdentitySlot first =
-          new IdentitySlot(0, none, bootstrap.voters(), List.of(), false, null, List.of());
+          new IdentitySlot(
+              ClusterLevel.FIRST, 0, none, bootstrap.voters(), List.of(), false, null, List.of());
       IdentityFile file = new IdentityFile(disk, 1, first);
       file.start(false, false, random);
       return file;
@@ -88,19 +95,26 @@ final class IdentityFile {
    *
    * @return null if there is neither an identity nor a log
    */
-  static @Nullable IdentitySlot peek(Disk disk, Path directory) throws IOException {
+  static @Nullable IdentitySlot peek(Disk disk, Path directory, int highestLevel)
+      throws IOException {
     List<String> names = disk.list();
-    IdentitySlot newest = newer(read(disk, directory, names, 0), read(disk, directory, names, 1));
+    IdentitySlot newest =
+        newer(
+            read(disk, directory, names, 0, highestLevel),
+            read(disk, directory, names, 1, highestLevel));
     if (newest == null) {
       rejectUnlessNew(directory, names, anySegment(names));
     }
     return newest;
   }
 
-  /** Like {@link #peek(Disk, Path)}, but also rejects a directory that this member cannot use. */
-  static @Nullable IdentitySlot peek(Disk disk, Path directory, long clusterId, long memberId)
+  /**
+   * Like {@link #peek(Disk, Path, int)}, but also rejects a directory that this member cannot use.
+   */
+  static @Nullable IdentitySlot peek(
+      Disk disk, Path directory, long clusterId, long memberId, int highestLevel)
       throws IOException {
-    IdentitySlot newest = peek(disk, directory);
+    IdentitySlot newest = peek(disk, directory, highestLevel);
     if (newest != null) {
       rejectUnlessUsable(directory, newest, clusterId, memberId, anySegment(disk.list()));
     }
@@ -122,6 +136,19 @@ final class IdentityFile {
   /** Returns the identity without blocking on disk I/O. */
   Identity identity() {
     return newest.identity();
+  }
+
+  /** Returns the cluster level without blocking on disk I/O. */
+  int level() {
+    return level;
+  }
+
+  /** Writes both slots, because an older build would use the other one if one became corrupt. */
+  synchronized void raiseLevel(int newLevel) throws IOException {
+    if (newLevel > level) {
+      writeBoth(newest.withLevel(Math.max(newLevel, newest.level())));
+      level = newest.level();
+    }
   }
 
   synchronized Bootstrap bootstrap() {
@@ -240,6 +267,8 @@ final class IdentityFile {
       // Write both slots, so that the counter cannot repeat if one is corrupted later.
       write(started, last.bootCounter() > 0);
     }
+    // This also completes a raise that a crash interrupted between the slots.
+    level = started.level();
   }
 
   private void writeBoth(IdentitySlot slot) throws IOException {
@@ -305,7 +334,8 @@ final class IdentityFile {
 
   /** Reads a slot, or returns null if it is missing or corrupt. */
   private static @Nullable IdentitySlot read(
-      Disk disk, Path directory, List<String> names, int place) throws IOException {
+      Disk disk, Path directory, List<String> names, int place, int highestLevel)
+      throws IOException {
     String name = NAMES.get(place);
     if (!names.contains(name)) {
       return null;
@@ -321,13 +351,14 @@ final class IdentityFile {
         return null;
       }
     }
-    int version = IdentitySlot.versionOf(bytes);
-    if (version == 0) {
+    long level = IdentitySlot.levelOf(bytes);
+    if (level == 0) {
       return null;
     }
-    if (version != IdentitySlot.VERSION) {
-      throw new DataDirectoryException(
-          directory, new UnsupportedFormatException(name, version, IdentitySlot.VERSION));
+    try {
+      UnsupportedFormatException.checkLevel(name, level, highestLevel);
+    } catch (UnsupportedFormatException e) {
+      throw new DataDirectoryException(directory, e);
     }
     return IdentitySlot.decode(bytes);
   }

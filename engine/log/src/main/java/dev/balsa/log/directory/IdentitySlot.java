@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of one slot of an {@link IdentityFile}.
  *
+ * @param level the cluster level, which is also the format version of the slot
  * @param generation incremented on each write; the slot with the higher generation is current
  * @param initialVoters the initial voters of the cluster; empty if this member joined later
  * @param startedWith the members configured at the last start
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers the known peers, oldest first
  */
 record IdentitySlot(
+    int level,
     long generation,
     Identity identity,
     List<Long> initialVoters,
@@ -32,15 +34,15 @@ record IdentitySlot(
     @Nullable FencedDirectory fencedDirectory,
     List<KnownPeer> peers) {
   /*
-   * Layout, big-endian: 0 "BALSAIDT", 8 checksum of the rest, 12 version, 16 generation, 24
+   * Layout, big-endian: 0 "BALSAIDT", 8 checksum of the rest, 12 level, 16 generation, 24
    * cluster, 32 bootstrap, 40 member, 48 directory, 56 boot counter, 64 log created (1 or 0), 72
    * fencing cause or 0, 80 fencing peer, 88 four length-prefixed lists: initial voters; members at
    * the last start (ID, address length, address); incarnations, newest first; peers (member,
    * directory, boot counter, incarnation). The rest is zero. The first 16 bytes have the same
-   * meaning in every version.
+   * meaning at every level.
    */
   static final int BYTES = 4096;
-  static final int VERSION = 3;
+
   private static final int HEADER_BYTES = 16;
 
   /** Leaves room to increment a counter. */
@@ -56,42 +58,89 @@ record IdentitySlot(
 
   IdentitySlot with(Identity newIdentity) {
     return new IdentitySlot(
-        generation, newIdentity, initialVoters, startedWith, logCreated, fencedDirectory, peers);
+        level,
+        generation,
+        newIdentity,
+        initialVoters,
+        startedWith,
+        logCreated,
+        fencedDirectory,
+        peers);
   }
 
   IdentitySlot withInitialVoters(List<Long> newInitialVoters) {
     return new IdentitySlot(
-        generation, identity, newInitialVoters, startedWith, logCreated, fencedDirectory, peers);
+        level,
+        generation,
+        identity,
+        newInitialVoters,
+        startedWith,
+        logCreated,
+        fencedDirectory,
+        peers);
   }
 
   IdentitySlot withStartedWith(List<Address> members) {
     return new IdentitySlot(
-        generation, identity, initialVoters, members, logCreated, fencedDirectory, peers);
+        level, generation, identity, initialVoters, members, logCreated, fencedDirectory, peers);
   }
 
   IdentitySlot withLogCreated(boolean newLogMade) {
     return new IdentitySlot(
-        generation, identity, initialVoters, startedWith, newLogMade, fencedDirectory, peers);
+        level,
+        generation,
+        identity,
+        initialVoters,
+        startedWith,
+        newLogMade,
+        fencedDirectory,
+        peers);
   }
 
   IdentitySlot with(FencedDirectory newFencing) {
     return new IdentitySlot(
-        generation, identity, initialVoters, startedWith, logCreated, newFencing, peers);
+        level, generation, identity, initialVoters, startedWith, logCreated, newFencing, peers);
   }
 
   IdentitySlot withPeers(List<KnownPeer> newPeers) {
     return new IdentitySlot(
-        generation, identity, initialVoters, startedWith, logCreated, fencedDirectory, newPeers);
+        level,
+        generation,
+        identity,
+        initialVoters,
+        startedWith,
+        logCreated,
+        fencedDirectory,
+        newPeers);
+  }
+
+  IdentitySlot withLevel(int newLevel) {
+    return new IdentitySlot(
+        newLevel,
+        generation,
+        identity,
+        initialVoters,
+        startedWith,
+        logCreated,
+        fencedDirectory,
+        peers);
   }
 
   IdentitySlot generation(long newGeneration) {
     return new IdentitySlot(
-        newGeneration, identity, initialVoters, startedWith, logCreated, fencedDirectory, peers);
+        level,
+        newGeneration,
+        identity,
+        initialVoters,
+        startedWith,
+        logCreated,
+        fencedDirectory,
+        peers);
   }
 
   ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-    bytes.putLong(MAGIC).putInt(0).putInt(VERSION).putLong(generation);
+    bytes.putLong(MAGIC).putInt(0).putInt(level).putLong(generation);
     bytes.putLong(identity.clusterId()).putLong(identity.bootstrapId());
     bytes.putLong(identity.memberId()).putLong(identity.directoryId());
     bytes.putLong(identity.bootCounter()).putLong(logCreated ? 1 : 0);
@@ -122,17 +171,17 @@ record IdentitySlot(
     all.forEach(one);
   }
 
-  /** Returns the format version of a slot, or 0 if it is corrupt. */
-  static int versionOf(ByteBuffer bytes) {
+  /** Returns the level of a slot, or 0 if it is corrupt. */
+  static long levelOf(ByteBuffer bytes) {
     int size = bytes.capacity();
     boolean whole =
         size >= HEADER_BYTES
             && bytes.getLong(0) == MAGIC
             && bytes.getInt(8) == new Checksum(0, 0).of(bytes, 12, size);
-    return whole ? bytes.getInt(12) : 0;
+    return whole ? Integer.toUnsignedLong(bytes.getInt(12)) : 0;
   }
 
-  /** Decodes a slot of the current version, or returns null if its values are impossible. */
+  /** Decodes a slot of a supported level, or returns null if its values are impossible. */
   static @Nullable IdentitySlot decode(ByteBuffer bytes) {
     try {
       return read(bytes.position(HEADER_BYTES));
@@ -161,6 +210,7 @@ record IdentitySlot(
             () ->
                 new KnownPeer(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
     return new IdentitySlot(
+        bytes.getInt(12),
         generation,
         new Identity(cluster, member, directory, bootCounter, incarnations, bootstrap),
         new Bootstrap(bootstrap, voters).voters(),

@@ -20,17 +20,20 @@ public record StoredMember(
   /**
    * Reads the identity file without modifying it. The member may be running.
    *
+   * @param highestLevel the highest cluster level that the build supports
    * @return null if the directory does not exist or has never been used
    * @throws DataDirectoryException if the identity is corrupt or unreadable, or is missing although
    *     a log exists
    */
-  public static @Nullable StoredMember at(Path directory) throws DataDirectoryException {
+  public static @Nullable StoredMember at(Path directory, int highestLevel)
+      throws DataDirectoryException {
     if (!Files.isDirectory(directory)) {
       return null;
     }
     try {
-      FileFormats.check(directory);
-      IdentitySlot slot = IdentityFile.peek(FileDisk.at(directory.toRealPath()), directory);
+      FileFormats.check(directory, highestLevel);
+      IdentitySlot slot =
+          IdentityFile.peek(FileDisk.at(directory.toRealPath()), directory, highestLevel);
       return slot == null
           ? null
           : new StoredMember(slot.identity(), slot.initialVoters(), slot.startedWith());

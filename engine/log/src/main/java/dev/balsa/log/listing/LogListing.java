@@ -6,6 +6,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
 import dev.balsa.log.Sectors;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.segments.BatchFrame;
 import dev.balsa.log.segments.LogRecord;
 import dev.balsa.log.segments.LogWalk;
@@ -56,8 +57,12 @@ final class LogListing {
     return replay.hardState();
   }
 
-  /** Lists the next segment. */
-  void add(long id, long lastId, SegmentImage file) {
+  /**
+   * Lists the next segment.
+   *
+   * @throws UnsupportedFormatException if it has an intact record of a newer version
+   */
+  void add(long id, long lastId, SegmentImage file) throws UnsupportedFormatException {
     segments++;
     String name = SegmentHeader.fileName(id);
     boolean readable = file.headerError() == null;
@@ -75,6 +80,9 @@ final class LogListing {
         showEnd(name, last.end());
         return;
       } catch (DamagedLogException e) {
+        if (e.getCause() instanceof UnsupportedFormatException unsupported) {
+          throw unsupported;
+        }
         damaged(e);
         if (e.file().equals(name)) {
           from = Math.max(from, Sectors.next(Sectors.offset((int) e.offset()) + 1));

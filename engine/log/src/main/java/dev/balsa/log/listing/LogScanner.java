@@ -90,6 +90,7 @@ public final class LogScanner {
    * Verifies the log and the snapshot that it requires, using the same checks as at startup. Reads
    * the list of state files, but not the files.
    *
+   * @throws dev.balsa.log.UnsupportedFormatException if the log has a record of a newer version
    * @throws IOException if a file cannot be read
    */
   public Verdict verify() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -124,7 +125,7 @@ class DirectoryCrashPointsTest {
   }
 
   private static void backUp(Path directory, Path backup) throws IOException {
-    LogBackup.create(directory, backup, Instant.EPOCH);
+    LogBackup.create(directory, backup, Instant.EPOCH, ClusterLevel.LATEST);
   }
 
   private static NewMember member(Path directory) {
@@ -180,7 +181,7 @@ class DirectoryCrashPointsTest {
         root -> {
           assertThat(CrashPoints.files(root.resolve("data"))).isEqualTo(source);
           try {
-            LogBackup backup = LogBackup.open(root.resolve("backups/monday"));
+            LogBackup backup = LogBackup.open(root.resolve("backups/monday"), ClusterLevel.LATEST);
             assertThat(List.of(backup.snapshotIndex(), backup.lastIndex())).containsExactly(1L, 4L);
             return Result.COMPLETE;
           } catch (NoSuchFileException | DamagedBackupException e) {
@@ -214,7 +215,7 @@ class DirectoryCrashPointsTest {
       });
       backUp(directory, backup);
     }
-    LogBackup found = LogBackup.open(backup);
+    LogBackup found = LogBackup.open(backup, ClusterLevel.LATEST);
     assertThat(found.snapshotIndex()).isEqualTo(snapshotIndex);
     assertThat(found.lastIndex()).isEqualTo(12);
   }
@@ -249,7 +250,7 @@ class DirectoryCrashPointsTest {
       backUp(directory, backup);
     }
     assertThat(transferred).containsExactly("a", "large-and-kept", "obsolete-later", "new");
-    assertThat(LogBackup.open(backup).snapshotIndex()).isEqualTo(4);
+    assertThat(LogBackup.open(backup, ClusterLevel.LATEST).snapshotIndex()).isEqualTo(4);
     assertThat(CrashPoints.files(backup).keySet())
         .filteredOn(ListedFile::isStateFile)
         .containsExactly("large-and-kept.state", "new.state");
@@ -266,7 +267,7 @@ class DirectoryCrashPointsTest {
         },
         root ->
             member(root.resolve("data"))
-                .restore(LogBackup.open(root.resolve("backup")), 4, List.of()),
+                .restore(LogBackup.open(root.resolve("backup"), ClusterLevel.LATEST), 4, List.of()),
         root -> {
           assertThat(CrashPoints.files(root.resolve("backup"))).isEqualTo(source);
           return startOn(root.resolve("data"), STATE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -82,7 +83,7 @@ class LogBackupTest {
   }
 
   private LogBackup backup() throws IOException {
-    return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH);
+    return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH, ClusterLevel.LATEST);
   }
 
   /** Fills a part of the first segment, and prepares the second as the background thread does. */
@@ -123,7 +124,11 @@ class LogBackupTest {
 
   private Restored restore(LogBackup backup, long toIndex) throws IOException {
     Path path = newDirectory();
-    member(path).restore(LogBackup.open(backup.directory()), toIndex, List.of(Bytes.utf8("end")));
+    member(path)
+        .restore(
+            LogBackup.open(backup.directory(), ClusterLevel.LATEST),
+            toIndex,
+            List.of(Bytes.utf8("end")));
     try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING);
         SegmentedLog restored = data.openLog(SMALL)) {
       long id = data.bootstrap().id();
@@ -192,7 +197,8 @@ class LogBackupTest {
     String name = SnapshotHeader.fileName(new SnapshotMeta(1, 1, FORMER));
     Files.write(directory.path().resolve(name), new byte[100]);
     Path target = newDirectory();
-    assertThatThrownBy(() -> LogBackup.create(directory.path(), target, Instant.EPOCH))
+    assertThatThrownBy(
+            () -> LogBackup.create(directory.path(), target, Instant.EPOCH, ClusterLevel.LATEST))
         .isInstanceOf(DamagedLogException.class);
     assertThat(target).doesNotExist();
   }
@@ -256,10 +262,10 @@ class LogBackupTest {
       Path file = backup.resolve(name);
       byte[] whole = Files.readAllBytes(file);
       Files.delete(file);
-      assertThatThrownBy(() -> LogBackup.open(backup), name)
+      assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
           .isInstanceOf(DamagedBackupException.class);
       Files.write(file, Arrays.copyOf(whole, whole.length / 2));
-      assertThatThrownBy(() -> LogBackup.open(backup), name)
+      assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
           .isInstanceOf(DamagedBackupException.class);
       Files.write(file, whole);
     }
@@ -271,7 +277,7 @@ class LogBackupTest {
     snapshot(1, 1, "file");
     LogBackup backup = backup();
     Path restored = newDirectory();
-    member(restored).restore(LogBackup.open(backup.directory()), 1, List.of());
+    member(restored).restore(LogBackup.open(backup.directory(), ClusterLevel.LATEST), 1, List.of());
     assertThat(backup.stateFileBytes()).isEqualTo(4);
     for (Path other : List.of(backup.directory(), restored)) {
       assertThat(
@@ -286,7 +292,7 @@ class LogBackupTest {
     snapshot(1, 1, "file");
     Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
     Path backup = backup().directory();
-    assertThatThrownBy(() -> LogBackup.open(backup))
+    assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST))
         .isInstanceOf(DamagedBackupException.class)
         .hasMessageContainingAll("file.state", "does not match its checksum");
     Files.writeString(file, "fil");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.HardState;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
@@ -156,7 +157,8 @@ class DataDirectoryTest {
   @Test
   void rejectsLogOfAnotherDirectory() throws IOException {
     Path other = temporary.resolve("other");
-    try (DataDirectory data = DataDirectory.open(other, CLUSTER, MEMBER, BOOTSTRAP, () -> 43)) {
+    try (DataDirectory data =
+        DataDirectory.open(other, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, () -> 43)) {
       data.openLog(Workload.SETTINGS).close();
     }
     Path ours = temporary.resolve("ours");
@@ -217,7 +219,7 @@ class DataDirectoryTest {
   }
 
   private static DataDirectory open(Path directory) throws DataDirectoryException {
-    return DataDirectory.open(directory, CLUSTER, MEMBER, BOOTSTRAP, () -> 42);
+    return DataDirectory.open(directory, CLUSTER, MEMBER, BOOTSTRAP, ClusterLevel.LATEST, () -> 42);
   }
 
   private static DataDirectoryException rejection(Path directory) {

@@ -3,6 +3,7 @@ package dev.balsa.log.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Recovered;
@@ -30,7 +31,7 @@ class DirectoryLookTest {
   @TempDir Path directory;
 
   private static DirectorySummary look(Path directory) throws IOException {
-    return DirectorySummary.at(directory, 7, 1);
+    return DirectorySummary.at(directory, 7, 1, ClusterLevel.LATEST);
   }
 
   private static Problem rejection(Path directory) {
@@ -108,7 +109,8 @@ class DirectoryLookTest {
     }
     assertThat(
             catchThrowableOfType(
-                    DataDirectoryException.class, () -> DirectorySummary.at(directory, 7, 2))
+                    DataDirectoryException.class,
+                    () -> DirectorySummary.at(directory, 7, 2, ClusterLevel.LATEST))
                 .problem())
         .isEqualTo(new Problem.WrongMember(2, 1));
   }

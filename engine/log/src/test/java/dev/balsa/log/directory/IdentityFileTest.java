@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.Disk;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.Checksum;
@@ -162,7 +163,8 @@ class IdentityFileTest {
     Identity last = null;
     for (int start = 1; start <= 40; start++) {
       Identity now =
-          IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, () -> next[0] += 2).identity();
+          IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, () -> next[0] += 2)
+              .identity();
       assertThat(now.incarnations())
           .hasSize(Math.min(start, Identity.INCARNATIONS_MAX))
           .doesNotHaveDuplicates();
@@ -213,7 +215,8 @@ class IdentityFileTest {
       if (!slot.equals("none")) {
         after.bytes(slot)[20] ^= 1;
       }
-      IdentityFile file = IdentityFile.open(after, NOWHERE, 1, 2, other, () -> 3);
+      IdentityFile file =
+          IdentityFile.open(after, NOWHERE, 1, 2, other, ClusterLevel.LATEST, () -> 3);
       assertThat(file.bootstrap()).isEqualTo(BOOTSTRAP).isNotEqualTo(other);
       assertThat(file.identity().bootstrapId()).isEqualTo(BOOTSTRAP.id());
     }
@@ -222,7 +225,8 @@ class IdentityFileTest {
   @Test
   void joiningClusterIsPermanent() throws IOException {
     MemoryDisk disk = new MemoryDisk();
-    IdentityFile file = IdentityFile.open(disk, NOWHERE, 1, 2, Bootstrap.JOINING, () -> 3);
+    IdentityFile file =
+        IdentityFile.open(disk, NOWHERE, 1, 2, Bootstrap.JOINING, ClusterLevel.LATEST, () -> 3);
     assertThat(file.bootstrap()).isEqualTo(Bootstrap.JOINING);
     file.joined(7);
     file.joined(7);
@@ -245,7 +249,8 @@ class IdentityFileTest {
       file.recover(9, List.of(2L), new Random(seed)::nextLong);
       assertThat(file.knownPeers()).isEmpty();
       Bootstrap now =
-          IdentityFile.open(copy, NOWHERE, 9, 2, Bootstrap.JOINING, () -> 3).bootstrap();
+          IdentityFile.open(copy, NOWHERE, 9, 2, Bootstrap.JOINING, ClusterLevel.LATEST, () -> 3)
+              .bootstrap();
       assertThat(now.voters()).containsExactly(2L);
       assertThat(ids.add(now.id())).isTrue();
     }
@@ -273,11 +278,11 @@ class IdentityFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 64, an older", "2, 1024, an older", "4, 4096, a newer"})
-  void rejectsOtherFormatVersion(int version, int bytes, String which) throws IOException {
+  @CsvSource({"2, 1024", "127, 4096", "1000, 8192"})
+  void rejectsHigherLevelOfAnySize(int level, int bytes) throws IOException {
     MemoryDisk disk = new MemoryDisk();
     ByteBuffer slot = ByteBuffer.allocate(bytes);
-    slot.putLong(0x42414c5341494454L).putInt(0).putInt(version).clear();
+    slot.putLong(0x42414c5341494454L).putInt(0).putInt(level).clear();
     slot.putInt(8, new Checksum(0, 0).of(slot, 12, bytes));
     for (String name : List.of("identity.a", "identity.b")) {
       try (Disk.File file = disk.create(name)) {
@@ -286,8 +291,7 @@ class IdentityFileTest {
     }
     DataDirectoryException rejected = (DataDirectoryException) catchThrowable(() -> open(disk));
     assertThat(rejected.problem()).isInstanceOf(Problem.OtherVersion.class);
-    assertThat(rejected).hasMessageContaining("identity.a has format " + version);
-    assertThat(rejected).hasMessageContaining("was written by " + which + " version of Balsa");
+    assertThat(rejected).hasMessageContaining("identity.a is at cluster level " + level);
   }
 
   /** A slot that is corrupted after every start never holds the only copy of the latest counter. */
@@ -324,6 +328,6 @@ class IdentityFileTest {
   }
 
   private static IdentityFile open(MemoryDisk disk) throws IOException {
-    return IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, () -> 3);
+    return IdentityFile.open(disk, NOWHERE, 1, 2, BOOTSTRAP, ClusterLevel.LATEST, () -> 3);
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.internal.backup;
 
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.backup.LogBackup;
+import dev.balsa.node.Build;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,7 +19,11 @@ public final class Backups {
    * Backs up the data directory of a member, which may be running; see {@link LogBackup#create}.
    */
   public static LogBackup create(Path directory, Path folder) throws IOException {
-    return LogBackup.create(directory, folder, Instant.now().truncatedTo(ChronoUnit.SECONDS));
+    return LogBackup.create(
+        directory,
+        folder,
+        Instant.now().truncatedTo(ChronoUnit.SECONDS),
+        Build.current().highestLevel());
   }
 
   /**
@@ -32,7 +37,7 @@ public final class Backups {
    * @throws IOException if the backup is corrupt or the disk fails; no directory is left behind
    */
   public static void restore(Path directory, MemberConfig cluster, long member) throws IOException {
-    LogBackup backup = LogBackup.open(directory);
+    LogBackup backup = LogBackup.open(directory, cluster.part().build().highestLevel());
     NewCluster.createMember(
         new NewCluster.Backup(backup, backup.lastIndex()), cluster, member, /* force= */ false);
   }

@@ -2,11 +2,14 @@ package dev.balsa.internal.backup;
 
 import dev.balsa.Member;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
@@ -183,6 +186,16 @@ public final class NewCluster {
     }
   }
 
+  /** Returns the level of a survivor, whose uncommitted entries are about to be committed. */
+  private static int level(DataDirectory directory, SegmentedLog log) {
+    SnapshotMeta snapshot = log.recovered().snapshot();
+    int level = snapshot == null ? ClusterLevel.FIRST : snapshot.configuration().level();
+    for (ConfigurationAt each : log.recovered().configurations()) {
+      level = Math.max(level, each.configuration().level());
+    }
+    return Math.max(level, directory.level());
+  }
+
   /**
    * Recovers a survivor in a crash-safe order. The identity changes first, so the former members
    * reject this one from then on. The initial voters and the configuration change last, so unless
@@ -196,9 +209,16 @@ public final class NewCluster {
       long self = directory.identity().memberId();
       long term = log.recovered().hardState().term() + 1;
       long index = log.recovered().lastIndex() + 1;
+      int level = level(directory, log);
+      directory.raiseLevel(level);
       Configuration alone =
           new Configuration(
-              List.of(self), List.of(), List.of(), List.of(), List.of(new Address(self, address)));
+              List.of(self),
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(new Address(self, address)),
+              level);
       directory.recover(target.clusterId(), directory.bootstrap().voters());
       log.append(
           new HardState(term, self), List.of(new Entry(index, term, EntryKind.COMMAND, RESTORE)));

@@ -9,6 +9,7 @@ import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.StoredMember;
+import dev.balsa.node.Build;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -28,7 +29,8 @@ public final class QuorumRecovery {
    */
   public static DirectorySummary look(String cluster, Path directory, long member) {
     try {
-      return DirectorySummary.at(directory, MemberConfig.id(cluster), member);
+      return DirectorySummary.at(
+          directory, MemberConfig.id(cluster), member, Build.current().highestLevel());
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
     } catch (UnsupportedFormatException e) {
@@ -60,7 +62,7 @@ public final class QuorumRecovery {
   /** A recovery clears the stored member list, and only a successful start sets it. */
   private static boolean isRecovering(String newName, Path directory) {
     try {
-      StoredMember stored = StoredMember.at(directory);
+      StoredMember stored = StoredMember.at(directory, Build.current().highestLevel());
       return stored != null
           && stored.identity().clusterId() == MemberConfig.id(newName)
           && stored.startedWith().isEmpty();

@@ -211,7 +211,12 @@ public record MemberAssembly(
           "no data directory is set for member " + member + "; call directory(path)");
     }
     try {
-      return DataDirectory.open(path, cluster.clusterId(), member, cluster.bootstrap());
+      return DataDirectory.open(
+          path,
+          cluster.clusterId(),
+          member,
+          cluster.bootstrap(),
+          cluster.part().build().highestLevel());
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(kind(e), String.valueOf(e.getMessage()), e);
     }

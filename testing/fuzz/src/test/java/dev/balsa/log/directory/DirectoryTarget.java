@@ -5,6 +5,7 @@ import static dev.balsa.fuzz.engine.LogTarget.MEMBERS;
 import static dev.balsa.fuzz.engine.LogTarget.SETTINGS;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.fuzz.engine.LogTarget;
 import dev.balsa.fuzz.engine.ValidFiles;
@@ -42,7 +43,8 @@ final class DirectoryTarget implements FuzzTarget {
       data.storeKnownPeers(List.of(new KnownPeer(2, 3, 4, 5)));
       LogTarget.fill(log);
     }
-    LogBackup.create(root.resolve("data"), root.resolve("backup"), Instant.EPOCH);
+    LogBackup.create(
+        root.resolve("data"), root.resolve("backup"), Instant.EPOCH, ClusterLevel.LATEST);
     Path manifest = root.resolve("backup/backup.properties");
     // The ID is random, and the line separator depends on the system.
     Files.writeString(
@@ -95,14 +97,14 @@ final class DirectoryTarget implements FuzzTarget {
   private static boolean start(Path root) throws IOException {
     long bootCounter;
     try {
-      StoredMember.at(root.resolve("data"));
+      StoredMember.at(root.resolve("data"), ClusterLevel.LATEST);
       try (DataDirectory data = open(root)) {
         data.bootstrap();
         data.startedWith(data.startedWith());
         data.storeKnownPeers(data.knownPeers());
         bootCounter = data.identity().bootCounter();
       }
-      DirectorySummary.at(root.resolve("data"), 1, 1).address(2);
+      DirectorySummary.at(root.resolve("data"), 1, 1, ClusterLevel.LATEST).address(2);
     } catch (DataDirectoryException | DamagedLogException declared) {
       return false;
     }
@@ -115,14 +117,16 @@ final class DirectoryTarget implements FuzzTarget {
   private static boolean restore(Path root) throws IOException {
     LogBackup backup;
     try {
-      backup = LogBackup.open(root.resolve("backup"));
+      backup = LogBackup.open(root.resolve("backup"), ClusterLevel.LATEST);
     } catch (DamagedBackupException | UnsupportedFormatException declared) {
       return false;
     }
     Path restored = root.resolve("restored");
     new NewMember(restored, 1, 1, MEMBERS.addresses(), SETTINGS)
         .restore(backup, backup.lastIndex(), List.of());
-    that(DirectorySummary.at(restored, 1, 1).lastIndex() == backup.lastIndex(), "entries are lost");
+    that(
+        DirectorySummary.at(restored, 1, 1, ClusterLevel.LATEST).lastIndex() == backup.lastIndex(),
+        "entries are lost");
     return true;
   }
 
