@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MalformedBytesException;
@@ -26,6 +27,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TakeRequest;
 import dev.balsa.kv.requests.TxnRequest;
+import dev.balsa.kv.responses.AddResponse;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionResult;
@@ -58,6 +60,7 @@ class RemoteSessionsTest {
 
   private final Store store = new Store();
   private final Sessions sessions = new Sessions(store);
+  private int level = ClusterLevel.FIRST;
   private long millis;
   private long index;
   private final RemoteSessions member = member(0);
@@ -67,6 +70,7 @@ class RemoteSessionsTest {
         sessions,
         LIMITS,
         StoreLimits.DEFAULT,
+        () -> level,
         () -> TimeUnit.MILLISECONDS.toNanos(millis + offsetMillis));
   }
 
@@ -93,6 +97,29 @@ class RemoteSessionsTest {
     assertThat(apply(member(999_999).write(A, 1, 1, ADD, Caller.ANONYMOUS, Origin.UNKNOWN)))
         .isEqualTo(new Done(first.result(), true));
     assertThat(store.revision()).isEqualTo(2);
+  }
+
+  @Test
+  void olderClientReceivesResultAtItsLevel() {
+    level = ClusterLevel.TEST;
+    apply(open(A));
+    Bytes entry = write(A, 1, ADD);
+    assertThat(sessions.level(entry)).isEqualTo(ClusterLevel.TEST);
+    Bytes expected = Commands.encodeResponse(ClusterLevel.FIRST, new AddResponse(2, 1));
+    for (boolean repeated : new boolean[] {false, true}) {
+      Bytes result = applyEncoded(entry);
+      assertThat(SessionResult.decode(result)).isNotEqualTo(new Done(expected, repeated));
+      assertThat(SessionResult.decode(RemoteSessions.resultAt(ClusterLevel.FIRST, result)))
+          .isEqualTo(new Done(expected, repeated));
+    }
+  }
+
+  @Test
+  void resultOfOtherKindIsNotConverted() {
+    for (SessionResult result : List.of(EXPIRED, new Done(Bytes.utf8("{}"), true))) {
+      assertThat(RemoteSessions.resultAt(ClusterLevel.FIRST, result.encode()))
+          .isEqualTo(result.encode());
+    }
   }
 
   @Test

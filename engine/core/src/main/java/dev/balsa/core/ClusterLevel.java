@@ -28,6 +28,11 @@ public final class ClusterLevel {
     return level >= FIRST && level <= TEST;
   }
 
+  /** Returns whether this release has the formats of a level, which include the test level's. */
+  public static boolean isKnown(int level) {
+    return (level >= FIRST && level <= LATEST) || level == TEST;
+  }
+
   /**
    * Returns the level if it {@linkplain #isValid is valid}.
    *

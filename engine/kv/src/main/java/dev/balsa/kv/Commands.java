@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.AuthCodec;
 import dev.balsa.kv.codec.Command;
@@ -29,59 +30,60 @@ import dev.balsa.node.CommandClass;
 /**
  * Encodes and decodes requests as log commands, and responses as results of {@link Store#apply}.
  * Thread-safe.
+ *
+ * <p>The first byte of every command, request and response is its {@linkplain ClusterLevel level}.
+ * The level of a command determines its format, its effect and its response, so every release
+ * applies it alike. Any change to these needs a new level, even a corrected error.
  */
 public final class Commands {
   /**
-   * The format version, which is the first byte of every command and response. It must change
-   * whenever the previous version would decode a command differently or not at all, so that members
-   * with the same format reject the same bytes.
+   * Added to the level of a command whose {@link Origin} follows. Only members with an audit log
+   * record origins, so other commands stay small.
    */
-  static final int FORMAT = 5;
-
-  /**
-   * Replaces {@link #FORMAT} in a command whose {@link Origin} follows. Only members with an audit
-   * log record origins, so other commands stay small.
-   */
-  private static final int WITH_ORIGIN = 0x80 | FORMAT;
+  private static final int WITH_ORIGIN = 0x80;
 
   private Commands() {}
 
   /**
-   * Encodes a request from the member itself or its application, which needs no permissions.
+   * Encodes a trusted request at the first level, which every cluster accepts. For tests and tools;
+   * a member uses the level of its cluster.
    *
-   * @param limits the limits to validate the request against
    * @throws KvException if the request violates an API rule or a limit
    */
   public static Bytes encode(Request request, StoreLimits limits) {
     return encode(request, limits, Caller.TRUSTED);
   }
 
-  /**
-   * Encodes a request like {@link #encode(Request, StoreLimits)}, for a caller whose permissions
-   * are checked when the command is applied.
-   */
+  /** Like {@link #encode(Request, StoreLimits)}, for the given caller. */
   public static Bytes encode(Request request, StoreLimits limits, Caller caller) {
-    return encode(request, limits, caller, 0);
+    return encode(ClusterLevel.FIRST, request, limits, caller, 0, Origin.UNKNOWN);
   }
 
   /**
-   * Encodes a request like {@link #encode(Request, StoreLimits, Caller)}, with a response of
-   * unlimited size.
+   * Encodes a request from the member itself or its application, which needs no permissions.
    *
-   * @param waiterId the ID of a waiter registered with {@link Store#waiters}, or 0 for none
+   * @param level the level that is in force in the cluster
+   * @param limits the limits to validate the request against
+   * @throws KvException if the request violates an API rule or a limit
    */
-  public static Bytes encode(Request request, StoreLimits limits, Caller caller, long waiterId) {
-    return encode(request, limits, caller, waiterId, Origin.UNKNOWN);
+  public static Bytes encode(int level, Request request, StoreLimits limits) {
+    return encode(level, request, limits, Caller.TRUSTED, 0, Origin.UNKNOWN);
   }
 
-  /** Like {@link #encode(Request, StoreLimits, Caller, long)}, and records the origin. */
+  /**
+   * Like {@link #encode(int, Request, StoreLimits)}, for a client.
+   *
+   * @param caller whose permissions are checked when the command is applied
+   * @param waiterId the ID of a waiter registered with {@link Store#waiters}, which lifts the limit
+   *     on the size of the response, or 0 for none
+   */
   public static Bytes encode(
-      Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
+      int level, Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
     KvError error = limits.check(request);
     if (error != null) {
       throw new KvException(error);
     }
-    Bytes encoded = encode(command(request, limits, caller, waiterId, origin));
+    Bytes encoded = encode(command(level, request, limits, caller, waiterId, origin));
     if (encoded.length() > limits.commandBytesMax()) {
       throw new KvException(KvError.TOO_LARGE);
     }
@@ -92,9 +94,9 @@ public final class Commands {
     ByteWriter out = new ByteWriter(RequestCodec.sizeHint(command.request()));
     Origin origin = command.origin();
     if (origin.address().isEmpty()) {
-      out.octet(FORMAT);
+      out.octet(command.level());
     } else {
-      out.octet(WITH_ORIGIN)
+      out.octet(WITH_ORIGIN | command.level())
           .bytes(Bytes.utf8(origin.address()))
           .bytes(Bytes.utf8(origin.certificate()));
     }
@@ -112,20 +114,20 @@ public final class Commands {
   /**
    * Decodes a command. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid command in this format
+   * @throws MalformedBytesException if the bytes are not a valid command of a supported level
    */
   public static Command decode(Bytes encoded) {
-    boolean hasOrigin = hasOrigin(encoded);
-    ByteReader in =
-        hasOrigin
-            ? new ByteReader("a command", encoded.slice(1, encoded.length()))
-            : start("a command", encoded);
+    ByteReader in = new ByteReader("a command", encoded);
+    int first = in.octet("its level");
+    int level = first & ~WITH_ORIGIN;
+    checkLevel(in, level);
     Origin origin =
-        hasOrigin
+        first != level
             ? new Origin(in.bytes("address").utf8(), in.bytes("certificate").utf8())
             : Origin.UNKNOWN;
     Command command =
         new Command(
+            level,
             in.varint("storeBytesMax"),
             in.varint("responseBytesMax"),
             in.varint("visitedKeysMax"),
@@ -141,11 +143,12 @@ public final class Commands {
 
   /**
    * Encodes a request without limits or a caller, for a client to send. The member that receives it
-   * adds both.
+   * adds both, and responds at the level of the request. That is the lowest level that can express
+   * the request, so that clients and members of different releases understand each other.
    */
   public static Bytes encodeRequest(Request request) {
     ByteWriter out = new ByteWriter(RequestCodec.sizeHint(request));
-    out.octet(FORMAT);
+    out.octet(ClusterLevel.FIRST);
     RequestCodec.write(request, out);
     return out.written();
   }
@@ -153,7 +156,7 @@ public final class Commands {
   /**
    * Decodes the result of {@link #encodeRequest}. The request shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid request in this format
+   * @throws MalformedBytesException if the bytes are not a valid request of a supported level
    */
   public static Request decodeRequest(Bytes encoded) {
     ByteReader in = start("a request", encoded);
@@ -186,19 +189,19 @@ public final class Commands {
                 || txn.failure().stream().anyMatch(Commands::hasPut)));
   }
 
-  /** Returns whether the first byte is a different format version. */
-  static boolean isOfAnotherFormat(Bytes encoded) {
-    return !encoded.isEmpty() && encoded.at(0) != FORMAT && !hasOrigin(encoded);
+  /**
+   * Returns the level of a command, request or response, even if this release does not support it.
+   * Bytes without a level count as the first level, at which they are malformed.
+   */
+  public static int level(Bytes encoded) {
+    int level = encoded.isEmpty() ? 0 : encoded.at(0) & (WITH_ORIGIN - 1);
+    return Math.max(ClusterLevel.FIRST, level);
   }
 
-  private static boolean hasOrigin(Bytes encoded) {
-    return !encoded.isEmpty() && (encoded.at(0) & 0xff) == WITH_ORIGIN;
-  }
-
-  /** Encodes a response. */
-  public static Bytes encodeResponse(Response response) {
+  /** Encodes a response at the level of its command, or at the level of a client's request. */
+  public static Bytes encodeResponse(int level, Response response) {
     ByteWriter out = new ByteWriter(ResponseCodec.sizeHint(response));
-    out.octet(FORMAT);
+    out.octet(level);
     ResponseCodec.write(response, out);
     return out.written();
   }
@@ -206,7 +209,7 @@ public final class Commands {
   /**
    * Decodes a response. The result shares the given bytes.
    *
-   * @throws MalformedBytesException if the bytes are not a valid response in this format
+   * @throws MalformedBytesException if the bytes are not a valid response of a supported level
    */
   public static Response decodeResponse(Bytes encoded) {
     ByteReader in = start("a response", encoded);
@@ -217,17 +220,20 @@ public final class Commands {
 
   private static ByteReader start(String subject, Bytes encoded) {
     ByteReader in = new ByteReader(subject, encoded);
-    int format = in.octet("its format");
-    if (format != FORMAT) {
-      throw in.malformed(
-          "has format " + format + ", but this version supports format " + FORMAT + " only");
-    }
+    checkLevel(in, in.octet("its level"));
     return in;
   }
 
+  private static void checkLevel(ByteReader in, int level) {
+    if (!ClusterLevel.isKnown(level)) {
+      throw in.malformed("has level " + level + ", which this version does not support");
+    }
+  }
+
   static Command command(
-      Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
+      int level, Request request, StoreLimits limits, Caller caller, long waiterId, Origin origin) {
     return new Command(
+        level,
         limits.storeBytesMax(),
         limits.responseBytesMax(),
         limits.visitedKeysMax(),

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.PairCodec;
 import dev.balsa.kv.codec.SnapshotInput;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshot {
   /*
    * Format, with numbers encoded by ByteWriter:
-   * - "balsakv" and a one-byte format version
+   * - "balsakv" and the cluster level in one byte; everything after it may differ between levels
    * - applied index and revision
    * - log time, leases, alarms, members and quotas (ControlState)
    * - 0, or 1 if the pairs and the history are in tables
@@ -46,9 +47,6 @@ public final class Snapshot {
    * pairs, so it also detects a field that the format or the reader omits.
    */
 
-  /** The format version. Everything after it may differ between versions. */
-  static final int FORMAT = 5;
-
   /** The maximum number of pairs in a store. */
   static final int PAIRS_MAX = Integer.MAX_VALUE;
 
@@ -56,12 +54,13 @@ public final class Snapshot {
 
   private Snapshot() {}
 
-  private static SnapshotOutput writeHead(StoreView view, OutputStream to) throws IOException {
+  private static SnapshotOutput writeHead(int level, StoreView view, OutputStream to)
+      throws IOException {
     SnapshotOutput out = new SnapshotOutput(to);
     for (int i = 0; i < MAGIC.length(); i++) {
       out.buffer().octet(MAGIC.at(i));
     }
-    out.buffer().octet(FORMAT);
+    out.buffer().octet(level);
     out.buffer().varint(view.appliedIndex());
     out.buffer().varint(view.revision());
     view.control().write(out);
@@ -69,8 +68,8 @@ public final class Snapshot {
   }
 
   /** Writes what remains of a view after its spill. */
-  static void writeWithoutTables(StoreView view, OutputStream to) throws IOException {
-    SnapshotOutput out = writeHead(view, to);
+  static void writeWithoutTables(int level, StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(level, view, to);
     out.buffer().octet(1);
     view.leases().writeTotals(out);
     History history = view.history();
@@ -82,8 +81,8 @@ public final class Snapshot {
   }
 
   /** Writes the entire view. */
-  static void write(StoreView view, OutputStream to) throws IOException {
-    SnapshotOutput out = writeHead(view, to);
+  static void write(int level, StoreView view, OutputStream to) throws IOException {
+    SnapshotOutput out = writeHead(level, view, to);
     out.buffer().octet(0);
     try {
       HistorySnapshot.write(view.history(), out);
@@ -212,9 +211,10 @@ public final class Snapshot {
         throw in.malformed("does not begin with \"" + MAGIC.utf8() + '"');
       }
     }
-    int format = in.octet();
-    if (format != FORMAT) {
-      throw new UnsupportedFormatException("the snapshot of the key-value store", format, FORMAT);
+    int level = in.octet();
+    if (!ClusterLevel.isKnown(level)) {
+      throw new UnsupportedFormatException(
+          "the snapshot of the key-value store", level, ClusterLevel.LATEST);
     }
   }
 }

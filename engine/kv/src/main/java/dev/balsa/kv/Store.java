@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
@@ -29,6 +30,7 @@ import dev.balsa.node.FrozenState;
 import dev.balsa.node.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -74,20 +76,25 @@ public final class Store implements StateMachine {
   }
 
   /**
-   * Applies a command created by {@link Commands#encode}. A malformed command in this format yields
-   * {@link KvError#MALFORMED}.
+   * Applies a command created by {@link Commands#encode}. A malformed command of a supported level
+   * yields {@link KvError#MALFORMED}.
    *
    * @return the response, for {@link Commands#decodeResponse}; its size is limited by the command's
    *     {@link StoreLimits#responseBytesMax()}. If the command has a {@linkplain #waiters waiter},
    *     a large response goes there, and the result omits its pairs
-   * @throws MalformedBytesException if the command has a different format; members that support
-   *     that format apply it, so this member must not skip it
+   * @throws UncheckedIOException with an {@link UnsupportedFormatException} if this release does
+   *     not support the command's level; newer members apply it, so this member must not skip it
    */
   @Override
   public Bytes apply(Entry entry) {
     if (entry.index() <= view.appliedIndex()) {
       throw new IllegalStateException(
           "entry " + entry.index() + " is not after applied index " + view.appliedIndex());
+    }
+    int level = Commands.level(entry.payload());
+    if (!ClusterLevel.isKnown(level)) {
+      throw new UncheckedIOException(
+          new UnsupportedFormatException("the command", level, ClusterLevel.LATEST));
     }
     Response response;
     try {
@@ -110,18 +117,12 @@ public final class Store implements StateMachine {
         listener.accept(command.request(), response);
       }
     } catch (MalformedBytesException malformed) {
-      if (Commands.isOfAnotherFormat(entry.payload())) {
-        malformed.initCause(
-            new UnsupportedFormatException(
-                "the command", entry.payload().at(0) & 0xff, Commands.FORMAT));
-        throw malformed;
-      }
-      // All members with this format reject the same bytes, so they stay consistent.
+      // All members that support this level reject the same bytes, so they stay consistent.
       response = new ErrorResponse(KvError.MALFORMED);
       view = view.unchangedAt(entry.index());
     }
     notifyListeners();
-    return Commands.encodeResponse(response);
+    return Commands.encodeResponse(level, response);
   }
 
   /** Completes a pending {@link dev.balsa.kv.requests.RestoreRequest}. */
@@ -150,14 +151,24 @@ public final class Store implements StateMachine {
   }
 
   @Override
+  public int level(Bytes command) {
+    return Commands.level(command);
+  }
+
+  @Override
   public CommandClass classify(Bytes command) {
     return Commands.classify(Commands.decode(command).request());
   }
 
-  /** Captures {@link #view}, in constant time. */
   @Override
   public FrozenState freeze() {
-    return tables.freeze();
+    return freeze(ClusterLevel.FIRST);
+  }
+
+  /** Captures {@link #view}, in constant time. */
+  @Override
+  public FrozenState freeze(int level) {
+    return tables.freeze(level);
   }
 
   @Override
@@ -208,7 +219,7 @@ public final class Store implements StateMachine {
    * time.
    *
    * @throws IOException if the stream cannot be read, or the snapshot is incomplete, has trailing
-   *     data or has a different format
+   *     data or has an unsupported level
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {

@@ -2,6 +2,7 @@ package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.codec.SnapshotInput;
 import dev.balsa.kv.history.Change;
@@ -174,6 +175,6 @@ public final class StoreBuilder {
     }
     view = view.withControl(view.control().withLeases(leases)).unchangedAt(0);
     spill();
-    return new Built(view, tables.freeze(), view.hasTables() ? files : null);
+    return new Built(view, tables.freeze(ClusterLevel.FIRST), view.hasTables() ? files : null);
   }
 }

@@ -63,9 +63,11 @@ final class StoreTables implements FileState {
     cleaner.requestRound(current.get().compactRevision());
   }
 
-  FrozenState freeze() {
+  FrozenState freeze(int level) {
     StoreView view = current.get();
-    return needsTables(view) ? out -> Snapshot.writeWithoutTables(view, out) : view;
+    return needsTables(view)
+        ? out -> Snapshot.writeWithoutTables(level, view, out)
+        : out -> Snapshot.write(level, view, out);
   }
 
   private boolean needsTables(StoreView view) {

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.auth.AuthState;
 import dev.balsa.kv.history.History;
 import dev.balsa.kv.keys.KeyIndex;
@@ -428,12 +429,12 @@ public final class StoreView implements FrozenState {
   }
 
   /**
-   * Writes the entire state, for {@link Store#restore}. Needs memory only for the largest pair and
-   * a buffer, and does not block other threads.
+   * Writes the entire state at the first level, for {@link Store#restore}. Needs memory only for
+   * the largest pair and a buffer, and does not block other threads.
    */
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    Snapshot.write(this, out);
+    Snapshot.write(ClusterLevel.FIRST, this, out);
   }
 
   KeyIndex tree() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.codec.Command;
 import dev.balsa.kv.requests.PutRequest;
@@ -24,7 +25,8 @@ class CommandsTest {
       Command command = Fixtures.command(i * 1_000_003L, requests.any());
       assertThat(Commands.decode(Commands.encode(command))).isEqualTo(command);
       Response response = log.apply(command.request());
-      assertThat(Commands.decodeResponse(Commands.encodeResponse(response))).isEqualTo(response);
+      assertThat(Commands.decodeResponse(Commands.encodeResponse(ClusterLevel.FIRST, response)))
+          .isEqualTo(response);
     }
   }
 
@@ -33,7 +35,7 @@ class CommandsTest {
     Command put = Fixtures.command(300, Fixtures.put("k", "vv"));
     assertThat(HexFormat.of().formatHex(Commands.encode(put).toArray()))
         .isEqualTo(
-            "05"
+            "01"
                 + "ac02"
                 + "80808002"
                 + "c0843d"
@@ -47,8 +49,10 @@ class CommandsTest {
                 + "00"
                 + "00");
     Response response = new PutResponse(2, null);
-    assertThat(HexFormat.of().formatHex(Commands.encodeResponse(response).toArray()))
-        .isEqualTo("05" + "01" + "02" + "00");
+    assertThat(
+            HexFormat.of()
+                .formatHex(Commands.encodeResponse(ClusterLevel.FIRST, response).toArray()))
+        .isEqualTo("01" + "01" + "02" + "00");
   }
 
   @Test
@@ -56,7 +60,8 @@ class CommandsTest {
     for (long number :
         new long[] {0, 1, 127, 128, 16_383, 16_384, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
       PutResponse response = new PutResponse(number, null);
-      assertThat(Commands.decodeResponse(Commands.encodeResponse(response))).isEqualTo(response);
+      assertThat(Commands.decodeResponse(Commands.encodeResponse(ClusterLevel.FIRST, response)))
+          .isEqualTo(response);
     }
   }
 
@@ -86,7 +91,7 @@ class CommandsTest {
     for (int i = 0; i < 60_000; i++) {
       Request request = requests.any();
       byte[] command = Commands.encode(Fixtures.command(7, request)).toArray();
-      byte[] response = Commands.encodeResponse(log.apply(request)).toArray();
+      byte[] response = Commands.encodeResponse(ClusterLevel.FIRST, log.apply(request)).toArray();
       for (byte[] bytes : List.of(command, response)) {
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
           bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
@@ -105,7 +110,7 @@ class CommandsTest {
       byte[] noise = new byte[random.nextInt(40)];
       random.nextBytes(noise);
       if (noise.length > 0) {
-        noise[0] = Commands.FORMAT;
+        noise[0] = ClusterLevel.FIRST;
       }
       outcome(() -> Commands.decode(Bytes.wrap(noise)));
       outcome(() -> Commands.decodeResponse(Bytes.wrap(noise)));
@@ -115,7 +120,7 @@ class CommandsTest {
   @Test
   void rejectsDeepNestingWithoutStackOverflow() {
     byte[] deep = new byte[300_000];
-    deep[0] = Commands.FORMAT;
+    deep[0] = ClusterLevel.FIRST;
     for (int i = 8; i < deep.length; i += 3) {
       deep[i] = 4;
       if (i + 2 < deep.length) {
@@ -130,21 +135,21 @@ class CommandsTest {
   @Test
   void checksDeclaredLengthBeforeAllocating() {
     Bytes huge =
-        Bytes.wrap(HexFormat.of().parseHex("05" + "000000000000" + "00" + "01" + "ffffffff07"));
+        Bytes.wrap(HexFormat.of().parseHex("01" + "000000000000" + "00" + "01" + "ffffffff07"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(huge))
         .withMessageContaining("declares 2147483647");
-    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("05" + "ffffffffffffffffffff01"));
+    Bytes endless = Bytes.wrap(HexFormat.of().parseHex("01" + "ffffffffffffffffffff01"));
     assertThatExceptionOfType(MalformedBytesException.class)
         .isThrownBy(() -> Commands.decode(endless))
         .withMessageContaining("more than 64 bits");
   }
 
   @Test
-  void rejectsOtherFormat() {
+  void rejectsUnknownLevel() {
     assertThatExceptionOfType(MalformedBytesException.class)
-        .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {1, 0, 1})))
-        .withMessageContaining("has format 1, but this version supports format 5 only");
+        .isThrownBy(() -> Commands.decode(Bytes.wrap(new byte[] {5, 0, 1})))
+        .withMessageContaining("has level 5, which this version does not support");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.balsa.kv;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.kv.codec.Command;
@@ -237,6 +238,6 @@ public final class Fixtures {
   }
 
   static Command command(Request request, StoreLimits limits) {
-    return Commands.command(request, limits, Caller.TRUSTED, 0, Origin.UNKNOWN);
+    return Commands.command(ClusterLevel.FIRST, request, limits, Caller.TRUSTED, 0, Origin.UNKNOWN);
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class MalformedSnapshotTest {
   private static final Bytes KEY = Fixtures.bytes("key");
-  private static final byte[] HEAD = "balsakv\5".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEAD = "balsakv\1".getBytes(StandardCharsets.US_ASCII);
 
   private final Fixtures.Log log = new Fixtures.Log();
 
@@ -47,7 +47,7 @@ class MalformedSnapshotTest {
       for (int change : new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
         byte[] changed = whole.clone();
         changed[at] ^= (byte) change;
-        String reason = at == 7 ? "has format" : "was not restored";
+        String reason = at == 7 ? "version of Balsa" : "was not restored";
         expectRejected(changed, "the snapshot of the key-value store", reason);
       }
     }
@@ -61,10 +61,10 @@ class MalformedSnapshotTest {
   }
 
   @Test
-  void rejectsOtherFormat() throws IOException {
+  void rejectsNewerLevel() throws IOException {
     byte[] whole = some();
-    whole[7] = 1;
-    expectRejected(whole, "has format 1", "reads format 5", "use the version that wrote it");
+    whole[7] = 2;
+    expectRejected(whole, "a newer version");
   }
 
   @Test
@@ -81,7 +81,7 @@ class MalformedSnapshotTest {
         "at byte 30");
     expectRejected(
         made(out -> head(out, 5, 9, 1).varint(SnapshotInput.BYTES_MAX)),
-        "is truncated in a key, 67108877 bytes short");
+        "is truncated in a key, 67108875 bytes short");
     expectRejected(made(out -> head(out, 5, 9, 1).varint(-1)), "has -1 for the length of a key");
   }
 

@@ -8,6 +8,7 @@ import static dev.balsa.kv.Fixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.AuthRequest;
 import dev.balsa.kv.requests.Caller;
@@ -160,6 +161,7 @@ class MemoryQuotaTest {
 
   /** The command has a waiter, so that only the memory quota limits its response. */
   private Response apply(Request request) {
-    return log.apply(Commands.command(request, limits, Caller.TRUSTED, 42, Origin.UNKNOWN));
+    return log.apply(
+        Commands.command(ClusterLevel.FIRST, request, limits, Caller.TRUSTED, 42, Origin.UNKNOWN));
   }
 }

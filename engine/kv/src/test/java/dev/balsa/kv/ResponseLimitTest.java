@@ -6,6 +6,8 @@ import static dev.balsa.kv.Fixtures.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.DeleteRangeRequest;
 import dev.balsa.kv.requests.KeyRange;
@@ -79,7 +81,9 @@ class ResponseLimitTest {
     List<KeyValue> stored = inMemory.store.range(range("k", "l")).kvs();
     TxnRequest txn =
         Fixtures.txn(range("k", "l"), new DeleteRangeRequest(bytes("k"), bytes("l"), true));
-    Bytes command = Commands.encode(txn, StoreLimits.DEFAULT, Caller.TRUSTED, 42);
+    Bytes command =
+        Commands.encode(
+            ClusterLevel.FIRST, txn, StoreLimits.DEFAULT, Caller.TRUSTED, 42, Origin.UNKNOWN);
     try (Waiter waiter = inMemory.store.waiters().register(42);
         Waiter unrelated = other.store.waiters().register(43)) {
       Bytes result = inMemory.store.apply(inMemory.entry(command));

@@ -135,7 +135,7 @@ class SnapshotTest {
     String pairs = "02" + "0161023233" + "0204020000" + "016200" + "0303010000";
     String hashAndChecksum = "(([89a-f].)*[0-7].){2}";
     assertThat(HexFormat.of().formatHex(written(log.store.view())))
-        .matches("62616c73616b7605" + "0304" + control + "00" + history + pairs + hashAndChecksum);
+        .matches("62616c73616b7601" + "0304" + control + "00" + history + pairs + hashAndChecksum);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.balsa.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Alarm;
 import dev.balsa.kv.requests.AlarmRequest;
@@ -77,7 +78,13 @@ class StoreQuotaTest {
     fillWith(PUT);
     assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isFalse();
     log.apply(
-        Commands.command(new CompactionRequest(20), limits, Caller.ANONYMOUS, 0, Origin.UNKNOWN));
+        Commands.command(
+            ClusterLevel.FIRST,
+            new CompactionRequest(20),
+            limits,
+            Caller.ANONYMOUS,
+            0,
+            Origin.UNKNOWN));
     assertThat(log.store.view().alarms()).containsExactly(Alarm.QUOTA);
     assertThat(log.store.view().isResolved(Alarm.QUOTA, limits)).isTrue();
     assertThat(apply(PUT)).isInstanceOf(PutResponse.class);

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.MalformedBytesException;
 import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.Compare;
 import dev.balsa.kv.requests.DeleteRangeRequest;
@@ -28,6 +27,8 @@ import dev.balsa.kv.responses.PutResponse;
 import dev.balsa.kv.responses.RangeResponse;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.TxnResponse;
+import dev.balsa.log.UnsupportedFormatException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -207,11 +208,12 @@ class StoreTest {
   }
 
   @Test
-  void commandInOtherFormatStopsStateMachine() {
+  void commandOfUnknownLevelStopsStateMachine() {
     Bytes command = bytes("garbage");
-    assertThat(log.store.rejection(command)).contains("has format 103");
-    assertThatExceptionOfType(MalformedBytesException.class)
-        .isThrownBy(() -> log.store.apply(log.entry(command)));
+    assertThat(log.store.rejection(command)).contains("has level 103");
+    assertThatExceptionOfType(UncheckedIOException.class)
+        .isThrownBy(() -> log.store.apply(log.entry(command)))
+        .withCauseInstanceOf(UnsupportedFormatException.class);
     assertThat(log.store.appliedIndex()).isZero();
   }
 

@@ -40,8 +40,8 @@ public abstract sealed class RequestException extends RuntimeException {
       /** The leader rejected the operation for now. The message gives the reason. */
       REFUSED,
       /**
-       * Another member runs an older version that does not support the command. The message
-       * identifies the member.
+       * The command is above the cluster's level, or another member runs an older version that does
+       * not support it. The message identifies the level or the member.
        */
       OLDER_MEMBER,
       /** The node stopped before it forwarded the request. */

@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,18 @@ public interface StateMachine {
   }
 
   /**
+   * Returns the {@linkplain ClusterLevel cluster level} that a command requires. The node rejects a
+   * proposal above the level in force, and stops at a committed command above the highest level of
+   * its build. Must be fast, thread-safe and free of side effects, and accept any bytes.
+   *
+   * <p>Only Balsa's state machines have levels. A state machine that wraps one must forward this
+   * method and {@link #freeze(int)}.
+   */
+  default int level(Bytes command) {
+    return ClusterLevel.FIRST;
+  }
+
+  /**
    * Returns the class of a command that {@link #rejection} accepts. Must be fast, thread-safe and
    * free of side effects.
    */
@@ -56,6 +69,14 @@ public interface StateMachine {
    */
   default @Nullable FrozenState freeze() {
     return null;
+  }
+
+  /**
+   * Like {@link #freeze()}, which it calls by default, but in the format of a cluster level. The
+   * node calls this method with the cluster's level as of the last applied entry.
+   */
+  default @Nullable FrozenState freeze(int level) {
+    return freeze();
   }
 
   /**

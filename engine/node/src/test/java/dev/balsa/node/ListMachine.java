@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -21,6 +22,9 @@ public class ListMachine implements StateMachine {
   /** A command of another version. */
   public static final Bytes UNREADABLE = Bytes.utf8("unreadable");
 
+  /** A command of the test level. */
+  public static final Bytes NEWER = Bytes.utf8("newer");
+
   private final List<String> applied = new ArrayList<>();
 
   @Override
@@ -37,6 +41,11 @@ public class ListMachine implements StateMachine {
   @Override
   public @Nullable String rejection(Bytes command) {
     return command.equals(UNREADABLE) ? "a command of another version" : null;
+  }
+
+  @Override
+  public int level(Bytes command) {
+    return command.equals(NEWER) ? ClusterLevel.TEST : ClusterLevel.FIRST;
   }
 
   @Override

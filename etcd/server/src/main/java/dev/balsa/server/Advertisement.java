@@ -8,6 +8,7 @@ import dev.balsa.kv.requests.MemberAttributes;
 import dev.balsa.kv.requests.MemberAttributesRequest;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.net.Security;
+import dev.balsa.node.driver.RaftNode;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
@@ -38,11 +39,12 @@ public record Advertisement(String name, List<String> clientUrls, List<String> p
     StoreLimits limits =
         member.memberSettings().store().withCommandBytes(StoreLimits.DEFAULT.commandBytesMax());
     QuotaRequest quota = limits.quotas(member.self().id());
+    RaftNode node = member.raftNode();
     if (!view.quotas().contains(quota)) {
-      member.raftNode().propose(Commands.encode(quota, limits)).get();
+      node.propose(Commands.encode(node.level(), quota, limits)).get();
     }
     if (!own.equals(old)) {
-      member.raftNode().propose(Commands.encode(new MemberAttributesRequest(own), limits)).get();
+      node.propose(Commands.encode(node.level(), new MemberAttributesRequest(own), limits)).get();
     }
   }
 

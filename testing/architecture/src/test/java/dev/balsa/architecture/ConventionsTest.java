@@ -10,8 +10,10 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,6 +78,23 @@ final class ConventionsTest {
                 "java.nio.file.Files#new(OutputStream|BufferedWriter|ByteChannel)",
                 "java.nio.channels.FileChannel#(write|truncate|force|map|transferFrom)",
                 "java.io.(FileOutputStream|FileWriter|RandomAccessFile)"))
+        .check(MAIN);
+  }
+
+  @Test
+  void membersEncodeCommandsAtAnExplicitLevel() {
+    noClasses()
+        .that(in("engine", "library", "etcd", "testing/testkit"))
+        .and()
+        .doNotHaveFullyQualifiedName("dev.balsa.kv.Commands")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "encodes a command without the level in force",
+                (JavaMethodCall call) ->
+                    call.getTarget()
+                        .getFullName()
+                        .startsWith("dev.balsa.kv.Commands.encode(dev.balsa.kv.requests")))
         .check(MAIN);
   }
 

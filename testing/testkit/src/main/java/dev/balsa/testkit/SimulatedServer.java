@@ -56,7 +56,11 @@ final class SimulatedServer {
     this.settings = settings;
     this.sessions =
         new RemoteSessions(
-            member.sessions(), settings.sessions(), settings.store(), member.threads());
+            member.sessions(),
+            settings.sessions(),
+            settings.store(),
+            () -> member.node().level(),
+            member.threads());
   }
 
   SimulatedMember member() {
@@ -96,7 +100,7 @@ final class SimulatedServer {
   private CompletableFuture<Response> write(Request request) {
     return member
         .node()
-        .propose(Commands.encode(request, settings.store()))
+        .propose(Commands.encode(member.node().level(), request, settings.store()))
         .thenApply(result -> Commands.decodeResponse(result).as(Response.class));
   }
 

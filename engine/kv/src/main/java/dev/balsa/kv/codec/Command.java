@@ -7,6 +7,7 @@ import dev.balsa.kv.requests.Request;
  * A request as stored in the log, with the limits of the member that received it. The limits are
  * included because members may be configured differently but must compute the same response.
  *
+ * @param level the cluster level whose format and behavior apply; see {@link dev.balsa.kv.Commands}
  * @param storeBytesMax see {@link dev.balsa.kv.StoreLimits#storeBytesMax()}
  * @param responseBytesMax see {@link dev.balsa.kv.StoreLimits#responseBytesMax()}
  * @param visitedKeysMax see {@link dev.balsa.kv.StoreLimits#visitedKeysMax()}
@@ -19,6 +20,7 @@ import dev.balsa.kv.requests.Request;
  * @param request the request
  */
 public record Command(
+    int level,
     long storeBytesMax,
     long responseBytesMax,
     long visitedKeysMax,

@@ -1,6 +1,7 @@
 package dev.balsa.node.divergence;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
@@ -97,8 +98,18 @@ public final class HashedMachine implements StateMachine {
   }
 
   @Override
+  public int level(Bytes command) {
+    return machine.level(command);
+  }
+
+  @Override
   public @Nullable FrozenState freeze() {
-    FrozenState state = machine.freeze();
+    return freeze(ClusterLevel.FIRST);
+  }
+
+  @Override
+  public @Nullable FrozenState freeze(int level) {
+    FrozenState state = machine.freeze(level);
     return state == null ? null : withHash(state, lastIndex, hash);
   }
 

@@ -8,6 +8,7 @@ import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
@@ -345,7 +346,7 @@ final class Applier implements Agent {
   /** Starts a snapshot, and returns false if the state machine does not support snapshots. */
   private boolean snapshot(List<Request.TakeSnapshot> reclaiming) {
     policy.begin();
-    FrozenState state = stateMachine.freeze();
+    FrozenState state = stateMachine.freeze(configuration.level());
     if (state == null) {
       files.freezeFailed();
       return false;
@@ -413,6 +414,7 @@ final class Applier implements Agent {
       stateMachine.termStarted(entry);
     }
     if (entry.kind() == EntryKind.COMMAND) {
+      checkLevel(entry);
       try {
         result = stateMachine.apply(entry);
       } catch (CorruptFileException e) {
@@ -448,6 +450,17 @@ final class Applier implements Agent {
   /** Returns the level in force. May be called from any thread. */
   int level() {
     return level;
+  }
+
+  /** Newer members apply a command that this build cannot read, so skipping it would diverge. */
+  private void checkLevel(Entry entry) {
+    int level = stateMachine.level(entry.payload());
+    int highest = settings.build().highestLevel();
+    if (level > highest) {
+      UnsupportedFormatException tooNew =
+          new UnsupportedFormatException("the command in entry " + entry.index(), level, highest);
+      throw new UncheckedIOException(tooNew.getMessage(), tooNew);
+    }
   }
 
   private void expire() {

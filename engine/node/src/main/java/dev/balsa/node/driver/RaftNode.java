@@ -110,7 +110,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     this.context = new NodeContext(mailboxes, transport, observers, clock, lifecycle);
     Raft raft = raft(settings, recovered, nowNanos);
     ConsensusCore core = scheduler.core(settings, raft, transport);
-    this.requests = new RequestIntake(settings, stateMachine, context);
+    this.requests = new RequestIntake(settings, stateMachine, this::level, context);
     this.changes = new ChangeForwarder(this, transport, requestIds(settings));
     StateHashes hashes = new StateHashes();
     this.consensus =
@@ -418,7 +418,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness,
         applier.isPaused(),
         applier.isRepairing(),
-        new NodeStatus.Levels(level(), settings.build(), PeerBuilds.of(context.transport(), settings.member(), now)));
+        new NodeStatus.Levels(
+            level(), settings.build(), PeerBuilds.of(context.transport(), settings.member(), now)));
   }
 
   /** Returns the cluster level in force, at which commands must be encoded. Does not allocate. */

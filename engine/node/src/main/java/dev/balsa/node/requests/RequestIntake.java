@@ -21,9 +21,11 @@ import dev.balsa.node.turns.Request.MemberChange;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
 import dev.balsa.node.turns.Request.TransferLeadership;
+import dev.balsa.node.turns.RequestErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -38,6 +40,7 @@ public final class RequestIntake {
 
   private final NodeSettings settings;
   private final StateMachine stateMachine;
+  private final IntSupplier clusterLevel;
   private final Mailboxes mailboxes;
   private final NanoClock clock;
   private final Lifecycle lifecycle;
@@ -45,7 +48,18 @@ public final class RequestIntake {
   private final Quota readsOpen;
   private final Quota reclaimsOpen = new Quota(RECLAIMS_MAX);
 
-  public RequestIntake(NodeSettings settings, StateMachine stateMachine, NodeContext context) {
+  /**
+   * Creates the intake of a node.
+   *
+   * @param clusterLevel supplies the level in force. It never decreases, so a command that passes
+   *     the check here is also valid on whichever leader appends it
+   */
+  public RequestIntake(
+      NodeSettings settings,
+      StateMachine stateMachine,
+      IntSupplier clusterLevel,
+      NodeContext context) {
+    this.clusterLevel = clusterLevel;
     this.settings = settings;
     this.stateMachine = stateMachine;
     this.mailboxes = context.mailboxes();
@@ -100,6 +114,11 @@ public final class RequestIntake {
           NotDone.Reason.TOO_LARGE,
           "a command of %s bytes exceeds commandBytesMax (%s)"
               .formatted(command.length(), bytesMax));
+    }
+    int level = stateMachine.level(command);
+    int inForce = clusterLevel.getAsInt();
+    if (level > inForce) {
+      return CompletableFuture.failedFuture(RequestErrors.aboveClusterLevel(level, inForce));
     }
     String unreadable = stateMachine.rejection(command);
     if (unreadable != null) {

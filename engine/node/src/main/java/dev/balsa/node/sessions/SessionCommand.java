@@ -3,6 +3,7 @@ package dev.balsa.node.sessions;
 import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 
 /**
  * A log entry of a cluster that uses {@link Sessions} (dissertation §6.3).
@@ -16,14 +17,15 @@ public sealed interface SessionCommand {
    * A session command starts with a four-byte marker whose first byte occurs neither in UTF-8 text
    * nor in key-value commands. All other payloads are plain commands, so a log written without
    * sessions remains readable. A plain command that happens to start with the marker is wrapped;
-   * see Plain.
+   * see Plain. The marker is followed by a cluster level and the kind, one byte each. The level is
+   * the one that last changed the format or the behavior of sessions, and none has so far.
    */
 
   /** The first bytes of a session command. */
   Bytes MARK = Bytes.wrap(new byte[] {(byte) 0xf5, 's', 'e', 's'});
 
   /** The maximum number of bytes that a session command adds to the application's command. */
-  int OVERHEAD_BYTES = 5 + 4 * ByteWriter.VARINT_BYTES_MAX;
+  int OVERHEAD_BYTES = 6 + 4 * ByteWriter.VARINT_BYTES_MAX;
 
   /** The lowest ID of a remote session. No log index reaches it. */
   long REMOTE_MIN = 1L << 62;
@@ -127,6 +129,16 @@ public sealed interface SessionCommand {
   }
 
   /**
+   * Returns the level of a session command, even if this release does not support it, or the first
+   * level for other bytes. Does not consider the command within it.
+   */
+  static int level(Bytes encoded) {
+    return isMarked(encoded) && encoded.length() > MARK.length()
+        ? Math.max(ClusterLevel.FIRST, encoded.at(MARK.length()) & 0xff)
+        : ClusterLevel.FIRST;
+  }
+
+  /**
    * Decodes a proposal, without copying the bytes.
    *
    * @throws IllegalArgumentException if it has the session marker but an unknown format
@@ -137,6 +149,10 @@ public sealed interface SessionCommand {
     }
     ByteReader in = new ByteReader("a session command", encoded);
     in.bytes("its mark", MARK.length());
+    int level = in.octet("its level");
+    if (level != ClusterLevel.FIRST) {
+      throw in.malformed("has level " + level + ", which this version does not support");
+    }
     int kind = in.octet("its kind");
     return switch (kind) {
       case 1 -> new Open(limits(in));
@@ -198,6 +214,6 @@ public sealed interface SessionCommand {
   }
 
   private static ByteWriter start(int kind, int sizeHint) {
-    return new ByteWriter(sizeHint).raw(MARK).octet(kind);
+    return new ByteWriter(sizeHint).raw(MARK).octet(ClusterLevel.FIRST).octet(kind);
   }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.UnsupportedFormatException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -23,7 +24,7 @@ import java.util.zip.CheckedOutputStream;
  */
 record SessionSnapshot(long nowMillis, List<Session> sessions) {
   /*
-   * Format: "sessions", followed by 8-byte numbers: format version, log time, session count. For
+   * Format: "sessions", followed by 8-byte numbers: cluster level, log time, session count. For
    * each session: ID, owner, five limits, log times of the opening and the last use, index of the
    * last use, first unacknowledged number, result count. For each result: number, length, bytes.
    * Finally, the hash of the table, which the reader recomputes to detect omitted fields, and the
@@ -33,14 +34,13 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
 
   static final Bytes MARK = Bytes.utf8("sessions");
   static final Bytes REMOTE_MARK = Bytes.utf8("rclients");
-  private static final long FORMAT = 3;
   private static final int RESULT_BYTES_MAX = 1 << 30;
 
-  void write(OutputStream to, long hash) throws IOException {
+  void write(OutputStream to, int level, long hash) throws IOException {
     CheckedOutputStream checked = new CheckedOutputStream(to, new CRC32C());
     DataOutputStream out = new DataOutputStream(checked);
     out.write(MARK.toArray());
-    out.writeLong(FORMAT);
+    out.writeLong(level);
     out.writeLong(nowMillis);
     out.writeLong(sessions.size());
     for (Session session : sessions) {
@@ -97,9 +97,9 @@ record SessionSnapshot(long nowMillis, List<Session> sessions) {
     checked.getChecksum().update(MARK.toArray());
     DataInputStream in = new DataInputStream(checked);
     try {
-      long format = in.readLong();
-      if (format != FORMAT) {
-        throw new UnsupportedFormatException("the session snapshot", format, FORMAT);
+      long level = in.readLong();
+      if (level != (int) level || !ClusterLevel.isKnown((int) level)) {
+        throw new UnsupportedFormatException("the session snapshot", level, ClusterLevel.LATEST);
       }
       long nowMillis = in.readLong();
       List<Session> sessions = new ArrayList<>();

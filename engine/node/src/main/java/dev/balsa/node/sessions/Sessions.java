@@ -1,6 +1,7 @@
 package dev.balsa.node.sessions;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.node.CommandClass;
 import dev.balsa.node.FileState;
@@ -116,6 +117,21 @@ public final class Sessions implements StateMachine {
     }
   }
 
+  /** Returns the higher of the levels of a session command and of the command within it. */
+  @Override
+  public int level(Bytes command) {
+    int own = SessionCommand.level(command);
+    try {
+      return switch (SessionCommand.decode(command)) {
+        case SessionCommand.Plain plain -> Math.max(own, machine.level(plain.command()));
+        case SessionCommand.Numbered numbered -> Math.max(own, machine.level(numbered.command()));
+        default -> own;
+      };
+    } catch (IllegalArgumentException unreadable) {
+      return own;
+    }
+  }
+
   @Override
   public CommandClass classify(Bytes command) {
     return switch (SessionCommand.decode(command)) {
@@ -175,13 +191,18 @@ public final class Sessions implements StateMachine {
     return table.size();
   }
 
+  @Override
+  public @Nullable FrozenState freeze() {
+    return freeze(ClusterLevel.FIRST);
+  }
+
   /**
    * Captures the sessions and the state of the wrapped state machine. Copies one reference per open
    * session.
    */
   @Override
-  public @Nullable FrozenState freeze() {
-    FrozenState state = machine.freeze();
+  public @Nullable FrozenState freeze(int level) {
+    FrozenState state = machine.freeze(level);
     if (state == null) {
       return null;
     }
@@ -194,9 +215,9 @@ public final class Sessions implements StateMachine {
     return out -> {
       if (remoteSessions != null) {
         out.write(SessionSnapshot.REMOTE_MARK.toArray());
-        remoteSessions.write(out, remoteHash);
+        remoteSessions.write(out, level, remoteHash);
       }
-      new SessionSnapshot(nowMillis, sessions).write(out, hash);
+      new SessionSnapshot(nowMillis, sessions).write(out, level, hash);
       state.writeTo(out);
     };
   }

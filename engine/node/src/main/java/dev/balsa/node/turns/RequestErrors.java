@@ -48,6 +48,15 @@ public final class RequestErrors {
     };
   }
 
+  /** Returns the exception for a request that needs a higher level than the one in force. */
+  public static NotDone aboveClusterLevel(int level, int clusterLevel) {
+    return new NotDone(
+        Reason.OLDER_MEMBER,
+        ("the request needs cluster level %d, but the cluster is at level %d; move all members to "
+                + "a newer version, then raise the level with 'balsa upgrade'")
+            .formatted(level, clusterLevel));
+  }
+
   /** Returns the exception for a rejected leadership transfer. */
   public static NotDone ofTransfer(Rejection rejection, long to, long self, long leader) {
     return switch (rejection) {

@@ -14,6 +14,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.Consistency;
@@ -112,6 +113,17 @@ class ApplierTest {
     while (applier.doWork() > 0) {
       assertThat(lifecycle.isRunning()).isTrue();
     }
+  }
+
+  @Test
+  void stopsAtCommandAboveItsBuild() throws IOException {
+    append(1, 1, "a", ListMachine.NEWER.utf8(), "b");
+    hand(new Committed(3));
+    assertThatThrownBy(this::turnUntilIdle)
+        .hasCauseInstanceOf(UnsupportedFormatException.class)
+        .hasMessageContaining("entry 2");
+    assertThat(machine.applied()).containsExactly("a");
+    assertThat(applier.appliedIndex()).isEqualTo(1);
   }
 
   @Test

@@ -68,7 +68,7 @@ class SessionCommandTest {
     assertThatThrownBy(() -> SessionCommand.decode(Bytes.wrap(longer)))
         .hasMessageContaining("has 1 trailing bytes");
     byte[] kind = new Close(1).encode().toArray();
-    kind[4] = 9;
+    kind[5] = 9;
     assertThatThrownBy(() -> SessionCommand.decode(Bytes.wrap(kind)))
         .hasMessageContaining("kind 9");
   }

@@ -51,7 +51,9 @@ public final class AuthGate implements Interceptor {
       return;
     }
     String method = call.method().name();
-    Consumer<Access> rule = access -> MethodRules.check(method, request, access, member.limits());
+    Consumer<Access> rule =
+        access ->
+            MethodRules.check(method, request, access, member.limits(), member.node().level());
     Consumer<Verdict> decide =
         verdict -> {
           verdict.require();

@@ -48,7 +48,8 @@ final class MethodRules {
   }
 
   /** Throws a {@link KvException} if the call is not permitted. */
-  static void check(String method, Message request, Access access, StoreLimits limits) {
+  static void check(
+      String method, Message request, Access access, StoreLimits limits, int clusterLevel) {
     if (access.isUnchecked()) {
       return;
     }
@@ -84,7 +85,8 @@ final class MethodRules {
           checkValid(txn, access, limits);
         }
       }
-      case "Session/Execute" -> checkCommand((ExecuteRequest) request, access, limits);
+      case "Session/Execute" ->
+          checkCommand((ExecuteRequest) request, access, limits, clusterLevel);
       default -> checkByRequest(request, access);
     }
   }
@@ -93,13 +95,14 @@ final class MethodRules {
    * Checks a write before it is proposed, too. A session stores the store's verdict as the result,
    * so a client could not resend the write after renewing its token.
    */
-  private static void checkCommand(ExecuteRequest command, Access access, StoreLimits limits) {
+  private static void checkCommand(
+      ExecuteRequest command, Access access, StoreLimits limits, int clusterLevel) {
     access.checkLogin();
     if (command.hasMachine()) {
       Bytes key = Bytes.utf8("/machine/" + command.getMachine().getName());
       access.checkRange(Permission.Type.WRITE, KeyRange.of(key, Bytes.EMPTY));
     } else {
-      checkValid(SessionService.storeRequest(command), access, limits);
+      checkValid(SessionService.storeRequest(command, clusterLevel), access, limits);
     }
   }
 

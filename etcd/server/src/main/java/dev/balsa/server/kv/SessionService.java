@@ -14,6 +14,7 @@ import dev.balsa.internal.member.RemoteSessions;
 import dev.balsa.kv.Access;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.requests.Request;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.sessions.SessionLimits;
 import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.node.sessions.Sessions;
@@ -28,7 +29,6 @@ import dev.balsa.server.rpc.Protos;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.rpc.StoreAccess;
 import java.security.SecureRandom;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code balsa.Session} service, which applies a client's writes exactly once. Entries are
@@ -48,7 +48,9 @@ public final class SessionService {
     this.member = member;
     this.store = store;
     this.limits = settings.services().sessions();
-    this.entries = new RemoteSessions(member.sessions(), limits, member.limits(), System::nanoTime);
+    this.entries =
+        new RemoteSessions(
+            member.sessions(), limits, member.limits(), member.node()::level, System::nanoTime);
     tracker.register(Limit.SESSIONS, () -> status().sessions(), limits.sessionsMax());
     tracker.register(Limit.SESSION_BYTES, () -> status().resultBytes(), limits.bytesMax());
   }
@@ -64,17 +66,19 @@ public final class SessionService {
     methods.add(
         "Session/Close",
         CloseSessionRequest.getDefaultInstance(),
-        (call, close) -> propose(call, entries.close(id(call, close.getSession())), null));
+        (call, close) -> propose(call, entries.close(id(call, close.getSession()))));
   }
 
   /**
    * Decodes the store request of a command.
    *
-   * @throws ApiException if there is none, or it is malformed
+   * @throws ApiException if there is none, or it is malformed or above the cluster's level
    */
-  public static Request storeRequest(ExecuteRequest command) {
+  public static Request storeRequest(ExecuteRequest command, int clusterLevel) {
     try {
-      return Commands.decodeRequest(Protos.bytes(command.getStore()));
+      return RemoteSessions.decodeRequest(Protos.bytes(command.getStore()), clusterLevel);
+    } catch (NotDone tooNew) {
+      throw new ApiException(ApiError.of(tooNew));
     } catch (MalformedBytesException malformed) {
       throw new ApiException(
           ApiError.of(
@@ -146,17 +150,19 @@ public final class SessionService {
               command.getMachine().getName(), Protos.bytes(command.getMachine().getCommand()));
       store.rejectIfCorrupt();
       Bytes entry = entries.apply(id, number, below, apply);
-      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry, null));
+      call.when(member.commandCheck().apply(apply), checked -> propose(call, entry));
       return;
     }
-    Request request = storeRequest(command);
+    Request request = storeRequest(command, member.node().level());
     Bytes entry = entries.write(id, number, below, request, call.caller(), store.origin(call));
     store.rejectIfCorrupt();
-    propose(call, entry, request);
+    int level = Commands.level(Protos.bytes(command.getStore()));
+    store.propose(
+        call, entry, request, result -> respond(call, RemoteSessions.resultAt(level, result)));
   }
 
-  private void propose(Call call, Bytes entry, @Nullable Request request) {
-    store.propose(call, entry, request, result -> respond(call, result));
+  private void propose(Call call, Bytes entry) {
+    store.propose(call, entry, null, result -> respond(call, result));
   }
 
   private static void respond(Call call, Bytes result) {

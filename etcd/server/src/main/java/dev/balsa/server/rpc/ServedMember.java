@@ -1,11 +1,16 @@
 package dev.balsa.server.rpc;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.internal.member.EmbeddedMember;
+import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Alarm;
+import dev.balsa.kv.requests.Caller;
+import dev.balsa.kv.requests.Request;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.PeerCalls;
@@ -52,6 +57,11 @@ public record ServedMember(
     Supplier<Optional<String>> snapshotProblem) {
   public Identity identity() {
     return identitySupplier.get();
+  }
+
+  /** Encodes a command with this member's limits, at the level in force. */
+  Bytes encode(Request request, Caller caller, long waiterId, Origin origin) {
+    return Commands.encode(node.level(), request, limits, caller, waiterId, origin);
   }
 
   /**

@@ -82,7 +82,7 @@ public final class StoreAccess {
    */
   public <R extends Response> CompletableFuture<Bytes> propose(
       Call call, Request request, Class<R> type, Consumer<R> then) {
-    Bytes command = Commands.encode(request, member.limits(), call.caller(), 0, origin(call));
+    Bytes command = member.encode(request, call.caller(), 0, origin(call));
     if (request instanceof RequestOp
         || request instanceof CompactionRequest
         || request instanceof LeaseGrantRequest
@@ -140,7 +140,7 @@ public final class StoreAccess {
     }
     // All IDs encode to the same length, so that the size of an entry is not random.
     long id = ThreadLocalRandom.current().nextLong(1L << 56, Long.MAX_VALUE);
-    Bytes command = Commands.encode(request, member.limits(), call.caller(), id, origin(call));
+    Bytes command = member.encode(request, call.caller(), id, origin(call));
     rejectIfCorrupt();
     reserve.chargeWrite(call, command);
     Waiter waiter = member.store().waiters().register(id);
@@ -256,7 +256,7 @@ public final class StoreAccess {
 
   private CompletableFuture<Response> proposeTrusted(@Nullable Call call, Request request) {
     Origin origin = call == null ? Origin.UNKNOWN : origin(call);
-    Bytes command = Commands.encode(request, member.limits(), Caller.TRUSTED, 0, origin);
+    Bytes command = member.encode(request, Caller.TRUSTED, 0, origin);
     return admission
         .prioritized(
             call,
@@ -273,7 +273,7 @@ public final class StoreAccess {
    */
   public CompletableFuture<Response> renew(
       EventExecutor loop, LeaseRenewRequest request, Caller caller) {
-    Bytes command = Commands.encode(request, member.limits(), caller);
+    Bytes command = member.encode(request, caller, 0, Origin.UNKNOWN);
     long delayNanos = reserve.renewalDelayNanos();
     if (delayNanos == 0) {
       return submit(loop, command, () -> true).thenApply(Commands::decodeResponse);

@@ -3,6 +3,7 @@ package dev.balsa.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -192,7 +193,8 @@ class AuditLogTest {
   }
 
   private void apply(Request request, Caller caller, Origin origin) {
-    Bytes command = Commands.encode(request, StoreLimits.DEFAULT, caller, 0, origin);
+    Bytes command =
+        Commands.encode(ClusterLevel.FIRST, request, StoreLimits.DEFAULT, caller, 0, origin);
     log.add(new Entry(log.size() + 1, 1, EntryKind.COMMAND, command));
     store.apply(log.getLast());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.SessionRpc;
@@ -35,6 +36,7 @@ import dev.balsa.server.TextClient;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
 import dev.balsa.server.rpc.Protos;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -185,7 +187,7 @@ class SessionServiceTest {
     assertRejected(() -> ann.send(command), "permission denied");
     grant(Permission.Type.WRITE, "/machine/Bank", "");
     // This member has only a store, which cannot decode the command.
-    assertRejected(() -> ann.send(command), "has format");
+    assertRejected(() -> ann.send(command), "needs cluster level");
   }
 
   @Test
@@ -208,6 +210,23 @@ class SessionServiceTest {
     Bytes forged = Commands.encode(PutRequest.of(Z, Z), StoreLimits.DEFAULT, Caller.TRUSTED);
     assertRejected(
         () -> root.send(ExecuteRequest.newBuilder().setStore(Protos.bytes(forged))), "a request");
+  }
+
+  @Test
+  void requestAboveClusterLevelDoesNotReachLog() {
+    Client root = open("root");
+    long lastIndex = served.local.node().status().appliedIndex();
+    for (int level : new int[] {ClusterLevel.LATEST + 1, ClusterLevel.TEST}) {
+      byte[] request = Commands.encodeRequest(PutRequest.of(Z, Z)).toArray();
+      request[0] = (byte) level;
+      assertThatThrownBy(
+              () -> root.send(ExecuteRequest.newBuilder().setStore(ByteString.copyFrom(request))))
+          .isInstanceOfSatisfying(
+              ClientException.class,
+              e -> assertThat(e.code()).isEqualTo(Status.Code.FAILED_PRECONDITION))
+          .hasMessageContainingAll("needs cluster level " + level, "balsa upgrade");
+    }
+    assertThat(served.local.node().status().appliedIndex()).isEqualTo(lastIndex);
   }
 
   @Test

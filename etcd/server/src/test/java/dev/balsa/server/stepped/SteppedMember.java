@@ -305,8 +305,13 @@ public final class SteppedMember {
     }
 
     @Override
-    public FrozenState freeze() {
-      return store.freeze();
+    public FrozenState freeze(int level) {
+      return store.freeze(level);
+    }
+
+    @Override
+    public int level(Bytes command) {
+      return store.level(command);
     }
 
     @Override

@@ -42,7 +42,6 @@ import java.util.List;
  */
 public final class NewCluster {
   private static final int PROBE_MILLIS = 1000;
-  private static final Bytes RESTORE = Commands.encode(new RestoreRequest(), StoreLimits.DEFAULT);
 
   /** The data that a new cluster starts with. */
   public sealed interface Source {}
@@ -96,16 +95,22 @@ public final class NewCluster {
     }
     switch (source) {
       case Backup(LogBackup backup, long toIndex) ->
-          target.restore(backup, toIndex, List.of(RESTORE));
+          target.restore(backup, toIndex, List.of(restoreCommand(false)));
       case Imported(ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions) ->
           target.beginWith(
               directory,
               SnapshotContent.of(store.snapshot())::writeTo,
               store.files(),
               store.view().stateHash(),
-              List.of(Commands.encode(new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT)));
+              List.of(restoreCommand(keepsRevisions)));
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
+  }
+
+  /** Uses the first level, which is valid wherever the restored log ends. */
+  private static Bytes restoreCommand(boolean keepsRevisions) {
+    return Commands.encode(
+        ClusterLevel.FIRST, new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT);
   }
 
   /**
@@ -221,7 +226,8 @@ public final class NewCluster {
               level);
       directory.recover(target.clusterId(), directory.bootstrap().voters());
       log.append(
-          new HardState(term, self), List.of(new Entry(index, term, EntryKind.COMMAND, RESTORE)));
+          new HardState(term, self),
+          List.of(new Entry(index, term, EntryKind.COMMAND, restoreCommand(false))));
       log.sync();
       directory.recover(target.clusterId(), List.of(self));
       log.append(null, List.of(Entry.of(index + 1, term, alone)));

@@ -2,6 +2,7 @@ package dev.balsa.internal.machine;
 
 import dev.balsa.Machine;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.machine.RunningMachine.SavedState;
@@ -33,14 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CombinedMachine implements StateMachine {
   /*
-   * A snapshot starts with "machines" and the format version. Then come the machines that have
+   * A snapshot starts with "machines" and the cluster level. Then come the machines that have
    * applied a command: their count, and each one's name, state version, length and bytes. Then come
    * the announced schemas: their count, and each one's machine, member, length and bytes. A member
    * is 8 bytes long, other numbers 4. The store's snapshot follows. If there are neither states nor
    * schemas, the snapshot is only that of the store.
    */
   private static final Bytes MARK = Bytes.utf8("machines");
-  private static final int FORMAT = 3;
   private static final Comparator<Subject> SUBJECT_ORDER =
       Comparator.comparing(Subject::machine).thenComparingLong(Subject::member);
 
@@ -157,6 +157,16 @@ public final class CombinedMachine implements StateMachine {
   }
 
   @Override
+  public int level(Bytes command) {
+    if (SchemaAnnouncement.HEADER.matches(command)) {
+      return SchemaAnnouncement.HEADER.level(command);
+    }
+    return MachineCommand.HEADER.matches(command)
+        ? MachineCommand.HEADER.level(command)
+        : store.level(command);
+  }
+
+  @Override
   public CommandClass classify(Bytes command) {
     return SchemaAnnouncement.decode(command) != null || MachineCommand.decode(command) != null
         ? CommandClass.ORDINARY
@@ -172,13 +182,18 @@ public final class CombinedMachine implements StateMachine {
         + "::new)";
   }
 
+  @Override
+  public @Nullable FrozenState freeze() {
+    return freeze(ClusterLevel.FIRST);
+  }
+
   /**
    * Returns null if a machine's state cannot be encoded. The member keeps running, and retains its
    * log until a snapshot succeeds.
    */
   @Override
-  public @Nullable FrozenState freeze() {
-    FrozenState view = store.freeze();
+  public @Nullable FrozenState freeze(int level) {
+    FrozenState view = store.freeze(level);
     Map<String, SavedState> saved = new TreeMap<>();
     for (Map.Entry<String, RunningMachine<?, ?, ?>> each : machines.entrySet()) {
       if (each.getValue().isUsed()) {
@@ -202,18 +217,19 @@ public final class CombinedMachine implements StateMachine {
     return saved.isEmpty() && announced.isEmpty()
         ? view
         : out -> {
-          writeHeader(new DataOutputStream(out), saved, announced);
+          writeHeader(new DataOutputStream(out), level, saved, announced);
           view.writeTo(out);
         };
   }
 
   private static void writeHeader(
       DataOutputStream out,
+      int level,
       Map<String, SavedState> saved,
       List<Map.Entry<Subject, Bytes>> announced)
       throws IOException {
     out.write(MARK.toArray());
-    out.writeInt(FORMAT);
+    out.writeInt(level);
     out.writeInt(saved.size());
     for (Map.Entry<String, SavedState> each : saved.entrySet()) {
       out.writeUTF(each.getKey());
@@ -286,10 +302,10 @@ public final class CombinedMachine implements StateMachine {
 
   private static void load(DataInputStream in, Map<String, RunningMachine<?, ?, ?>> into)
       throws IOException {
-    int format = in.readInt();
-    if (format != FORMAT) {
+    int level = in.readInt();
+    if (!ClusterLevel.isKnown(level)) {
       throw new UnsupportedFormatException(
-          "the snapshot of the application's state machines", format, FORMAT);
+          "the snapshot of the application's state machines", level, ClusterLevel.LATEST);
     }
     for (int left = in.readInt(); left > 0; left--) {
       String name = in.readUTF();

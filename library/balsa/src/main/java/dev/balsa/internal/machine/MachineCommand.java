@@ -14,16 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record MachineCommand(String machine, Bytes command) {
   /*
-   * The encoding is this marker, the length-prefixed name, and the command. No UTF-8 text, store
-   * command or session command starts with this byte.
+   * The encoding is the header, the length-prefixed name, and the command.
    */
-  private static final int MARK = 0xf6;
+  static final CommandHeader HEADER = new CommandHeader(0xf6, "a command of a state machine");
 
   /** Encodes this command as a proposal. */
   public Bytes encode() {
     Bytes name = Bytes.utf8(machine);
-    return new ByteWriter(2 + name.length() + command.length())
-        .octet(MARK)
+    return HEADER
+        .write(new ByteWriter(3 + name.length() + command.length()))
         .bytes(name)
         .raw(command)
         .written();
@@ -33,14 +32,13 @@ public record MachineCommand(String machine, Bytes command) {
    * Decodes a proposal. The result shares the given bytes.
    *
    * @return the command, or null if the proposal is for the store
-   * @throws MalformedBytesException if the name is truncated
+   * @throws MalformedBytesException if the name is truncated or the level is not supported
    */
   public static @Nullable MachineCommand decode(Bytes encoded) {
-    if (encoded.isEmpty() || (encoded.at(0) & 0xff) != MARK) {
+    if (!HEADER.matches(encoded)) {
       return null;
     }
-    ByteReader in =
-        new ByteReader("a command of a state machine", encoded.slice(1, encoded.length()));
+    ByteReader in = HEADER.read(encoded);
     return new MachineCommand(in.bytes("the name").utf8(), in.rest());
   }
 }

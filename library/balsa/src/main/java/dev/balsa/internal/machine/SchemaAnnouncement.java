@@ -13,16 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param schema an encoded {@link CommandSchema}, or a witness's wildcard
  */
 public record SchemaAnnouncement(Subject subject, Bytes schema) {
-  /** No UTF-8 text and no other kind of command starts with this byte. */
-  private static final int MARK = 0xf7;
+  static final CommandHeader HEADER = new CommandHeader(0xf7, "a schema announcement");
 
   /** The name of a state machine, and the number of a member that runs it. */
   public record Subject(String machine, long member) {}
 
   /** Encodes this announcement as a proposal. */
   public Bytes encode() {
-    return new ByteWriter(64 + schema.length())
-        .octet(MARK)
+    return HEADER
+        .write(new ByteWriter(64 + schema.length()))
         .bytes(Bytes.utf8(subject.machine()))
         .anyLong(subject.member())
         .raw(schema)
@@ -33,13 +32,13 @@ public record SchemaAnnouncement(Subject subject, Bytes schema) {
    * Decodes a proposal. The result does not share the given bytes.
    *
    * @return the announcement, or null if the proposal is of another kind
-   * @throws MalformedBytesException if the announcement is truncated
+   * @throws MalformedBytesException if the announcement is truncated or its level is not supported
    */
   public static @Nullable SchemaAnnouncement decode(Bytes encoded) {
-    if (encoded.isEmpty() || (encoded.at(0) & 0xff) != MARK) {
+    if (!HEADER.matches(encoded)) {
       return null;
     }
-    ByteReader in = new ByteReader("a schema announcement", encoded.slice(1, encoded.length()));
+    ByteReader in = HEADER.read(encoded);
     Subject subject = new Subject(in.bytes("the name").utf8(), in.anyLong("the member"));
     return new SchemaAnnouncement(subject, Bytes.wrap(in.rest().toArray()));
   }

@@ -1,5 +1,6 @@
 package dev.balsa.internal.member;
 
+import dev.balsa.core.Bytes;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
@@ -76,8 +77,9 @@ public final class DutyProposer {
                 + revision
                 + "; compact more often or raise the quota");
       }
+      Bytes command = Commands.encode(member.node().level(), request, limits);
       // Failures need no handling, because the next poll finds the store unchanged and retries.
-      var unused = member.node().propose(Commands.encode(request, limits)).thenRun(this::poll);
+      var unused = member.node().propose(command).thenRun(this::poll);
     }
   }
 

@@ -82,12 +82,16 @@ public final class LocalBackend implements Backend {
   @Override
   public CompletableFuture<Response> write(Request request) {
     NonBlocking.check();
-    return decoded(() -> observers.write(session, request, Commands.encode(request, limits)));
+    return decoded(() -> observers.write(session, request, encode(request)));
   }
 
   @Override
   public CompletableFuture<Response> writeIdempotent(Request request) {
-    return decoded(() -> node.propose(Commands.encode(request, limits)));
+    return decoded(() -> node.propose(encode(request)));
+  }
+
+  private Bytes encode(Request request) {
+    return Commands.encode(node.level(), request, limits);
   }
 
   private static CompletableFuture<Response> decoded(Supplier<CompletableFuture<Bytes>> proposal) {

@@ -2,6 +2,7 @@ package dev.balsa.internal.member;
 
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.MalformedBytesException;
 import dev.balsa.internal.machine.MachineCommand;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
@@ -16,16 +17,19 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.sessions.SessionCommand;
 import dev.balsa.node.sessions.SessionLimits;
+import dev.balsa.node.sessions.SessionResult;
 import dev.balsa.node.sessions.Sessions;
+import dev.balsa.node.turns.RequestErrors;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Builds the log entries for the sessions of clients outside the cluster. A client supplies only a
  * session ID, sequence numbers and a request; the caller, the limits and the time come from this
- * member. The result of each entry is a {@link dev.balsa.node.sessions.SessionResult}. Thread-safe.
+ * member. The result of each entry is a {@link SessionResult}. Thread-safe.
  */
 public final class RemoteSessions {
   /** The length of the random ID that a member gives to a client. */
@@ -51,6 +55,7 @@ public final class RemoteSessions {
   private final Sessions sessions;
   private final SessionLimits limits;
   private final StoreLimits storeLimits;
+  private final IntSupplier clusterLevel;
   private final NanoClock clock;
 
   /** This member's estimate of the log time, and when it was made. Guarded by this. */
@@ -64,12 +69,18 @@ public final class RemoteSessions {
    * @param sessions the member's session tables
    * @param limits the limits of the sessions that this member opens
    * @param storeLimits the member's limits for requests
+   * @param clusterLevel supplies the level in force
    */
   public RemoteSessions(
-      Sessions sessions, SessionLimits limits, StoreLimits storeLimits, NanoClock clock) {
+      Sessions sessions,
+      SessionLimits limits,
+      StoreLimits storeLimits,
+      IntSupplier clusterLevel,
+      NanoClock clock) {
     this.sessions = sessions;
     this.limits = limits;
     this.storeLimits = storeLimits;
+    this.clusterLevel = clusterLevel;
     this.clock = clock;
     this.estimatedNanos = clock.nanos();
   }
@@ -106,8 +117,42 @@ public final class RemoteSessions {
         && !(request instanceof LeaseGrantRequest || request instanceof LeaseRevokeRequest)) {
       throw new KvException(KvError.PERMISSION_DENIED);
     }
-    Bytes command = Commands.encode(request, storeLimits, caller, 0, origin);
+    Bytes command =
+        Commands.encode(clusterLevel.getAsInt(), request, storeLimits, caller, 0, origin);
     return numbered(id, number, acknowledgedBelow, command);
+  }
+
+  /**
+   * Decodes the store request of a client.
+   *
+   * @throws dev.balsa.node.RequestException.NotDone if it is above the cluster's level
+   * @throws MalformedBytesException if it is malformed
+   */
+  public static Request decodeRequest(Bytes encoded, int clusterLevel) {
+    int level = Commands.level(encoded);
+    if (level > clusterLevel) {
+      throw RequestErrors.aboveClusterLevel(level, clusterLevel);
+    }
+    return Commands.decodeRequest(encoded);
+  }
+
+  /**
+   * Converts the result of a {@link #write} to the level of the client's request, because the
+   * client may be older than the cluster.
+   */
+  public static Bytes resultAt(int level, Bytes result) {
+    try {
+      if (SessionResult.decode(result)
+              instanceof SessionResult.Done(Bytes response, boolean repeated)
+          && Commands.level(response) != level) {
+        Bytes converted = Commands.encodeResponse(level, Commands.decodeResponse(response));
+        return new SessionResult.Done(converted, repeated).encode();
+      }
+      return result;
+    } catch (MalformedBytesException notFromStore) {
+      // The client has reused the number of a state machine command, and receives its result.
+      return result;
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.balsa.fuzz.store;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.fuzz.FuzzTarget;
@@ -152,7 +153,12 @@ final class CommandsTarget implements FuzzTarget {
       try {
         encoded =
             Commands.encode(
-                request, sender.limits(), sender.caller(), sender.waiterId(), sender.origin());
+                ClusterLevel.FIRST,
+                request,
+                sender.limits(),
+                sender.caller(),
+                sender.waiterId(),
+                sender.origin());
       } catch (KvException e) {
         return Bytes.EMPTY; // which the leader rejects
       }
@@ -183,7 +189,8 @@ final class CommandsTarget implements FuzzTarget {
     private void checkResponse(
         Command command, Response response, StoreView before, StoreView after) {
       Check.that(
-          Commands.decodeResponse(Commands.encodeResponse(response)).equals(response),
+          Commands.decodeResponse(Commands.encodeResponse(ClusterLevel.FIRST, response))
+              .equals(response),
           "a response is decoded as it was encoded");
       Check.that(after.revision() >= before.revision(), "the revision never decreases");
       if (response instanceof ErrorResponse) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.MalformedBytesException;
@@ -101,7 +102,9 @@ final class RequestsTarget implements FuzzTarget {
       seeds.add(input(Format.PROTOBUF, type, Bytes.wrap(message.toByteArray())));
       if (message instanceof TxnRequest txn) {
         Request request = KvRequests.txn(txn);
-        Bytes response = Commands.encodeResponse(new Store().view().attempt(request).response());
+        Bytes response =
+            Commands.encodeResponse(
+                ClusterLevel.FIRST, new Store().view().attempt(request).response());
         seeds.add(input(Format.SESSION_REQUEST, 0, Commands.encodeRequest(request)));
         seeds.add(
             input(Format.SESSION_RESPONSE, 0, new SessionResult.Done(response, true).encode()));
@@ -200,7 +203,8 @@ final class RequestsTarget implements FuzzTarget {
       return false;
     }
     Check.that(
-        Commands.decodeResponse(Commands.encodeResponse(response)).equals(response),
+        Commands.decodeResponse(Commands.encodeResponse(ClusterLevel.FIRST, response))
+            .equals(response),
         "a response is decoded as it was encoded");
     return true;
   }

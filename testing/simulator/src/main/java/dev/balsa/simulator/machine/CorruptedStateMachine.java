@@ -55,8 +55,13 @@ final class CorruptedStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable FrozenState freeze() {
-    return corruptedIndex == 0 ? machine.freeze() : null;
+  public @Nullable FrozenState freeze(int level) {
+    return corruptedIndex == 0 ? machine.freeze(level) : null;
+  }
+
+  @Override
+  public int level(Bytes command) {
+    return machine.level(command);
   }
 
   @Override
