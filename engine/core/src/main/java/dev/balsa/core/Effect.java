@@ -100,7 +100,8 @@ public sealed interface Effect {
    * index commits: the proposal succeeded if that entry has the same term, and is definitely lost
    * otherwise.
    *
-   * @param id the ID from {@link Event.Propose} or {@link Event.ChangeMembership}
+   * @param id the ID from {@link Event.Propose}, {@link Event.ChangeMembership} or {@link
+   *     Event.RaiseLevel}
    * @param firstIndex the index of the first command
    * @param count the number of commands, which have consecutive indexes
    */

@@ -70,6 +70,25 @@ public sealed interface Event {
   record ChangeMembership(long id, MembershipTarget change) implements FromClient {}
 
   /**
+   * A request to raise the {@linkplain ClusterLevel cluster level}, which the leader accepts only
+   * while no membership change is in progress. The driver must check the members' builds first.
+   *
+   * @param id as in {@link Propose}; returned in {@link Effect.Proposed} for the configuration
+   *     entry, or in {@link Effect.Refused}
+   * @param level the new level; {@link Rejection#NO_CHANGE} if the committed level is not lower
+   */
+  record RaiseLevel(long id, int level) implements FromClient {
+    /**
+     * Validates the level.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
+    public RaiseLevel {
+      ClusterLevel.check(level);
+    }
+  }
+
+  /**
    * A request for a linearizable read.
    *
    * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link Effect.Refused}

@@ -57,7 +57,7 @@ final class Leader implements Role {
     this.followers = new ProgressTracker(state, firstOwnIndex);
     this.space = new DiskSpaceRules(state, followers);
     this.replication = new Replication(state, space);
-    this.change = new Reconfiguration(state, this, followers);
+    this.change = new Reconfiguration(state, this, followers, space);
     if (!state.configuration().isStable()) {
       state.note(Mark.CHANGE_TAKEN_OVER);
     }
@@ -73,7 +73,8 @@ final class Leader implements Role {
   void handle(Event.FromClient request) {
     switch (request) {
       case Event.Propose proposal -> propose(proposal);
-      case Event.ChangeMembership wanted -> change(wanted);
+      case Event.ChangeMembership wanted -> change.propose(wanted);
+      case Event.RaiseLevel raise -> change.propose(raise);
       case Event.Read read -> read(read);
       case Event.TransferLeadership transfer -> state.transfer().request(transfer, followers);
     }
@@ -114,17 +115,6 @@ final class Leader implements Role {
     followers.awaits(proposal.forwarder(), log.lastIndex());
     int count = proposal.commands().size();
     state.effects().respond(new Effect.Proposed(proposal.id(), first, count, state.term()));
-  }
-
-  private void change(Event.ChangeMembership event) {
-    if (state.transfer().rejects(event.id())) {
-      return;
-    }
-    if (space.acceptsProposals()) {
-      change.propose(event);
-    } else {
-      state.reject(event.id(), Rejection.NO_SPACE);
-    }
   }
 
   /** Appends a configuration, which takes effect immediately, and returns its index. */

@@ -27,21 +27,30 @@ final class Reconfiguration {
   private final State state;
   private final Leader leader;
   private final ProgressTracker followers;
+  private final DiskSpaceRules space;
   private final List<CatchUp> catchingUp = new ArrayList<>();
   private long catchingUpIndex = -1;
   private boolean someAreReady;
   private long someReadySinceNanos;
   private boolean waitNoted;
 
-  Reconfiguration(State state, Leader leader, ProgressTracker followers) {
+  Reconfiguration(State state, Leader leader, ProgressTracker followers, DiskSpaceRules space) {
     this.state = state;
     this.leader = leader;
     this.followers = followers;
+    this.space = space;
   }
 
   /** Accepts or rejects a membership change. */
   void propose(Event.ChangeMembership event) {
     Configuration now = state.configuration();
+    if (state.transfer().rejects(event.id())) {
+      return;
+    }
+    if (!space.acceptsProposals()) {
+      state.reject(event.id(), Rejection.NO_SPACE);
+      return;
+    }
     if (!leader.hasCommittedInTerm()) {
       state.reject(event.id(), Rejection.NOT_READY);
       return;
@@ -72,6 +81,29 @@ final class Reconfiguration {
     }
     long index = leader.append(first);
     state.effects().respond(new Effect.Proposed(event.id(), index, 1, state.term()));
+  }
+
+  /** Accepts or rejects a raise of the cluster level, which keeps the members. */
+  void propose(Event.RaiseLevel event) {
+    Configuration now = state.configuration();
+    if (state.transfer().rejects(event.id())) {
+      return;
+    }
+    boolean isReady = leader.hasCommittedInTerm();
+    if (!isReady) {
+      state.reject(event.id(), Rejection.NOT_READY);
+    } else if (isCommitted() && event.level() <= now.level()) {
+      state.reject(event.id(), Rejection.NO_CHANGE);
+    } else if (!isCommitted() || !now.isStable()) {
+      state.reject(event.id(), Rejection.CHANGE_IN_PROGRESS);
+    } else if (!space.acceptsProposals()) {
+      state.reject(event.id(), Rejection.NO_SPACE);
+    } else if (!fits(now)) {
+      state.reject(event.id(), Rejection.TOO_LARGE);
+    } else {
+      long index = leader.append(now.withLevel(event.level()));
+      state.effects().respond(new Effect.Proposed(event.id(), index, 1, state.term()));
+    }
   }
 
   private boolean fits(Configuration configuration) {

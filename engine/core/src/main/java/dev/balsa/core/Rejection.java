@@ -16,7 +16,7 @@ public enum Rejection {
   NOT_READY,
   /** Another membership change is in progress. Retry later. */
   CHANGE_IN_PROGRESS,
-  /** The cluster already has the requested membership. */
+  /** The cluster already has the requested membership or level. */
   NO_CHANGE,
   /** Fewer than a majority of the new voters have responded within an election timeout. */
   WOULD_LOSE_QUORUM,

@@ -36,6 +36,7 @@ public final class Trace {
               + commands(propose.commands());
       case Event.ChangeMembership change ->
           "change #" + change.id() + " " + TraceMembers.line(change.change());
+      case Event.RaiseLevel raise -> "raise #" + raise.id() + " level=" + raise.level();
       case Event.Read read ->
           "read #"
               + read.id()

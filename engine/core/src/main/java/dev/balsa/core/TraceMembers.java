@@ -13,7 +13,8 @@ final class TraceMembers {
         + list(" outgoing=", configuration.outgoing())
         + list(" learners=", configuration.learners())
         + list(" next=", configuration.next())
-        + addresses(configuration.addresses());
+        + addresses(configuration.addresses())
+        + (configuration.level() == ClusterLevel.FIRST ? "" : " level=" + configuration.level());
   }
 
   static String line(MembershipTarget change) {

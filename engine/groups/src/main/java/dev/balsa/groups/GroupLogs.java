@@ -79,6 +79,7 @@ public final class GroupLogs implements AutoCloseable {
       log.close();
       throw e;
     }
+    log.recordLevelIn(new SharedLevel(directory));
     logs.put(group, log);
     return log;
   }

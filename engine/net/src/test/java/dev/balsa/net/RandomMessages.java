@@ -72,7 +72,7 @@ public final class RandomMessages {
       case 17 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),
-              List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(4)),
+              List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(5)),
               member(),
               "höst:" + size(),
               count());

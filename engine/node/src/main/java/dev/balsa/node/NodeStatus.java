@@ -3,6 +3,7 @@ package dev.balsa.node;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.RoleName;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -118,6 +119,13 @@ public record NodeStatus(
   /** Returns this member's view of the membership. */
   public MembershipView members() {
     return MembershipView.of(core);
+  }
+
+  /** Returns whether the level could be raised, judging by this member's connections. */
+  public UpgradeCheck upgradeCheck() {
+    Map<Long, Build> builds = new HashMap<>(levels.peerBuilds());
+    builds.put(member, levels.build());
+    return new UpgradeCheck(levels.level(), members().configuration().members(), builds);
   }
 
   /** Returns whether the disk is too full to accept more entries. */

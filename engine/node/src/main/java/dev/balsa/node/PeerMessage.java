@@ -114,7 +114,7 @@ public sealed interface PeerMessage {
       implements PeerMessage {}
 
   /**
-   * Requests that the leader change one member or transfer leadership.
+   * Requests that the leader change one member, transfer leadership, or raise the cluster level.
    *
    * @param member the number of the member
    * @param address the address of a member that is added, or else empty
@@ -128,7 +128,9 @@ public sealed interface PeerMessage {
       ADD_VOTER,
       ADD_LEARNER,
       REMOVE,
-      TRANSFER_LEADERSHIP
+      TRANSFER_LEADERSHIP,
+      /** Raises the cluster level. The member is the sender, and is ignored. */
+      UPGRADE
     }
   }
 

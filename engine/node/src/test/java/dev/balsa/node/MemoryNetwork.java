@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process network that delivers messages synchronously. It can partition links in either
@@ -22,7 +23,12 @@ public final class MemoryNetwork {
 
   /** Returns a new transport for a member, replacing its previous one. */
   public Transport transport(long member) {
-    return new Endpoint(member);
+    return transport(member, Build.current());
+  }
+
+  /** Returns a new transport for a member that runs the given build. No build is rejected. */
+  public Transport transport(long member, Build build) {
+    return new Endpoint(member, build);
   }
 
   /** Drops all further messages from one member to another. */
@@ -56,9 +62,11 @@ public final class MemoryNetwork {
 
   private final class Endpoint implements Transport {
     private final long member;
+    private final Build build;
     private volatile Receiver receiver = (from, message) -> {};
 
-    Endpoint(long member) {
+    Endpoint(long member, Build build) {
+      this.build = build;
       this.member = member;
     }
 
@@ -83,6 +91,12 @@ public final class MemoryNetwork {
     @Override
     public boolean isConnected(long other) {
       return endpoints.containsKey(other);
+    }
+
+    @Override
+    public @Nullable Build build(long other) {
+      Endpoint endpoint = endpoints.get(other);
+      return endpoint == null ? null : endpoint.build;
     }
 
     private boolean isOpen() {

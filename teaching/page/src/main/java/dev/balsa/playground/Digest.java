@@ -108,6 +108,7 @@ final class Digest {
         add(29, change.id(), 0);
         change.change().voters().forEach(this::add);
       }
+      case Event.RaiseLevel raise -> add(29, raise.id(), raise.level());
       case Event.Read read -> add(22, read.id(), 0);
       case Event.TransferLeadership transfer -> add(29, transfer.id(), transfer.to());
       case Event.Persisted persisted -> add(23, persisted.sequence(), 0);

@@ -37,6 +37,7 @@ public final class EventJson {
       case Event.Received received -> "received";
       case Event.Propose propose -> "propose";
       case Event.ChangeMembership change -> "change";
+      case Event.RaiseLevel raise -> "raise";
       case Event.Read read -> "read";
       case Event.TransferLeadership transfer -> "transfer";
       case Event.Persisted persisted -> "persisted";
@@ -79,6 +80,7 @@ public final class EventJson {
       case Event.Propose propose ->
           line.number("id", propose.id()).number("commands", propose.commands().size());
       case Event.ChangeMembership change -> line.number("id", change.id());
+      case Event.RaiseLevel raise -> line.number("id", raise.id()).number("level", raise.level());
       case Event.Read read -> line.number("id", read.id());
       case Event.TransferLeadership transfer ->
           line.number("id", transfer.id()).number("to", transfer.to());

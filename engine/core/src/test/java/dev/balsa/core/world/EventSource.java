@@ -11,6 +11,7 @@ final class EventSource {
       case Event.Received received -> received.message().from();
       case Event.Propose ignored -> 10;
       case Event.ChangeMembership ignored -> 10;
+      case Event.RaiseLevel ignored -> 10;
       case Event.Read ignored -> 11;
       case Event.TransferLeadership ignored -> 11;
       case Event.Disconnected lost -> lost.member();

@@ -6,6 +6,7 @@ import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentHeader;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The directory that holds all durable data of one member. Only one process can open it at a time.
  * Not thread-safe, except for {@link #disk} and {@link #identity}.
  */
-public final class DataDirectory implements AutoCloseable {
+public final class DataDirectory implements RecordedLevel, AutoCloseable {
   /** The subdirectory in which a restore or import stages its files. */
   public static final String UNFINISHED = "unfinished";
 
@@ -147,6 +148,7 @@ public final class DataDirectory implements AutoCloseable {
    * Returns the highest {@linkplain ClusterLevel cluster level} that was recorded. Thread-safe;
    * does not block.
    */
+  @Override
   public int level() {
     return identityFile.level();
   }
@@ -159,6 +161,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws UnsupportedFormatException if this build does not support the level
    * @throws IOException if an I/O error occurs; the call may be retried
    */
+  @Override
   public void raiseLevel(int level) throws IOException {
     UnsupportedFormatException.checkLevel("the cluster", level, highestLevel);
     identityFile.raiseLevel(level);
@@ -290,6 +293,7 @@ public final class DataDirectory implements AutoCloseable {
     boolean remembered = false;
     try {
       identityFile.markLogCreated();
+      log.recordLevelIn(this);
       openedLog = log;
       hasNewestSegment();
       remembered = true;

@@ -8,6 +8,7 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class SegmentedLog implements AutoCloseable {
   private volatile long durableTerm;
   private volatile @Nullable IOException failure;
   private volatile boolean closed;
+  private volatile RecordedLevel recordedLevel = RecordedLevel.NONE;
 
   private SegmentedLog(Disk disk, LogSettings settings, Recovery.Outcome outcome) {
     Replay replay = outcome.replay();
@@ -130,6 +132,16 @@ public final class SegmentedLog implements AutoCloseable {
   public void delegate(Runnable wake) {
     writer.next().delegate(wake);
     old.delegate(wake);
+  }
+
+  /** Sets where the cluster level of this log is recorded. Must be called before a node starts. */
+  public void recordLevelIn(RecordedLevel newRecordedLevel) {
+    recordedLevel = newRecordedLevel;
+  }
+
+  /** Returns the record of the cluster level, which is {@link RecordedLevel#NONE} unless set. */
+  public RecordedLevel recordedLevel() {
+    return recordedLevel;
   }
 
   /** Returns the segments before the open one, for use by the background thread. */

@@ -13,7 +13,8 @@ import java.util.List;
 final class ChangeCodec {
   /** The position in these lists is the wire number, so only append to them. */
   private static final List<Kind> KINDS =
-      List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP);
+      List.of(
+          Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP, Kind.UPGRADE);
 
   private static final List<Outcome> OUTCOMES =
       List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN, Outcome.NO_QUORUM);

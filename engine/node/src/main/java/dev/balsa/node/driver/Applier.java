@@ -2,7 +2,6 @@ package dev.balsa.node.driver;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Check;
-import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
@@ -82,6 +81,7 @@ final class Applier implements Agent {
   private final AppliedFiles files;
   private final Prefetcher prefetcher;
   private final Repair repair;
+  private final LevelInForce level;
 
   /** The requests for a snapshot that wait for the files of the previous one. */
   private final Queue<Request.TakeSnapshot> deferred = new ConcurrentLinkedQueue<>();
@@ -92,7 +92,6 @@ final class Applier implements Agent {
   /** The configuration as of the last applied entry, which is stored in snapshots. */
   private Configuration configuration;
 
-  private volatile int level = ClusterLevel.FIRST;
   private long commitIndex;
   private long appliedTerm;
   private long expiryNanos;
@@ -132,6 +131,7 @@ final class Applier implements Agent {
     this.files = new AppliedFiles(stateMachine, stored, settings.files(), context);
     this.prefetcher = new Prefetcher(stateMachine, stored.directory(), settings.files(), clock);
     this.repair = new Repair(settings, log.snapshots(), status, context);
+    this.level = new LevelInForce(settings, log.recordedLevel(), context);
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
@@ -271,6 +271,8 @@ final class Applier implements Agent {
       }
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
+      case Request.Upgrade upgrade ->
+          throw new IllegalStateException("upgrades belong on the consensus thread");
       case Request.TransferLeadership transfer ->
           throw new IllegalStateException(
               "the applier accepts only completed leadership transfers");
@@ -308,7 +310,7 @@ final class Applier implements Agent {
       if (meta.index() < appliedIndex.get() + (repair.isActive() ? 0 : 1)) {
         return;
       }
-      enterLevel(meta.configuration().level());
+      level.enter(meta.configuration().level());
       files.restore(reader);
     } catch (CorruptFileException e) {
       commitIndex = Math.max(commitIndex, wanted.index());
@@ -431,7 +433,7 @@ final class Applier implements Agent {
       }
     } else if (entry.kind() == EntryKind.CONFIGURATION) {
       configuration = entry.configuration();
-      enterLevel(configuration.level());
+      level.enter(configuration.level());
     }
     appliedIndex.lazySet(entry.index());
     appliedTerm = entry.term();
@@ -441,14 +443,7 @@ final class Applier implements Agent {
     reads.take(entry.index(), entry.term()).forEach(this::confirmed);
   }
 
-  private void enterLevel(int committed) {
-    if (committed > level) {
-      level = committed;
-    }
-  }
-
-  /** Returns the level in force. May be called from any thread. */
-  int level() {
+  LevelInForce level() {
     return level;
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.Transport;
+import dev.balsa.node.requests.RequestIntake;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +31,13 @@ public final class ChangeForwarder {
   private record Pending(long leader, CompletableFuture<ForwardedChangeResponse> response) {}
 
   private final RaftNode node;
+  private final RequestIntake requests;
   private final Transport transport;
   private final LongSupplier ids;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-  ChangeForwarder(RaftNode node, Transport transport, LongSupplier ids) {
+  ChangeForwarder(RaftNode node, RequestIntake requests, Transport transport, LongSupplier ids) {
+    this.requests = requests;
     this.node = node;
     this.transport = transport;
     this.ids = ids;
@@ -71,11 +74,13 @@ public final class ChangeForwarder {
     var unused = execute(request).thenAccept(response -> transport.send(from, response));
   }
 
-  void received(long from, ForwardedChangeResponse response) {
+  /** Returns false if the response is not for a pending request of this class. */
+  boolean received(long from, ForwardedChangeResponse response) {
     Pending request = pending.get(response.id());
     if (request != null && request.leader() == from) {
       request.response().complete(response);
     }
+    return request != null;
   }
 
   void disconnected(long member) {
@@ -92,6 +97,9 @@ public final class ChangeForwarder {
   }
 
   private CompletableFuture<?> start(ForwardedChange request) {
+    if (request.kind() == ForwardedChange.Kind.UPGRADE) {
+      return requests.raiseLevel(true);
+    }
     NodeStatus status = node.status();
     boolean isSelf =
         status.role() == RoleName.LEADER
@@ -132,7 +140,7 @@ public final class ChangeForwarder {
       case ADD_VOTER -> now.withVoter(id, request.address());
       case ADD_LEARNER -> now.withLearner(id, request.address());
       case REMOVE -> now.without(id);
-      case TRANSFER_LEADERSHIP -> throw new AssertionError(request);
+      case TRANSFER_LEADERSHIP, UPGRADE -> throw new AssertionError(request);
     };
   }
 

@@ -8,6 +8,7 @@ import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.RoleName;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
@@ -65,6 +66,7 @@ final class ConsensusLoop implements Agent {
   private final VoteRequests voteRequests = new VoteRequests();
   private final OpenRequests requests;
   private final DivergenceDetector divergence;
+  private final RecordedLevel recordedLevel;
   private final IdlePolicy idlePolicy;
   private final Supplier<MemberState> state;
   private final List<ConsensusMessage> messages = new ArrayList<>();
@@ -87,7 +89,8 @@ final class ConsensusLoop implements Agent {
       NodeContext context,
       LongSupplier ids,
       StateMachine stateMachine,
-      DivergenceDetector divergence) {
+      DivergenceDetector divergence,
+      RecordedLevel recordedLevel) {
     this.core = core;
     this.inbox = context.mailboxes().consensus();
     this.logWriter = context.mailboxes().logWriter();
@@ -103,6 +106,7 @@ final class ConsensusLoop implements Agent {
         new OpenRequests(
             settings, transport, ids, stateMachine, MembershipView.of(status), toApplier);
     this.divergence = divergence;
+    this.recordedLevel = recordedLevel;
     this.state = () -> MemberState.of(settings.member(), status, core.deadlineNanos());
     this.idlePolicy = idlePolicy;
   }
@@ -172,7 +176,7 @@ final class ConsensusLoop implements Agent {
       case PeerMessage.StateDiffers differs -> divergence.handle(from, differs);
       case PeerMessage.Quiesce quiesce -> idlePolicy.received(from, quiesce);
       case PeerMessage.ForwardedChange elsewhere -> {}
-      case PeerMessage.ForwardedChangeResponse elsewhere -> {}
+      case PeerMessage.ForwardedChangeResponse response -> requests.handleResponse(from, response);
       case PeerMessage.SnapshotRequest elsewhere -> {}
       case PeerMessage.SnapshotChunk elsewhere -> {}
       case PeerMessage.SnapshotChunkResponse elsewhere -> {}
@@ -235,7 +239,13 @@ final class ConsensusLoop implements Agent {
 
   private void route(long nowNanos, Effect effect) {
     switch (effect) {
-      case Effect.Persist write -> unsynced.add(write.entries());
+      case Effect.Persist write -> {
+        unsynced.add(write.entries());
+        if (isFounding(write)) {
+          // A new group must not take the way back from the other groups in its directory.
+          requests.founded(recordedLevel.isShared() ? recordedLevel.level() : Integer.MAX_VALUE);
+        }
+      }
       case Effect.ReadLog handedOn -> {}
       case Effect.Send send ->
           transport.send(send.message().to(), new PeerMessage.Consensus(send.message()));
@@ -273,6 +283,14 @@ final class ConsensusLoop implements Agent {
       case Effect.EntriesLost lost -> lifecycle.entriesLost(lost);
       case Effect.Noted noted -> {}
     }
+  }
+
+  /** Returns whether a write has the first entry of the cluster, and this leader created it. */
+  private boolean isFounding(Effect.Persist write) {
+    return !write.entries().isEmpty()
+        && write.entries().getFirst().index() == 1
+        && write.entries().getFirst().term() == status.term()
+        && status.role() == RoleName.LEADER;
   }
 
   private void flushToLogWriter() {

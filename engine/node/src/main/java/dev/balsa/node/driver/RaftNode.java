@@ -8,7 +8,6 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.Raft;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
-import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.Counter;
@@ -46,14 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,20 +72,16 @@ import org.jspecify.annotations.Nullable;
  * the startup and shutdown of its parts.
  */
 public final class RaftNode implements Transport.Receiver, AutoCloseable {
-  private static final System.Logger LOGGER = AsyncLogger.of(RaftNode.class);
-
   private final NodeSettings settings;
   private final boolean witness;
-  private final SegmentedLog log;
   private final NodeContext context;
   private final ConsensusLoop consensus;
   private final Applier applier;
   private final RequestIntake requests;
   private final ChangeForwarder changes;
   private final List<AgentRunner> runners;
-  private final AtomicInteger running;
   private final AtomicLong messagesDropped = new AtomicLong();
-  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+  private final Termination termination;
 
   private RaftNode(
       NodeSettings settings,
@@ -105,13 +98,14 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     Recovered recovered = log.recovered();
     long nowNanos = clock.nanos();
     this.settings = settings;
-    this.log = log;
     this.witness = stateMachine instanceof Witness;
     this.context = new NodeContext(mailboxes, transport, observers, clock, lifecycle);
+    this.termination = new Termination(settings, log, context);
     Raft raft = raft(settings, recovered, nowNanos);
     ConsensusCore core = scheduler.core(settings, raft, transport);
     this.requests = new RequestIntake(settings, stateMachine, this::level, context);
-    this.changes = new ChangeForwarder(this, transport, requestIds(settings));
+    LongSupplier ids = requestIds(settings);
+    this.changes = new ChangeForwarder(this, requests, transport, ids);
     StateHashes hashes = new StateHashes();
     this.consensus =
         new ConsensusLoop(
@@ -119,10 +113,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             core,
             scheduler.idlePolicy(),
             context,
-            requestIds(settings),
+            ids,
             stateMachine,
             new DivergenceDetector(
-                settings, raft.configuration(), hashes, transport, observers, lifecycle));
+                settings, raft.configuration(), hashes, transport, observers, lifecycle),
+            log.recordedLevel());
     LogWriter logWriter = new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()));
     this.applier =
         new Applier(
@@ -145,7 +140,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             runner(scheduler, Scheduler.Duty.APPLIER, applier, mailboxes.applier()),
             runner(scheduler, Scheduler.Duty.SNAPSHOTS, snapshotter, mailboxes.snapshotter()),
             segmentMaker);
-    this.running = new AtomicInteger(runners.size());
     lifecycle.setRunners(runners);
   }
 
@@ -157,7 +151,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   private AgentRunner runner(Scheduler scheduler, Scheduler.Duty duty, Agent agent) {
-    Agent guarded = new GuardedAgent(agent, context.lifecycle(), this::agentClosed);
+    Agent guarded = new GuardedAgent(agent, context.lifecycle(), termination.register());
     return scheduler.runner(duty, guarded, context.lifecycle());
   }
 
@@ -187,8 +181,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @param stateMachine an empty state machine, to which the latest snapshot and subsequent entries
    *     are applied
    * @param observers the observers, which are notified in the given order
-   * @throws java.io.UncheckedIOException if the transport cannot listen, in which case the log and
-   *     the transport are closed
+   * @throws java.io.UncheckedIOException if the transport cannot listen, or the build is below the
+   *     recorded cluster level; the log and the transport are then closed
    */
   public static RaftNode start(
       NodeSettings settings,
@@ -218,6 +212,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       Scheduler scheduler) {
     RaftNode node = new RaftNode(settings, log, transport, stateMachine, observers, scheduler);
     try {
+      node.applier.level().start(log.recovered().snapshot());
       transport.members(node.status().members().configuration());
       // The core may send messages in its first turn.
       transport.start(node);
@@ -340,6 +335,19 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return requests.changeMembers(change);
   }
 
+  /**
+   * Raises the {@linkplain dev.balsa.core.ClusterLevel cluster level} to the highest one that all
+   * members support, which cannot be undone. Works on any member. Idempotent.
+   *
+   * @return a future that completes with the level once it is in force on this member, within two
+   *     request timeouts. It fails with {@link dev.balsa.node.RequestException.NotDone} if members,
+   *     which the message names, are disconnected or run an older build than others, and with
+   *     {@link dev.balsa.node.RequestException.Unknown} if the level may have been raised
+   */
+  public CompletableFuture<Integer> upgrade() {
+    return requests.upgrade();
+  }
+
   /** Returns the entry point for changes and leadership transfers that any member accepts. */
   public ChangeForwarder changes() {
     return changes;
@@ -374,11 +382,25 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
                 || consensus.message().to() != settings.member());
     if (message instanceof PeerMessage.ForwardedChange request) {
       changes.received(from, request);
-    } else if (message instanceof PeerMessage.ForwardedChangeResponse response) {
-      changes.received(from, response);
-    } else if (misdirected || context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL) {
+    } else if (misdirected
+        || (isForAgent(from, message)
+            && context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL)) {
       messagesDropped.incrementAndGet();
     }
+  }
+
+  private boolean isForAgent(long from, PeerMessage message) {
+    return switch (message) {
+      case PeerMessage.ForwardedChangeResponse response -> !changes.received(from, response);
+      case PeerMessage.SnapshotChunk chunk ->
+          applier.level().stopUnlessSupported(chunk.meta().configuration().level());
+      default -> true;
+    };
+  }
+
+  @Override
+  public void levelUnsupported(int level) {
+    applier.level().stopUnlessSupported(level);
   }
 
   @Override
@@ -390,7 +412,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   /** Returns whether {@link #terminated} has completed. */
   public boolean isTerminated() {
-    return terminated.isDone();
+    return termination.future().isDone();
   }
 
   /** Returns the settings with which the node was started. */
@@ -418,13 +440,12 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
         witness,
         applier.isPaused(),
         applier.isRepairing(),
-        new NodeStatus.Levels(
-            level(), settings.build(), PeerBuilds.of(context.transport(), settings.member(), now)));
+        applier.level().status(now.configuration().configuration().members()));
   }
 
   /** Returns the cluster level in force, at which commands must be encoded. Does not allocate. */
   public int level() {
-    return applier.level();
+    return applier.level().get();
   }
 
   /** Returns the status of the state files. Takes time proportional to their number. */
@@ -460,7 +481,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * node's threads.
    */
   public CompletableFuture<@Nullable Void> terminated() {
-    return terminated.copy();
+    return termination.future().copy();
   }
 
   /**
@@ -537,8 +558,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * without waiting for the stuck thread.
    */
   void awaitTermination(long timeoutNanos) {
-    if (!Deadline.await(terminated, timeoutNanos)) {
-      abandon();
+    if (!Deadline.await(termination.future(), timeoutNanos)) {
+      termination.abandon(runners, applier, consensus);
     }
   }
 
@@ -548,50 +569,5 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    */
   public void shutdown() {
     context.lifecycle().stop();
-  }
-
-  private void abandon() {
-    String stuck =
-        runners.stream()
-            .filter(AgentRunner::isAlive)
-            .map(AgentRunner::describeLocation)
-            .collect(Collectors.joining(", "));
-    IllegalStateException cause =
-        new IllegalStateException(
-            "member %s did not stop within %s ms: %s"
-                .formatted(
-                    settings.member(), settings.limits().timeouts().closeTimeoutMillis(), stuck));
-    LOGGER.log(System.Logger.Level.ERROR, cause.getMessage());
-    // The applier's thread may be the stuck one, so fail its requests from this thread.
-    applier.abandon();
-    consensus.abandon();
-    context.transport().close();
-    terminated.completeExceptionally(cause);
-  }
-
-  /** The thread that closes the last agent closes the transport and the log. */
-  private void agentClosed() {
-    if (running.decrementAndGet() > 0) {
-      return;
-    }
-    closeOwned("transport", context.transport());
-    closeOwned("log", log);
-    Throwable failure = context.lifecycle().failure();
-    if (failure == null) {
-      terminated.complete(null);
-    } else {
-      terminated.completeExceptionally(failure);
-    }
-  }
-
-  private void closeOwned(String what, AutoCloseable owned) {
-    try {
-      owned.close();
-    } catch (Exception e) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "failed to close the " + what + " of member " + settings.member(),
-          e);
-    }
   }
 }

@@ -96,6 +96,7 @@ public final class OpenRequests {
   private final WaitingRequests waiting;
   private final HeldProposals held;
   private final OpenChanges changes;
+  private final OpenUpgrades upgrades;
   private final DiskReserve reserve;
   private final Map<Long, Open> byId = new LinkedHashMap<>();
   private boolean isLeader;
@@ -138,6 +139,7 @@ public final class OpenRequests {
     this.waiting = new WaitingRequests(settings, transport, this::register, held);
     this.reserve = new DiskReserve(stateMachine);
     this.changes = new OpenChanges(settings.member(), members, transport, toApplier);
+    this.upgrades = new OpenUpgrades(settings, transport, ids, toApplier);
   }
 
   /** Adds a request from a local client. Commands and reads are held until {@link #dispatch}. */
@@ -161,6 +163,7 @@ public final class OpenRequests {
           fail(List.of(change), cause);
         }
       }
+      case Request.Upgrade upgrade -> upgrades.add(upgrade);
       case Request.TakeSnapshot elsewhere ->
           throw new IllegalStateException("snapshot requests belong on the applier thread");
     }
@@ -219,16 +222,19 @@ public final class OpenRequests {
     }
     waiting.dispatch(nowNanos, isLeader, leader, leaderTerm, writeInFlight, events);
     release(nowNanos, events);
+    upgrades.dispatch(nowNanos, isLeader, leader, changes.members(), events);
   }
 
   /** Called when the commit index advances. */
   public void committed(long index) {
     held.committed(index);
+    upgrades.committed();
   }
 
   /** Called when commands or a membership change have been appended, locally or by the leader. */
   public void proposed(long id, long firstIndex, long term) {
     held.appended(id, firstIndex);
+    upgrades.appended(id, firstIndex);
     switch (byId.remove(id)) {
       case Proposals own ->
           toApplier.add(new ApplierMessage.Appended(firstIndex, term, own.batch()));
@@ -263,6 +269,7 @@ public final class OpenRequests {
   public void rejected(long nowNanos, long id, Rejection rejection, long leaderHint) {
     long self = settings.member();
     held.rejected(id);
+    upgrades.rejected(id, rejection, leaderHint);
     switch (byId.remove(id)) {
       case Proposals own ->
           rejected(nowNanos, own.to(), remaining(own.batch()), List.of(), rejection);
@@ -311,6 +318,20 @@ public final class OpenRequests {
     } else {
       rejected(nowNanos, response.id(), rejection, response.leader());
     }
+  }
+
+  /** Handles the leader's response to a forwarded upgrade. */
+  public void handleResponse(long from, PeerMessage.ForwardedChangeResponse response) {
+    upgrades.handleResponse(from, response);
+  }
+
+  /**
+   * Called when this member, as leader, appends the first entry of a new cluster.
+   *
+   * @param levelMax the highest level to which it may raise the cluster by itself
+   */
+  public void founded(int levelMax) {
+    upgrades.founded(levelMax);
   }
 
   /** Called when a leadership transfer completes. */
@@ -375,12 +396,16 @@ public final class OpenRequests {
   /** Called when the configuration changes or is committed. */
   public void changed(Effect.ConfigurationChanged effect) {
     changes.changed(effect);
+    if (effect.committed()) {
+      upgrades.committed(effect.index(), effect.configuration());
+    }
   }
 
   /** Called after each turn. Fails pending membership changes if leadership was lost. */
   public void turned() {
     if (!isLeader) {
       changes.failAll("leadership was lost during the membership change; check the member list");
+      upgrades.notLeader();
     }
   }
 
@@ -395,6 +420,7 @@ public final class OpenRequests {
   /** Called when the connection to a member is lost. */
   public void disconnected(long member) {
     waiting.disconnected(member);
+    upgrades.disconnected(member);
     abandonSentTo(
         to -> to == member, "the connection to member " + member + ", the leader, was lost");
   }
@@ -411,7 +437,7 @@ public final class OpenRequests {
   /** Returns the time of the next turn if no message arrives. */
   public long deadlineNanos() {
     return Math.min(
-        Math.min(expiryNanos, abandonNanos),
+        Math.min(Math.min(expiryNanos, abandonNanos), upgrades.deadlineNanos()),
         Math.min(waiting.deadlineNanos(), changes.deadlineNanos()));
   }
 
@@ -447,6 +473,7 @@ public final class OpenRequests {
     }
     byId.clear();
     changes.failAll(reason);
+    upgrades.close(reason);
   }
 
   /**

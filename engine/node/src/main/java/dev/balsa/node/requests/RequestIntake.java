@@ -180,6 +180,63 @@ public final class RequestIntake {
     return request;
   }
 
+  /** Implements {@link RaftNode#upgrade}. */
+  public CompletableFuture<Integer> upgrade() {
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    var unused =
+        raiseLevel(false)
+            .whenComplete((committed, failure) -> {
+              if (failure == null) {
+                readLevel(result);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
+  }
+
+  /**
+   * Raises the cluster level without waiting for this member to apply the entry.
+   *
+   * @param isForwarded see {@link Request.Upgrade#isForwarded}
+   */
+  public CompletableFuture<?> raiseLevel(boolean isForwarded) {
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+    }
+    Request.Upgrade request = new Request.Upgrade(isForwarded, deadlineNanos(), readsOpen);
+    submit(mailboxes.consensus(), request);
+    return request;
+  }
+
+  /** A linearizable read waits until this member has applied the raise. */
+  private void readLevel(CompletableFuture<Integer> result) {
+    CompletableFuture<Integer> read;
+    if (readsOpen.tryAcquire(1)) {
+      Query<Integer> query =
+          new Query<>(
+              Consistency.LINEARIZABLE,
+              stale -> clusterLevel.getAsInt(),
+              clock.nanos(),
+              deadlineNanos(),
+              readsOpen);
+      submit(mailboxes.consensus(), query.withoutState());
+      read = query;
+    } else {
+      read = reject(NotDone.Reason.OVERLOADED, "too many pending reads");
+    }
+    var unused =
+        read.whenComplete((inForce, failure) -> {
+          if (failure == null) {
+            result.complete(inForce);
+          } else {
+            result.completeExceptionally(
+                RequestErrors.upgradeUnknown(
+                    "this member could not confirm the new level: " + failure.getMessage()));
+          }
+        });
+  }
+
   /** Implements {@link RaftNode#takeSnapshot} and {@link RaftNode#reclaimSpace}. */
   public CompletableFuture<Long> takeSnapshot(boolean reclaimsSpace) {
     Quota quota = reclaimsSpace ? reclaimsOpen : readsOpen;

@@ -89,6 +89,7 @@ final class IncomingSnapshots {
         }
         neededBytes = 0;
         abort();
+        log.recordedLevel().raiseLevel(chunk.meta().configuration().level());
         into = new IncomingTransfer(snapshots, chunk.meta(), chunk.sizes(), choose);
         source = offered;
         transfer = into;

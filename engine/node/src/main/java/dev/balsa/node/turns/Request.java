@@ -185,6 +185,26 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     }
   }
 
+  /** A request to raise the cluster level; completes when the highest possible one is committed. */
+  public static final class Upgrade extends Request<Boolean> {
+    private final boolean isForwarded;
+
+    public Upgrade(boolean isForwarded, long deadlineNanos, Quota quota) {
+      super(deadlineNanos, quota, 1);
+      this.isForwarded = isForwarded;
+    }
+
+    /** Returns whether another member sent the request, which is then not forwarded again. */
+    public boolean isForwarded() {
+      return isForwarded;
+    }
+
+    @Override
+    public boolean needsState() {
+      return false;
+    }
+  }
+
   /** A request to take a snapshot now; completes with the index of its last entry. */
   public static final class TakeSnapshot extends Request<Long> {
     private final boolean reclaimsSpace;
@@ -205,6 +225,7 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     private final Consistency consistency;
     private final long requestedNanos;
     private final LongFunction<T> reader;
+    private boolean needsState = true;
 
     /**
      * Creates a read.
@@ -221,6 +242,17 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
       this.consistency = consistency;
       this.reader = reader;
       this.requestedNanos = requestedNanos;
+    }
+
+    /** Marks this read as one that does not use the state machine, so a witness can serve it. */
+    public Query<T> withoutState() {
+      needsState = false;
+      return this;
+    }
+
+    @Override
+    public boolean needsState() {
+      return needsState;
     }
 
     public Consistency consistency() {

@@ -181,6 +181,11 @@ public final class RequestErrors {
     return new NotDone(Reason.REFUSED, reason);
   }
 
+  /** Returns the exception for an upgrade that may take effect. */
+  public static Unknown upgradeUnknown(String reason) {
+    return new Unknown(reason + "; the level may be raised anyway, and it is safe to retry");
+  }
+
   /** Returns the exception for a command whose leader was lost before it responded. */
   public static Unknown leaderLost(String reason) {
     return new Unknown(reason + "; read the state to check whether the command was applied");

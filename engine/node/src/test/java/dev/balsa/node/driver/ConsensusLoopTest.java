@@ -15,6 +15,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeSettings;
@@ -98,7 +99,8 @@ class ConsensusLoopTest {
               new StateHashes(),
               transport,
               observers,
-              lifecycle));
+              lifecycle),
+          RecordedLevel.NONE);
 
   /** Runs the first turn, which is due immediately. */
   @BeforeEach

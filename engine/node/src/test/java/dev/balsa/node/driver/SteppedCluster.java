@@ -7,8 +7,10 @@ import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.Build;
 import dev.balsa.node.FaultyDisk;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.MemoryNetwork;
@@ -66,6 +68,12 @@ public final class SteppedCluster implements AutoCloseable {
 
   /** The members that run as witnesses from their next start. */
   final Set<Long> witnesses = new HashSet<>();
+
+  /** The build of each member from its next start; the default is the current one. */
+  final Map<Long, Build> builds = new TreeMap<>();
+
+  /** The record of each member's level from its next start; by default there is none. */
+  final Map<Long, RecordedLevel> levels = new TreeMap<>();
 
   /** The stalled members, which are not stepped. */
   final Set<Long> stalled = new HashSet<>();
@@ -206,13 +214,23 @@ public final class SteppedCluster implements AutoCloseable {
       Path home = Files.createDirectories(directory.resolve("member-" + id));
       FaultyDisk disk = new FaultyDisk(FileDisk.at(home));
       SegmentedLog log = SegmentedLog.open(disk, LOG);
+      log.recordLevelIn(levels.getOrDefault(id, RecordedLevel.NONE));
+      Build build = builds.getOrDefault(id, Build.current());
       boolean witness = witnesses.contains(id);
       Settings times = witness ? TIMES.withPriority(0) : TIMES;
       NodeSettings settings =
           new NodeSettings(
-              id, began, times, LIMITS, snapshots, random.nextLong(), entriesBetweenHashes, SCRUB);
+                  id,
+                  began,
+                  times,
+                  LIMITS,
+                  snapshots,
+                  random.nextLong(),
+                  entriesBetweenHashes,
+                  SCRUB)
+              .withBuild(build);
       ListMachine machine = machines.apply(id);
-      Transport transport = network.transport(id);
+      Transport transport = network.transport(id, build);
       ManualScheduler turned = new ManualScheduler(clock, cores);
       RaftNode node =
           RaftNode.start(

@@ -131,6 +131,6 @@ final class DirectoryTarget implements FuzzTarget {
   }
 
   private static DataDirectory open(Path root) throws DataDirectoryException {
-    return DataDirectory.open(root.resolve("data"), 1, 1, BOOTSTRAP, () -> 7);
+    return DataDirectory.open(root.resolve("data"), 1, 1, BOOTSTRAP, ClusterLevel.LATEST, () -> 7);
   }
 }

@@ -1,0 +1,170 @@
+package dev.balsa.node.driver;
+
+import static dev.balsa.node.Requests.assertUnknown;
+import static dev.balsa.node.driver.MixedCluster.NEW;
+import static dev.balsa.node.driver.MixedCluster.OLD;
+import static dev.balsa.node.driver.MixedCluster.others;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.core.Message;
+import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.driver.SteppedCluster.Member;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests members whose build changes while the level is raised. The network rejects no build, so
+ * each member must protect itself.
+ */
+class OldBuildTest {
+  @TempDir Path directory;
+
+  /** Appends a raise on all members, without letting the leader learn that it is committed. */
+  private static CompletableFuture<Integer> raiseUncommitted(MixedCluster cluster, Member leader) {
+    cluster.stepped.network.lose(message ->
+        message instanceof PeerMessage.Consensus(Message.AppendEntriesResponse response));
+    CompletableFuture<Integer> upgrade = leader.node().upgrade();
+    cluster.stepped.settle();
+    assertThat(leader.node().status().members().configuration().level()).isEqualTo(2);
+    assertThat(leader.node().level()).isEqualTo(1);
+    return upgrade;
+  }
+
+  @Test
+  void memberThatGoesBackBeforeTheCommitStopsAtTheRaiseAndRecoversWithTheNewBuild() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      cluster.stepped.network.isolate(others(leader).getFirst());
+      CompletableFuture<Integer> upgrade = raiseUncommitted(cluster, leader);
+      long raiseIndex = leader.node().status().lastIndex();
+      CompletableFuture<?> later = leader.propose("later");
+      Member old = cluster.restart(others(leader).getFirst(), OLD);
+      cluster.stepped.network.heal();
+      assertThat(cluster.await(upgrade)).isCompletedWithValue(2);
+      assertThat(cluster.await(later)).isCompleted();
+      cluster.assertStopsAsTooOld(old);
+      assertThat(old.node().status().appliedIndex()).isEqualTo(raiseIndex - 1);
+
+      Member back = cluster.restart(old.id(), NEW);
+      cluster.assertLevel(2);
+      assertThat(back.machine().applied()).isEqualTo(leader.machine().applied());
+    }
+  }
+
+  @Test
+  void oldBuildRunsWithAnUncommittedRaiseAndTruncatesIt() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      cluster.stepped.network.isolate(leader.id());
+      assertUnknown(cluster.await(leader.node().upgrade()));
+      Member old = cluster.restart(leader.id(), OLD);
+      cluster.stepped.advance(2000);
+      assertThat(old.node().status().members().configuration().level()).isEqualTo(2);
+      cluster.stepped.network.heal();
+      cluster.write(1);
+      cluster.assertLevel(1);
+
+      // The truncated entry is still in a segment.
+      cluster.restart(old.id(), OLD);
+      cluster.assertLevel(1);
+    }
+  }
+
+  @Test
+  void nextLeaderCommitsAPendingRaise() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      var unused = raiseUncommitted(cluster, leader);
+      cluster.stepped.kill(leader.id());
+      cluster.stepped.network.heal();
+      Member survivor = cluster.stepped.member(others(leader).getFirst());
+      cluster.stepped.leader();
+      assertThat(cluster.await(survivor.node().upgrade()))
+          .as("the missing member does not block what has happened")
+          .isCompletedWithValue(2);
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void oldBuildsThatCommitAPendingRaiseStopAndLoseNothing() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      var unused = raiseUncommitted(cluster, cluster.stepped.leader());
+      List<Member> all =
+          List.of(cluster.restart(1, OLD), cluster.restart(2, OLD), cluster.restart(3, OLD));
+      cluster.stepped.network.heal();
+      cluster.stepped.until(
+          "two stop", () -> all.stream().filter(m -> m.failure() != null).count() > 1);
+      all.stream().filter(m -> m.failure() != null).toList().forEach(cluster::assertStopsAsTooOld);
+      all.forEach(member -> cluster.restart(member.id(), NEW));
+      cluster.assertLevel(2);
+      assertThat(cluster.stepped.leader().machine().applied()).hasSize(2);
+    }
+  }
+
+  @Test
+  void oldBuildThatIsAddedStopsAtTheEntry() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW, NEW)) {
+      cluster.assertLevel(2);
+      Member leader = cluster.stepped.leader();
+      Member old = cluster.restart(4, OLD);
+      assertThat(cluster.await(leader.node().changeMembers(all -> all.withLearner(4, ""))))
+          .isCompleted();
+      cluster.assertStopsAsTooOld(old);
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void snapshotIsInstalledOnlyByABuildThatSupportsIt() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW, NEW)) {
+      cluster.write(30);
+      Member leader = cluster.stepped.leader();
+      Member old = cluster.restart(4, OLD);
+      CompletableFuture<?> added = leader.node().changeMembers(all -> all.withVoter(4, ""));
+      cluster.assertStopsAsTooOld(old);
+      assertThat(old.log().snapshots().newest()).isNull();
+
+      Member joined = cluster.restart(4, NEW);
+      assertThat(cluster.await(added)).isCompleted();
+      cluster.assertLevel(2);
+      assertThat(joined.node().status().snapshotIndex()).isPositive();
+    }
+  }
+
+  @Test
+  void recordedLevelIsInForceAtStartAndKeepsOldBuildsOut() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW, NEW)) {
+      cluster.assertLevel(2);
+      assertThatThrownBy(() -> cluster.restart(1, OLD))
+          .hasCauseInstanceOf(UnsupportedFormatException.class);
+      assertThat(cluster.restart(1, NEW).node().level()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void levelThatCannotBeRecordedDoesNotComeIntoForce() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member follower = cluster.stepped.follower();
+      cluster.identity(follower.id()).fails = true;
+      assertThat(cluster.await(cluster.stepped.leader().node().upgrade())).isCompleted();
+      cluster.stepped.until("it stops", () -> follower.failure() != null);
+      assertThat(follower.failure()).hasMessageContaining("cannot record cluster level 2");
+      assertThat(follower.node().level()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void memberStopsWhenItsTransportReportsAHigherLevel() {
+    try (MixedCluster cluster = new MixedCluster(directory, OLD)) {
+      Member old = cluster.stepped.member(1);
+      old.node().levelUnsupported(2);
+      cluster.assertStopsAsTooOld(old);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package dev.balsa.node.driver;
+
+import static dev.balsa.node.Requests.assertNotDone;
+import static dev.balsa.node.Requests.assertUnknown;
+import static dev.balsa.node.driver.MixedCluster.NEW;
+import static dev.balsa.node.driver.MixedCluster.NEWER;
+import static dev.balsa.node.driver.MixedCluster.OLD;
+import static dev.balsa.node.driver.MixedCluster.others;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.NodeStatus;
+import dev.balsa.node.PeerMessage;
+import dev.balsa.node.RequestException.NotDone;
+import dev.balsa.node.driver.SteppedCluster.Member;
+import dev.balsa.testing.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when the cluster level is raised, and what the caller learns. */
+class UpgradeTest {
+  @TempDir Path directory;
+
+  private static void assertRejected(MixedCluster cluster, Member at, String... reasons) {
+    CompletableFuture<Integer> upgrade = cluster.await(at.node().upgrade());
+    assertNotDone(upgrade, NotDone.Reason.REFUSED);
+    assertThat(Await.failure(upgrade)).hasMessageContainingAll(reasons);
+  }
+
+  @Test
+  void newBuildsKeepTheLevelUntilAnyMemberUpgrades() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      cluster.assertLevel(1);
+      Member follower = cluster.stepped.follower();
+      CompletableFuture<Integer> recorded =
+          follower
+              .node()
+              .upgrade()
+              .thenApply(level -> level * cluster.identity(follower.id()).level);
+      assertThat(cluster.await(recorded)).isCompletedWithValue(2 * 2);
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void upgradeAtTheHighestLevelAppendsNothing() {
+    try (MixedCluster cluster = new MixedCluster(directory, OLD, OLD)) {
+      Member leader = cluster.stepped.leader();
+      assertThat(cluster.await(leader.node().upgrade())).isCompletedWithValue(1);
+      assertThat(cluster.await(cluster.stepped.follower().node().upgrade()))
+          .isCompletedWithValue(1);
+      assertThat(leader.node().status().lastIndex()).as("only the no-op").isEqualTo(1);
+    }
+  }
+
+  @Test
+  void concurrentUpgradesShareOneEntry() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      NodeStatus before = cluster.stepped.leader().node().status();
+      List<CompletableFuture<Integer>> upgrades =
+          cluster.stepped.members.values().stream().map(each -> each.node().upgrade()).toList();
+      upgrades.forEach(each -> assertThat(cluster.await(each)).isCompletedWithValue(2));
+      assertThat(cluster.stepped.leader().node().status().lastIndex())
+          .isEqualTo(before.lastIndex() + 1);
+    }
+  }
+
+  @Test
+  void rejectionNamesEveryMemberThatIsOldOrDisconnected() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      assertThat(cluster.await(leader.node().changeMembers(members -> members.withLearner(4, ""))))
+          .isCompleted();
+      long old = others(leader).getFirst();
+      cluster.restart(old, OLD);
+      for (Member member : List.copyOf(cluster.stepped.members.values())) {
+        assertRejected(
+            cluster,
+            member,
+            "member " + old + " runs version 1.0.0, whose highest level is 1",
+            "member 4 is not connected");
+      }
+      NodeStatus status = leader.node().status();
+      assertThat(status.levels())
+          .isEqualTo(new NodeStatus.Levels(1, NEW, Map.of(old, OLD, others(leader).get(1), NEW)));
+      assertThat(status.upgradeCheck().blockers()).containsExactly(old, 4L);
+      cluster.assertLevel(1);
+    }
+  }
+
+  @Test
+  void oldLeaderNamesItself() {
+    try (MixedCluster cluster = new MixedCluster(directory, OLD, OLD, OLD)) {
+      Member leader = cluster.stepped.leader();
+      others(leader).forEach(id -> cluster.restart(id, NEW));
+      assertRejected(cluster, leader, "because member " + leader.id() + " runs version 1.0.0");
+    }
+  }
+
+  @Test
+  void levelRisesToThatOfTheOldestBuild() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      others(leader).forEach(id -> cluster.restart(id, NEWER));
+      assertThat(cluster.await(leader.node().upgrade())).isCompletedWithValue(2);
+      assertThat(cluster.await(cluster.restart(leader.id(), NEWER).node().upgrade()))
+          .as("the request waits for a leader")
+          .isCompletedWithValue(3);
+      cluster.assertLevel(3);
+    }
+  }
+
+  @Test
+  void witnessCountsAndCanUpgrade() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      long witness = others(leader).getFirst();
+      cluster.stepped.witnesses.add(witness);
+      cluster.restart(witness, OLD);
+      assertRejected(cluster, leader, "member " + witness + " runs version 1.0.0");
+      assertThat(cluster.await(cluster.restart(witness, NEW).node().upgrade()))
+          .isCompletedWithValue(2);
+      cluster.write(30);
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void upgradeIsRejectedWhileANewVoterCatchesUp() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      Member leader = cluster.stepped.leader();
+      cluster.restart(4, NEW);
+      cluster.stepped.stalled.add(4L);
+      var unused = leader.node().changeMembers(members -> members.withVoter(4, ""));
+      assertRejected(cluster, leader, "another membership change is in progress");
+    }
+  }
+
+  @Test
+  void upgradeWithoutLeaderIsNotDone() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEW)) {
+      Member alone = cluster.stepped.member(1);
+      assertNotDone(cluster.await(alone.node().upgrade()), NotDone.Reason.NO_LEADER);
+      CompletableFuture<Integer> upgrade = alone.node().upgrade();
+      alone.stop();
+      assertNotDone(upgrade, NotDone.Reason.STOPPED);
+    }
+  }
+
+  @Test
+  void lostResponseIsUnknown() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      cluster.stepped.network.lose(PeerMessage.ForwardedChangeResponse.class::isInstance);
+      assertUnknown(cluster.await(cluster.stepped.follower().node().upgrade()));
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void failureToConfirmACommittedLevelIsUnknown() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      cluster.stepped.network.lose(PeerMessage.ForwardedRead.class::isInstance);
+      assertUnknown(cluster.await(cluster.stepped.follower().node().upgrade()));
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void firstLeaderRaisesOnceAllMembersHaveConnected() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEWER, NEWER)) {
+      cluster.assertLevel(1);
+      cluster.restart(3, NEW);
+      cluster.assertLevel(2);
+      cluster.restart(3, NEWER);
+      cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void firstLeaderThatHasSeenAnOldBuildNeverRaises() {
+    try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW)) {
+      cluster.stepped.leader();
+      cluster.restart(3, OLD);
+      cluster.assertLevel(1);
+      cluster.restart(3, NEW);
+      cluster.assertLevel(1);
+    }
+  }
+
+  @Test
+  void newGroupStartsAtTheLevelOfItsDirectory() {
+    try (MixedCluster cluster = new MixedCluster(directory)) {
+      for (long id = 1; id <= 3; id++) {
+        cluster.identity(id).isShared = true;
+        cluster.identity(id).level = 2;
+        assertThat(cluster.restart(id, NEWER).node().level()).as("not yet committed").isEqualTo(1);
+      }
+      cluster.assertLevel(2);
+    }
+  }
+}
