@@ -103,7 +103,7 @@ final class Candidate implements Role {
   public Role on(Message message) {
     return switch (message) {
       case Message.AppendEntries request -> {
-        state.note(Mark.CANDIDATE_GAVE_WAY);
+        state.note(Mark.CANDIDATE_STEPPED_DOWN);
         yield new Follower(state, electionDeadlineNanos).on(request);
       }
       case Message.RequestVote request ->
@@ -124,7 +124,7 @@ final class Candidate implements Role {
         }
         yield this;
       }
-      case Message.TimeoutNow ignored -> {
+      case Message.timeout-now request ignored -> {
         state.note(Mark.TIMEOUT_NOW_IGNORED);
         yield this;
       }
@@ -166,7 +166,7 @@ final class Candidate implements Role {
 
   private Role restartCampaign() {
     if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.note(Mark.CAMPAIGN_PUT_OFF);
+      state.note(Mark.CAMPAIGN_POSTPONED);
       electionDeadlineNanos = freshDeadlineNanos();
       retryDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
       return this;

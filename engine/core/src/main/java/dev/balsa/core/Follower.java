@@ -168,9 +168,9 @@ final class Follower implements Role {
       Check.that(from > state.commitIndex(), "committed entries must not be truncated");
       Check.that(from > verifiedIndex, "a leader must not overwrite its own entries");
       if (from <= log.configurations().latestIndex()) {
-        state.note(Mark.CONFIGURATION_CUT);
+        state.note(Mark.CONFIGURATION_TRUNCATED);
       }
-      state.note(log.truncate(from) ? Mark.TAIL_CUT_IN_FLIGHT : Mark.TAIL_CUT);
+      state.note(log.truncate(from) ? Mark.TAIL_TRUNCATED_IN_FLIGHT : Mark.TAIL_TRUNCATED);
     }
     log.append(entries.get(known));
     for (int i = known + 1; i < entries.size(); i++) {
@@ -226,7 +226,7 @@ final class Follower implements Role {
       return this;
     }
     if (state.log().isWriteStalled(state.nowNanos(), state.timeouts().electionNanos())) {
-      state.note(Mark.CAMPAIGN_PUT_OFF);
+      state.note(Mark.CAMPAIGN_POSTPONED);
       state.forgetLeader();
       resetElectionTimer();
       return this;
@@ -266,7 +266,7 @@ final class Follower implements Role {
     long durable = state.hardStateDurable() ? stored : 0;
     if (respondNow || (responseDue && !respondWithWrite)) {
       if (stored < verifiedIndex && !respondWithWrite && !respondedBeforeDurable) {
-        state.note(Mark.ANSWERED_BEFORE_DISK);
+        state.note(Mark.RESPONDED_BEFORE_DISK);
         respondedBeforeDurable = true;
       }
       respond(durable);

@@ -188,7 +188,7 @@ final class Leader implements Role {
         Check.that(!granted, "a leader must not grant a vote in its own term");
       }
       case Message.AppendEntries ignored -> Check.that(false, "two leaders in one term");
-      case Message.TimeoutNow ignored -> {}
+      case Message.timeout-now request ignored -> {}
       case Message.PreVote ignored -> {}
       case Message.PreVoteResponse ignored -> {}
       case Message.RequestVoteResponse ignored -> {}
@@ -200,7 +200,7 @@ final class Leader implements Role {
     if (response.round() > round
         || response.matchIndex() > log.lastIndex()
         || response.prevLogIndex() > log.lastIndex()) {
-      state.note(Mark.ANSWER_BEYOND_LOG);
+      state.note(Mark.RESPONSE_BEYOND_LOG);
       return;
     }
     Progress follower = followers.find(response.from());
@@ -216,7 +216,7 @@ final class Leader implements Role {
         state.note(Mark.FOLLOWER_RESUMED);
       }
     } else if (!follower.rejected(response, log)) {
-      state.note(Mark.REFUSAL_LATE);
+      state.note(Mark.REJECTION_LATE);
     }
   }
 

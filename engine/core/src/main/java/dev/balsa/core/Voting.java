@@ -22,9 +22,9 @@ final class Voting {
       }
       granted = true;
     } else if (state.votedFor() != HardState.NONE) {
-      state.note(Mark.VOTE_REFUSED_TAKEN);
+      state.note(Mark.VOTE_REJECTED_TAKEN);
     } else if (!state.isUpToDate(request.lastLogIndex(), request.lastLogTerm())) {
-      state.note(Mark.VOTE_REFUSED_LOG);
+      state.note(Mark.VOTE_REJECTED_LOG);
     } else {
       granted = true;
       state.voteFor(request.from());
@@ -68,7 +68,7 @@ final class Voting {
       state.note(Mark.PRE_VOTE_OF_REMOVED);
     }
     if (request.term() < state.term()) {
-      state.note(Mark.PRE_VOTE_REFUSED_TERM);
+      state.note(Mark.PRE_VOTE_REJECTED_TERM);
     } else if (state.hasActiveLeaderOtherThan(request.from())) {
       state.note(Mark.PRE_VOTE_IGNORED);
       if (absentSince == 0) {
@@ -82,7 +82,7 @@ final class Voting {
     } else if (state.isUpToDate(request.lastLogIndex(), request.lastLogTerm())) {
       granted = true;
     } else {
-      state.note(Mark.PRE_VOTE_REFUSED_LOG);
+      state.note(Mark.PRE_VOTE_REJECTED_LOG);
     }
     state
         .effects()

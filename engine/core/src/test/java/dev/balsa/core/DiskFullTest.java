@@ -36,7 +36,7 @@ class DiskFullTest {
     assertThat(server.on(FULL)).isEmpty();
     assertThat(server.propose(1, "x"))
         .containsExactly(
-            "noted proposal refused, no majority has space", "refused #1 no-space leader=1");
+            "noted proposal rejected, no majority has space", "refused #1 no-space leader=1");
     server.on(new Event.Read(2));
     assertThat(server.receive(full(2, 1, 2, 1, 1))).containsExactly("read-ready #2 at=1");
     assertThat(server.receive(ok(3, 1, 2, 1, 1)))
@@ -117,14 +117,14 @@ class DiskFullTest {
     server.on(new Event.DiskFull(first.sizeBytes()));
     assertThat(server.receive(append(2, 1, 0, 0, 2, 1, first, entry(2, 1))))
         .contains(
-            "noted entries not taken in, the disk is full",
+            "noted entries not appended, the disk is full",
             "persist 1 term=1 vote=none [1/1 e1.1] then "
                 + "AppendEntriesResponse 1->2 term=1 ok match=1 prev=0 round=1 disk-full",
             "send AppendEntriesResponse 1->2 term=1 ok match=0 prev=0 round=1 disk-full");
     assertThat(server.persisted()).containsExactly("commit 1");
     assertThat(server.receive(append(2, 1, 1, 1, 2, 2, entry(2, 1))))
         .containsExactly(
-            "noted entries not taken in, the disk is full",
+            "noted entries not appended, the disk is full",
             "send AppendEntriesResponse 1->2 term=1 ok match=1 prev=1 round=2 disk-full");
     server.on(ROOM);
     assertThat(server.receive(append(2, 1, 1, 1, 2, 3, entry(2, 1))))
@@ -156,8 +156,7 @@ class DiskFullTest {
   void memberWithFullDiskDelaysItsCampaign() {
     OneServer server = OneServer.of(3);
     server.on(EXHAUSTED);
-    assertThat(server.elapse(200))
-        .containsExactly("noted campaign left to others, the disk is full");
+    assertThat(server.elapse(200)).containsExactly("noted election skipped, the disk is full");
     assertThat(server.elapse(199)).isEmpty();
     assertThat(server.elapse(1)).contains("role pre-candidate term=0");
   }

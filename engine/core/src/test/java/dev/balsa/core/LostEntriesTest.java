@@ -50,7 +50,7 @@ class LostEntriesTest {
   void gapAboveAcknowledgedIndexIsNotLoss() {
     OneServer server = OneServer.of(3, 1, 1);
     assertThat(server.receive(append(1, 4, 1, 9, 2)))
-        .contains("noted append refused, entries before it are missing");
+        .contains("noted append rejected, the previous entry is missing");
   }
 
   /** The suffix was never acknowledged to this leader, so it may be truncated (§5.3). */

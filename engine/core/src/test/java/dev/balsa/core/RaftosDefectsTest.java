@@ -92,7 +92,7 @@ class RaftosDefectsTest {
   void r7_r8_ignoresResponseBeyondLeaderLog() {
     OneServer server = OneServer.of(3).settled();
     assertThat(server.receive(ok(2, 1, 1, 1, 50)))
-        .containsExactly("noted answer beyond the leader's log ignored");
+        .containsExactly("noted response beyond the leader's log ignored");
     server.propose(1, "x");
     assertThat(server.persisted()).isEmpty();
     assertThat(server.elapse(20))
@@ -169,7 +169,7 @@ class RaftosDefectsTest {
     server.propose(1, "x");
     server.receive(ok(2, 1, 1, 1, 2));
     assertThat(server.receive(rejected(2, 1, 1, 1, 0, 0)))
-        .containsExactly("noted late refusal ignored");
+        .containsExactly("noted stale rejection ignored");
     assertThat(server.propose(2, "y"))
         .contains("send AppendEntries 1->2 term=1 prev=2/1 [3/1 y] commit=1 round=1");
   }

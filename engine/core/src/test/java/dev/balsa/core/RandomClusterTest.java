@@ -29,7 +29,7 @@ class RandomClusterTest {
    * disks. Other tests cover them.
    */
   private static final Set<Mark> UNREACHABLE =
-      Set.of(Mark.ANSWER_BEYOND_LOG, Mark.COLD_READ_EMPTY, Mark.LEADER_WAITS_FOR_DISK);
+      Set.of(Mark.RESPONSE_BEYOND_LOG, Mark.COLD_READ_EMPTY, Mark.LEADER_WAITS_FOR_DISK);
 
   /** Paths so rare that a run may miss them. Other tests cover them. */
   private static final Set<Mark> RARELY_REACHED = Set.of(Mark.CHANGE_WAITS);

@@ -184,7 +184,7 @@ class ReconfigurationTest {
     }
     server.receive(ok(4, 1, 1, 1, 2));
     assertThat(server.receive(ok(4, 1, 1, 2, 2)))
-        .contains("noted change waits, too few of its voters answer");
+        .contains("noted change waits, too few of its voters respond");
     assertThat(server.raft().configuration().isStaging()).isTrue();
     server.receive(ok(3, 1, 1, 1, 2));
     assertThat(server.raft().configuration().isJoint()).isTrue();
@@ -240,7 +240,7 @@ class ReconfigurationTest {
         .contains("send AppendEntries 1->3 term=1 prev=3/1 commit=3 round=1");
     assertThat(server.elapse(20)).anyMatch(line -> line.startsWith("send AppendEntries 1->3"));
     assertThat(server.receive(ok(3, 1, 2, 3, 3)))
-        .contains("noted removed member holds the commit of its removal");
+        .contains("noted removed member learned of its removal");
     assertThat(server.elapse(20)).noneMatch(line -> line.startsWith("send AppendEntries 1->3"));
   }
 
@@ -256,7 +256,7 @@ class ReconfigurationTest {
       server.elapse(19);
       server.receive(ok(2, 1, 1, 3, 3));
     }
-    assertThat(server.elapse(20)).contains("noted removed member did not answer in time");
+    assertThat(server.elapse(20)).contains("noted removed member did not respond in time");
   }
 
   /**

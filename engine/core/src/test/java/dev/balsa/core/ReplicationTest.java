@@ -85,7 +85,7 @@ class ReplicationTest {
     assertThat(server.propose(2, "y")).noneMatch(line -> line.contains("AppendEntries 1->2"));
     assertThat(server.receive(ok(2, 1, 1, 1, 1)))
         .containsExactly(
-            "noted follower found, entries stream again",
+            "noted follower matched, pipelining resumed",
             "send AppendEntries 1->2 term=1 prev=1/1 [2/1 lost, 3/1 y] commit=1 round=1");
   }
 
@@ -96,7 +96,7 @@ class ReplicationTest {
     server.receive(ok(2, 1, 1, 1, 2));
     server.receive(ok(2, 1, 1, 0, 1));
     assertThat(server.receive(rejected(2, 1, 1, 2, 0, 0)))
-        .containsExactly("noted late refusal ignored");
+        .containsExactly("noted stale rejection ignored");
   }
 
   @Test
@@ -105,7 +105,7 @@ class ReplicationTest {
     assertThat(server.receive(rejected(2, 4, 1, 6, 4, 2)))
         .contains("send AppendEntries 1->2 term=4 prev=4/2 commit=0 round=1");
     assertThat(server.receive(rejected(2, 4, 1, 6, 2, 1), rejected(2, 4, 1, 3, 2, 1)))
-        .containsExactly("noted late refusal ignored", "noted late refusal ignored");
+        .containsExactly("noted stale rejection ignored", "noted stale rejection ignored");
     assertThat(server.receive(rejected(2, 4, 1, 4, 2, 1)))
         .contains("send AppendEntries 1->2 term=4 prev=2/1 commit=0 round=1");
   }
@@ -125,7 +125,7 @@ class ReplicationTest {
     OneServer server = OneServer.of(3).settled();
     server.propose(1, "x");
     server.wait(99).receive(ok(3, 1, 1, 1, 1));
-    assertThat(server.elapse(1)).contains("noted follower silent, entries stop streaming");
+    assertThat(server.elapse(1)).contains("noted follower unresponsive, pipelining paused");
     assertThat(server.propose(2, "y"))
         .contains("send AppendEntries 1->3 term=1 prev=2/1 [3/1 y] commit=1 round=2 match=1")
         .noneMatch(line -> line.contains("AppendEntries 1->2"));
@@ -138,7 +138,7 @@ class ReplicationTest {
   void resendsEntriesOnlyAfterProbeIsRejected() {
     OneServer server = OneServer.of(3, 1, 1, 1).leader();
     server.wait(99).receive(ok(3, 2, 1, 4, 3));
-    assertThat(server.elapse(1)).contains("noted follower silent, entries stop streaming");
+    assertThat(server.elapse(1)).contains("noted follower unresponsive, pipelining paused");
     assertThat(server.elapse(20))
         .contains("send AppendEntries 1->2 term=2 prev=4/2 commit=0 round=3");
     assertThat(server.receive(rejected(2, 2, 3, 4, 3, 1)))
@@ -179,7 +179,7 @@ class ReplicationTest {
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     assertThat(server.receive(append(2, 1, 2, 1, 0, 2)))
         .containsExactly(
-            "noted heartbeat answered while entries were being written",
+            "noted heartbeat acknowledged during a write",
             "send AppendEntriesResponse 1->2 term=1 ok match=1 prev=2 round=2");
   }
 
@@ -201,7 +201,7 @@ class ReplicationTest {
         .contains("send AppendEntriesResponse 1->3 term=2 ok match=0 prev=1 round=1");
     assertThat(server.persisted())
         .containsExactly(
-            "noted acknowledgement sent when the disk caught up",
+            "noted acknowledgment sent after the sync",
             "send AppendEntriesResponse 1->3 term=2 ok match=2 prev=1 round=1");
   }
 
@@ -211,7 +211,8 @@ class ReplicationTest {
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1)));
     server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 1)));
     assertThat(server.elapse(200))
-        .containsExactly("noted campaign put off, a write hangs", "leadership term=2 leader=none");
+        .containsExactly(
+            "noted election postponed, a write is stalled", "leadership term=2 leader=none");
     assertThat(server.persisted()).isEmpty();
     assertThat(server.receive(append(3, 2, 1, 1, 0, 2)))
         .contains("send AppendEntriesResponse 1->3 term=2 ok match=2 prev=1 round=2 disk=200ms");
@@ -222,7 +223,7 @@ class ReplicationTest {
     OneServer server = OneServer.of(3, 1);
     server.receive(append(2, 1, 1, 1, 0, 1, entry(2, 1), entry(3, 1)));
     assertThat(server.receive(append(3, 2, 1, 1, 3, 1, entry(2, 2), entry(3, 2))))
-        .contains("noted conflicting tail cut while being written");
+        .contains("noted conflicting entries truncated during their write");
     server.on(new Event.Persisted(1));
     assertThat(server.raft().durableIndex()).isEqualTo(1);
     assertThat(server.raft().commitIndex()).isZero();
@@ -234,7 +235,7 @@ class ReplicationTest {
     OneServer server = OneServer.of(3);
     server.receive(vote(2, 1, 0, 0));
     assertThat(server.receive(vote(2, 1, 0, 0)))
-        .containsExactly("noted vote given again to the same candidate");
+        .containsExactly("noted vote granted again to the same candidate");
     server.persisted();
     assertThat(server.receive(vote(2, 1, 0, 0)))
         .contains("send RequestVoteResponse 1->2 term=1 granted");
@@ -258,8 +259,9 @@ class ReplicationTest {
       server.receive(ok(2, 1, 1, 1, 1));
     }
     assertThat(server.elapse(50))
-        .startsWith("noted leader stepped down, a write hangs", "leadership term=1 leader=none");
-    assertThat(server.elapse(200)).containsExactly("noted campaign put off, a write hangs");
+        .startsWith(
+            "noted leader stepped down, a write is stalled", "leadership term=1 leader=none");
+    assertThat(server.elapse(200)).containsExactly("noted election postponed, a write is stalled");
     server.persisted();
     assertThat(server.elapse(200)).contains("role pre-candidate term=1");
   }
@@ -278,9 +280,9 @@ class ReplicationTest {
     server.receive(rejected(2, 2, 1, 4, 1, 1));
     assertThat(server.receive(ok(2, 2, 1, 1, 1)))
         .containsExactly(
-            "noted follower found, entries stream again",
-            "noted majority holds only entries of past terms, commit waits",
-            "noted entries for a follower asked from disk",
+            "noted follower matched, pipelining resumed",
+            "noted commit waits, the majority has only entries of earlier terms",
+            "noted entries for a follower requested from disk",
             "read-log for=2 from=2 bytes=1024");
     assertThat(server.on()).isEmpty();
     assertThat(server.on(new Event.LogRead(2, 2, List.of(entry(2, 1), entry(3, 1)))))
@@ -321,13 +323,13 @@ class ReplicationTest {
     server.receive(ok(2, 2, 1, 2, 2));
     assertThat(server.on(read))
         .containsExactly(
-            "noted entries from disk no longer wanted",
-            "noted entries for a follower asked from disk",
+            "noted entries from disk no longer needed",
+            "noted entries for a follower requested from disk",
             "read-log for=2 from=3 bytes=1024");
     assertThat(server.on(new Event.LogRead(2, 3, List.of(entry(3, 7)))))
-        .contains("noted entries from disk no longer wanted");
+        .contains("noted entries from disk no longer needed");
     server.receive(append(2, 9, 0, 0, 0, 1));
-    assertThat(server.on(read)).containsExactly("noted entries from disk no longer wanted");
+    assertThat(server.on(read)).containsExactly("noted entries from disk no longer needed");
   }
 
   @Test
@@ -335,7 +337,7 @@ class ReplicationTest {
     OneServer server = OneServer.of(3);
     assertThat(server.receive(vote(1, 5, 0, 0), new Message.RequestVote(2, 3, 5, 0, 0)))
         .containsExactly(
-            "noted message from a stranger ignored", "noted message from a stranger ignored");
+            "noted message from a non-member ignored", "noted message from a non-member ignored");
     assertThat(server.raft().term()).isZero();
   }
 

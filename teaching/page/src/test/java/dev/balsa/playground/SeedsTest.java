@@ -18,19 +18,19 @@ final class SeedsTest {
   /** The marks of leadership transfers, priorities and leases. */
   private static final List<String> OF_LEADERSHIP =
       List.of(
-          "follower campaigns at once, its leader wants it",
+          "timeout-now request started an election",
           "leadership goes to a member of higher priority",
-          "leadership transfer begun",
+          "leadership transfer started",
           "leadership transfer done",
           "leadership transfer ended with a third member leading",
           "leadership transfer timed out",
           "no lease, read waits for a round",
-          "pre-vote ignored, another was promised the vote",
-          "proposal refused, leadership is being handed over",
+          "pre-vote ignored, a leader may hold a lease",
+          "proposal rejected, a leadership transfer is in progress",
           "read granted by a lease",
-          "vote request ignored, another was promised the vote",
-          "vote request read although a leader is alive, the leader wants it",
-          "word to campaign at once ignored");
+          "vote request ignored, a leader may hold a lease",
+          "vote request handled for a leadership transfer",
+          "timeout-now request ignored");
 
   /** The marks that only membership changes produce. */
   private static final Set<Mark> OF_MEMBERSHIP =
@@ -41,7 +41,7 @@ final class SeedsTest {
           Mark.CHANGE_REPLACED,
           Mark.CHANGE_TAKEN_OVER,
           Mark.CHANGE_WAITS,
-          Mark.CONFIGURATION_CUT,
+          Mark.CONFIGURATION_TRUNCATED,
           Mark.DEPARTED_KNOWS,
           Mark.DEPARTED_SILENT,
           Mark.LEADER_LEFT,
@@ -49,10 +49,10 @@ final class SeedsTest {
 
   private static final List<String> OF_FULL_DISKS =
       List.of(
-          "campaign left to others, the disk is full",
-          "entries not taken in, the disk is full",
+          "election skipped, the disk is full",
+          "entries not appended, the disk is full",
           "leader stepped down, its disk is full",
-          "proposal refused, no majority has space");
+          "proposal rejected, no majority has space");
 
   @Test
   void enoughSeedsHoldMoreThanOneElection() {
@@ -61,7 +61,7 @@ final class SeedsTest {
 
   @Test
   void enoughSeedsTruncateConflictingEntries() {
-    assertThat(seedsWith(run -> run.count("conflicting tail cut") > 0))
+    assertThat(seedsWith(run -> run.count("conflicting entries truncated") > 0))
         .isGreaterThanOrEqualTo(ENOUGH);
   }
 
@@ -74,16 +74,16 @@ final class SeedsTest {
   void enoughSeedsReachCommonMarks() {
     List<String> common =
         List.of(
-            "append refused, entries before it are missing",
-            "entries for a follower asked from disk",
-            "entries from disk no longer wanted",
+            "append rejected, the previous entry is missing",
+            "entries for a follower requested from disk",
+            "entries from disk no longer needed",
             "follower's window is full",
-            "heartbeat answered while entries were being written",
-            "leader stepped down, no majority answers",
-            "leader took over entries not known to be committed",
-            "majority holds only entries of past terms, commit waits",
-            "pre-vote refused, the other log is behind",
-            "reads refused, leadership lost");
+            "heartbeat acknowledged during a write",
+            "leader stepped down, no majority responds",
+            "leader inherited entries not known to be committed",
+            "commit waits, the majority has only entries of earlier terms",
+            "pre-vote rejected, the candidate's log is behind",
+            "reads rejected, leadership lost");
     for (String mark : common) {
       assertThat(seedsWith(run -> run.count(mark) > 0)).as(mark).isGreaterThanOrEqualTo(ENOUGH);
     }

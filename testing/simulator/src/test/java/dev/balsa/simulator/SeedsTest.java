@@ -48,7 +48,7 @@ class SeedsTest {
 
   /** Marks that seeds do not reach, because they require a message from before a data loss. */
   private static final List<String> OUT_OF_REACH =
-      List.of("answer beyond the leader's log ignored");
+      List.of("response beyond the leader's log ignored");
 
   @Test
   @FaultsTest

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Dissertation §3.10, leadership transfer. */
 class Dissertation310Test {
-  private static final String BEGUN = "noted leadership transfer begun";
+  private static final String BEGUN = "noted leadership transfer started";
 
   private static Event transfer(long to) {
     return new Event.TransferLeadership(9, to);
@@ -31,7 +31,7 @@ class Dissertation310Test {
     server.on(transfer(2));
     assertThat(server.propose(1, "x"))
         .containsExactly(
-            "noted proposal refused, leadership is being handed over",
+            "noted proposal rejected, a leadership transfer is in progress",
             "refused #1 handing-over leader=1");
   }
 
@@ -49,7 +49,7 @@ class Dissertation310Test {
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.receive(new Message.TimeoutNow(2, 1, 1)))
         .containsExactly(
-            "noted follower campaigns at once, its leader wants it",
+            "noted timeout-now request started an election",
             "leadership term=2 leader=none",
             "role candidate term=2",
             "persist 2 term=2 vote=1 then RequestVote 1->2 term=2 last=0/0 by-transfer;"
@@ -145,7 +145,7 @@ class Dissertation310Test {
   void dissertation310_ignoresTimeoutNowFromNonLeader() {
     OneServer server = OneServer.of(3);
     server.receive(append(2, 1, 0, 0, 0, 1));
-    List<String> ignored = List.of("noted word to campaign at once ignored");
+    List<String> ignored = List.of("noted timeout-now request ignored");
     assertThat(server.receive(new Message.TimeoutNow(3, 1, 1))).isEqualTo(ignored);
     assertThat(server.receive(new Message.TimeoutNow(2, 1, 0))).isEmpty();
     server.persisted();
@@ -161,7 +161,7 @@ class Dissertation310Test {
     server.receive(append(2, 1, 1, 1, 0, 2));
     server.wait(1);
     assertThat(server.receive(new Message.TimeoutNow(2, 1, 1)))
-        .containsExactly("noted word to campaign at once ignored");
+        .containsExactly("noted timeout-now request ignored");
   }
 
   @Test
@@ -171,7 +171,7 @@ class Dissertation310Test {
         OneServer.of(new Configuration(List.of(2L, 3L), none, List.of(1L), none, List.of()));
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.receive(new Message.TimeoutNow(2, 1, 1)))
-        .containsExactly("noted word to campaign at once ignored");
+        .containsExactly("noted timeout-now request ignored");
   }
 
   @Test
@@ -183,9 +183,7 @@ class Dissertation310Test {
     assertThat(server.receive(vote(3, 2, 9, 9)))
         .containsExactly("noted vote request ignored, a leader is alive");
     assertThat(server.receive(new Message.RequestVote(3, 1, 2, 9, 9, true)))
-        .contains(
-            "noted vote request read although a leader is alive, the leader wants it",
-            "role follower term=2");
+        .contains("noted vote request handled for a leadership transfer", "role follower term=2");
     assertThat(server.raft().votedFor()).isEqualTo(3);
   }
 

@@ -39,7 +39,7 @@ class Dissertation4Test {
     server.receive(append(2, 1, 1, 1, 0, 1, configuration(2, 1, List.of(1L), THREE, NONE, NONE)));
     assertThat(server.receive(append(3, 2, 1, 1, 0, 1, entry(2, 2))))
         .contains(
-            "noted configuration cut off, the one before is in force again",
+            "noted configuration truncated, the previous one restored",
             "configuration at=0 committed voters=[1, 2, 3]");
     assertThat(server.raft().configuration()).isEqualTo(new Configuration(THREE));
   }
@@ -63,7 +63,8 @@ class Dissertation4Test {
   @Test
   void dissertation41_ignoresResponseFromOutsideConfiguration() {
     OneServer server = OneServer.of(3).settled();
-    assertThat(server.receive(ok(9, 1, 1, 0, 1))).contains("noted message from a stranger ignored");
+    assertThat(server.receive(ok(9, 1, 1, 0, 1)))
+        .contains("noted message from a non-member ignored");
     OneServer candidate = OneServer.of(3).candidate();
     candidate.persisted();
     candidate.receive(granted(9, 1));
@@ -94,7 +95,7 @@ class Dissertation4Test {
         .contains(
             "commit 2",
             "configuration at=3 voters=[1, 2, 3, 4] outgoing=[1, 2, 3]",
-            "noted future voters have caught up, joint configuration begins");
+            "noted new voters caught up, joint consensus begins");
   }
 
   @Test
@@ -142,7 +143,7 @@ class Dissertation4Test {
     server.receive(ok(2, 1, 1, 2, 3));
     assertThat(server.receive(ok(3, 1, 1, 2, 3)))
         .containsSubsequence(
-            "noted leader stepped down, it has no vote any more",
+            "noted leader stepped down, it is no longer a voter",
             "role follower term=1",
             "configuration at=3 committed voters=[2, 3]",
             "removed at=3",
@@ -167,9 +168,7 @@ class Dissertation4Test {
             configuration(3, 1, List.of(2L), NONE, NONE, NONE)));
     server.persisted();
     assertThat(server.elapse(1000))
-        .contains(
-            "noted campaign of a server that has no vote itself",
-            "send PreVote 1->2 term=1 last=3/1");
+        .contains("noted election started by a non-voter", "send PreVote 1->2 term=1 last=3/1");
     server.receive(new Message.PreVoteResponse(2, 1, 1, 1, true));
     server.persisted();
     assertThat(server.raft().role())

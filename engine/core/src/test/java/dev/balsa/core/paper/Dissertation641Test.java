@@ -188,9 +188,9 @@ class Dissertation641Test {
     server.receive(new Message.PreVoteResponse(3, 1, 2, 1, false));
     assertThat(server.raft().term()).isEqualTo(2);
     assertThat(server.wait(99).receive(vote(3, 2, 9, 9)))
-        .containsExactly("noted vote request ignored, another was promised the vote");
+        .containsExactly("noted vote request ignored, a leader may hold a lease");
     assertThat(server.receive(preVote(3, 2, 9, 9)))
-        .containsExactly("noted pre-vote ignored, another was promised the vote");
+        .containsExactly("noted pre-vote ignored, a leader may hold a lease");
     server.wait(1).receive(vote(3, 2, 9, 9));
     assertThat(server.raft().votedFor()).isEqualTo(3);
   }
@@ -207,7 +207,7 @@ class Dissertation641Test {
   void dissertation641_restartedServerAssumesPromise() {
     OneServer server = OneServer.with(LEASES, 3);
     assertThat(server.wait(99).receive(vote(3, 2, 9, 9)))
-        .containsExactly("noted vote request ignored, another was promised the vote");
+        .containsExactly("noted vote request ignored, a leader may hold a lease");
     server.wait(1).receive(vote(3, 2, 9, 9));
     assertThat(server.raft().votedFor()).isEqualTo(3);
   }
@@ -247,9 +247,9 @@ class Dissertation641Test {
       server.receive(ok(2, 1, 1 + i, 1, 1));
       assertThat(server.raft().role()).isEqualTo(RoleName.LEADER);
     }
-    assertThat(server.elapse(20)).contains("noted leader stepped down, a write hangs");
+    assertThat(server.elapse(20)).contains("noted leader stepped down, a write is stalled");
     assertThat(server.elapse(400))
-        .contains("noted campaign put off, a write hangs")
+        .contains("noted election postponed, a write is stalled")
         .noneMatch(line -> line.startsWith("send"));
   }
 }

@@ -84,7 +84,7 @@ class Dissertation64Test {
     OneServer leader = OneServer.of(3).settled();
     leader.on(new Event.Read(1));
     assertThat(leader.receive(rejected(2, 1, 0, 0, 0, 0)))
-        .containsExactly("noted late refusal ignored");
+        .containsExactly("noted stale rejection ignored");
   }
 
   @Test
@@ -120,9 +120,9 @@ class Dissertation64Test {
     server.on(new Event.Read(1));
     assertThat(server.elapse(1))
         .containsExactly(
-            "noted leader stepped down, no majority answers",
+            "noted leader stepped down, no majority responds",
             "leadership term=1 leader=none",
-            "noted reads refused, leadership lost",
+            "noted reads rejected, leadership lost",
             "role follower term=1",
             "refused #1 leadership-lost leader=none");
     assertThat(server.raft().votedFor()).isEqualTo(1);

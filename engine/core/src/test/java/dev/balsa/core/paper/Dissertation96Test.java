@@ -57,7 +57,7 @@ class Dissertation96Test {
   void dissertation96_rejectsStalePreVoteWithCurrentTerm() {
     assertThat(OneServer.of(3, 5).receive(preVote(2, 4, 9, 4)))
         .containsExactly(
-            "noted pre-vote refused, the other term is behind",
+            "noted pre-vote rejected, the candidate's term is behind",
             "send PreVoteResponse 1->2 term=5 asked=4 refused");
   }
 

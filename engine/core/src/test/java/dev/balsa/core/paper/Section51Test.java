@@ -47,7 +47,7 @@ class Section51Test {
             "noted leader deposed by a higher term",
             "leadership term=5 leader=none",
             "leadership term=5 leader=2",
-            "noted reads refused, leadership lost",
+            "noted reads rejected, leadership lost",
             "role follower term=5",
             "refused #1 leadership-lost leader=2");
   }
@@ -56,7 +56,7 @@ class Section51Test {
   void section51_rejectsStaleAppendEntriesWithCurrentTerm() {
     assertThat(OneServer.of(3, 4).receive(append(2, 3, 0, 0, 0, 6)))
         .containsExactly(
-            "noted append of a past leader refused",
+            "noted append from an earlier term rejected",
             "send AppendEntriesResponse 1->2 term=4 refused hint=0/0 prev=0 round=0");
   }
 

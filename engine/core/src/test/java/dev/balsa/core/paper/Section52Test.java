@@ -64,7 +64,7 @@ class Section52Test {
     assertThat(server.receive(vote(2, 1, 0, 0), vote(3, 1, 0, 0)))
         .containsExactly(
             "role follower term=1",
-            "noted vote refused, already given to another",
+            "noted vote rejected, already granted to another candidate",
             "persist 1 term=1 vote=2 then RequestVoteResponse 1->2 term=1 granted",
             "send RequestVoteResponse 1->3 term=1 refused");
   }

@@ -82,7 +82,7 @@ class Section53Test {
     OneServer server = OneServer.of(3, 1, 2, 2, 2);
     assertThat(server.receive(append(2, 3, 1, 1, 0, 1, entry(2, 3))))
         .contains(
-            "noted conflicting tail cut",
+            "noted conflicting entries truncated",
             "persist 1 term=3 vote=none [2/3 e2.3] then AppendEntriesResponse 1->2 term=3 ok"
                 + " match=2 prev=1 round=1");
     assertThat(server.raft().lastIndex()).isEqualTo(2);

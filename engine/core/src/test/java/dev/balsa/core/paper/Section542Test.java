@@ -14,7 +14,7 @@ class Section542Test {
     OneServer server = OneServer.of(3, 1, 2).leader();
     server.persisted();
     assertThat(server.receive(ok(2, 3, 1, 2, 2), ok(3, 3, 1, 2, 2)))
-        .containsExactly("noted majority holds only entries of past terms, commit waits");
+        .containsExactly("noted commit waits, the majority has only entries of earlier terms");
     assertThat(server.raft().commitIndex()).isZero();
   }
 

@@ -107,7 +107,7 @@ class Section7Test {
     server.receive(rejected(3, 2, 1, 4, 2, 1));
     assertThat(server.on(new Event.SnapshotSent(3, 5, false)))
         .containsExactly(
-            "noted snapshot did not arrive, follower asked again",
+            "noted snapshot did not arrive, follower probed again",
             "send AppendEntries 1->3 term=2 prev=0/0 commit=5 round=1");
     assertThat(server.receive(ok(3, 2, 1, 0, 0))).isEmpty();
     assertThat(server.elapse(20)).contains("send-snapshot to=3 5/2 voters=[1, 2, 3]");
@@ -208,7 +208,7 @@ class Section7Test {
     server.persisted();
     assertThat(server.on(new Event.SnapshotReceived(meta(9, 3))))
         .containsExactly(
-            "noted snapshot took the place of the log",
+            "noted snapshot replaced the log",
             "persist 2 start=9/3",
             "send AppendEntriesResponse 1->2 term=3 ok match=9 prev=0 round=1",
             "restore 9/3 voters=[1, 2, 3]");
@@ -235,7 +235,7 @@ class Section7Test {
     server.receive(append(2, 1, 0, 0, 0, 1));
     assertThat(server.on(new Event.SnapshotReceived(meta(3, 1))))
         .containsExactly(
-            "noted snapshot of entries the log has, log kept",
+            "noted snapshot matches the log, log retained",
             "send AppendEntriesResponse 1->2 term=1 ok match=3 prev=0 round=1",
             "commit 3");
     assertThat(server.raft().lastIndex()).isEqualTo(4);
@@ -246,7 +246,7 @@ class Section7Test {
     OneServer server = OneServer.of(3, 1, 1, 1);
     server.receive(append(2, 1, 3, 1, 3, 1));
     assertThat(server.on(new Event.SnapshotReceived(meta(2, 1))))
-        .containsExactly("noted snapshot of what is committed already ignored");
+        .containsExactly("noted snapshot of committed entries ignored");
   }
 
   @Test
@@ -263,7 +263,7 @@ class Section7Test {
   void b17_prevLogIndexExactlyAtTheSnapshotIsChecked() {
     OneServer server = OneServer.fromSnapshot(meta(7, 2), 3);
     assertThat(server.receive(append(2, 3, 7, 1, 0, 1, entry(8, 3))))
-        .contains("noted append refused, the entry before it has another term");
+        .contains("noted append rejected, the previous entry has a different term");
     assertThat(server.receive(append(3, 4, 7, 2, 0, 1, entry(8, 4))))
         .anyMatch(line -> line.contains("[8/4 e8.4] then AppendEntriesResponse 1->3 term=4 ok"));
   }
@@ -276,7 +276,7 @@ class Section7Test {
     server.persisted();
     server.wait(100);
     assertThat(server.receive(vote(3, 4, 8, 3)))
-        .contains("noted vote refused, the other log is behind");
+        .contains("noted vote rejected, the candidate's log is behind");
   }
 
   @Test

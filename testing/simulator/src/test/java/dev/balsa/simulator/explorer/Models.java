@@ -83,32 +83,36 @@ final class Models {
       List.of(
           new Model("election", 3)
               .allowing(TIMEOUT, RESTART, HOLD, REPEAT, STALL)
-              .reaching(Mark.VOTE_REFUSED_TAKEN, Mark.VOTE_REPEATED, Mark.ELECTION_WITHOUT_WINNER)
+              .reaching(Mark.VOTE_REJECTED_TAKEN, Mark.VOTE_REPEATED, Mark.ELECTION_WITHOUT_WINNER)
               .upTo(3),
           new Model("two-candidates", 3)
               .startingWith(TWO_CANDIDATES)
               .allowing(RESTART, HOLD, REPEAT, STALL)
-              .reaching(Mark.VOTE_REFUSED_TAKEN, Mark.CANDIDATE_GAVE_WAY)
+              .reaching(Mark.VOTE_REJECTED_TAKEN, Mark.CANDIDATE_STEPPED_DOWN)
               .upTo(5),
           new Model("five-voters", 5)
               .startingWith(ALL_REQUESTS_HELD)
               .allowing(REPEAT, RESTART)
-              .reaching(Mark.VOTE_REFUSED_LOG)
+              .reaching(Mark.VOTE_REJECTED_LOG)
               .upTo(3),
           new Model("replication", 3)
               .startingWith(ONE_LEADER)
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, HOLD, REPEAT, LOSE, STALL)
-              .reaching(Mark.APPEND_GAP, Mark.TAIL_CUT, Mark.FOLLOWER_WINDOW_FULL, Mark.COLD_READ)
+              .reaching(
+                  Mark.APPEND_GAP, Mark.TAIL_TRUNCATED, Mark.FOLLOWER_WINDOW_FULL, Mark.COLD_READ)
               .upTo(3),
           new Model("figure-8", 3)
               .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")
               .allowing(TIMEOUT, HEARTBEAT, LOSE)
-              .reaching(Mark.COMMIT_OF_OLD_TERM_HELD, Mark.TAIL_CUT)
+              .reaching(Mark.COMMIT_OF_OLD_TERM_HELD, Mark.TAIL_TRUNCATED)
               .upTo(4),
           new Model("slow-disks", 3)
               .startingWith(TWO_LEADERS)
               .allowing(PROPOSE, HEARTBEAT, TIMEOUT, RESTART, STALL)
-              .reaching(Mark.TAIL_CUT_IN_FLIGHT, Mark.CAMPAIGN_PUT_OFF, Mark.ANSWERED_BEFORE_DISK)
+              .reaching(
+                  Mark.TAIL_TRUNCATED_IN_FLIGHT,
+                  Mark.CAMPAIGN_POSTPONED,
+                  Mark.RESPONDED_BEFORE_DISK)
               .upTo(3),
           new Model("leader-disk", 3)
               .withTarget(2, 3)
@@ -120,18 +124,18 @@ final class Models {
               .withLearner()
               .startingWith(LEARNER_IN_OLD_TERM)
               .allowing(TIMEOUT, HEARTBEAT, RESTART, STALL)
-              .reaching(Mark.TAIL_CUT, Mark.APPEND_FROM_OLD_TERM)
+              .reaching(Mark.TAIL_TRUNCATED, Mark.APPEND_FROM_OLD_TERM)
               .upTo(3),
           new Model("unwritten-term", 3)
               .withLearner()
               .startingWith(LEARNER_IN_OLD_TERM + "timeout 1 isolating [2]\nstall disk 4")
               .allowing(HEARTBEAT, SNAPSHOT, RESTART)
-              .reaching(Mark.TAIL_CUT, Mark.LOG_DISCARDED)
+              .reaching(Mark.TAIL_TRUNCATED, Mark.LOG_DISCARDED)
               .upTo(4),
           new Model("batches", 3)
               .startingWith(TWO_LEADERS)
               .allowing(PROPOSE, READ, HEARTBEAT, TIMEOUT, BATCH)
-              .reaching(Mark.TAIL_CUT, Mark.READS_LOST)
+              .reaching(Mark.TAIL_TRUNCATED, Mark.READS_LOST)
               .upTo(3),
           new Model("reads", 3)
               .startingWith(ONE_LEADER)
@@ -149,13 +153,13 @@ final class Models {
               .withTarget(1, 4)
               .startingWith(ONE_LEADER)
               .allowing(CHANGE, TIMEOUT, SNAPSHOT, RESTART, LOSE)
-              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_CUT, Mark.LEADER_LEFT)
+              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED, Mark.LEADER_LEFT)
               .upTo(3),
           new Model("joint", 3)
               .withTarget(3, 4, 5)
               .startingWith(ONE_LEADER + "change 1 to [3, 4, 5]\nlose AppendEntries 1->2 #2")
               .allowing(TIMEOUT, HEARTBEAT, LOSE)
-              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_CUT, Mark.LEADER_LEFT)
+              .reaching(Mark.CHANGE_TAKEN_OVER, Mark.CONFIGURATION_TRUNCATED, Mark.LEADER_LEFT)
               .upTo(2),
           new Model("transfer", 3)
               .withLowPriority()

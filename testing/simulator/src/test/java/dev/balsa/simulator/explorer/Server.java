@@ -31,7 +31,7 @@ final class Server {
       List.of(
           Mark.PRE_VOTE_WITHOUT_MAJORITY.name(),
           Mark.ELECTION_WITHOUT_WINNER.name(),
-          Mark.CAMPAIGN_PUT_OFF.name());
+          Mark.CAMPAIGN_POSTPONED.name());
 
   /** Ends the timeout of a sole voter, which never steps down. */
   private static final int TIMEOUT_TURNS_MAX = 8;

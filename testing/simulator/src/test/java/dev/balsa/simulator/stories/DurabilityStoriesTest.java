@@ -140,7 +140,7 @@ class DurabilityStoriesTest {
           s.await("another leader", () -> s.leader() != old);
           s.write(s.leader(), "x", "1");
           s.awaitCompletion(stuck);
-          assertThat(s.times("leader stepped down, a write hangs")).isPositive();
+          assertThat(s.times("leader stepped down, a write is stalled")).isPositive();
           s.run(30);
           s.settle(s.others());
         });

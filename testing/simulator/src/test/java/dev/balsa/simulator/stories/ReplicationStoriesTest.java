@@ -206,7 +206,9 @@ class ReplicationStoriesTest {
           far.forEach(member -> s.cutOneWay(companion, member));
           s.await("the first sync", () -> s.durableIndex(companion) > durable);
           s.join();
-          s.await("the truncation", () -> s.times("conflicting tail cut while being written") > 0);
+          s.await(
+              "the truncation",
+              () -> s.times("conflicting entries truncated during their write") > 0);
           s.propose(s.leader(), "x", 30);
           s.write(s.leader(), "x", "last");
           s.run(20);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotStoriesTest {
   private static final String DISCARDED = "log discarded up to a snapshot";
   private static final String SENT = "follower needs discarded entries, snapshot sent";
-  private static final String INSTALLED = "snapshot took the place of the log";
+  private static final String INSTALLED = "snapshot replaced the log";
 
   private static void writeMuch(Scenario s, int values) {
     long discarded = s.times(DISCARDED);
