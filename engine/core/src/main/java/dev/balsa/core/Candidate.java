@@ -124,7 +124,7 @@ final class Candidate implements Role {
         }
         yield this;
       }
-      case Message.timeout-now request ignored -> {
+      case Message.TimeoutNow ignored -> {
         state.note(Mark.TIMEOUT_NOW_IGNORED);
         yield this;
       }

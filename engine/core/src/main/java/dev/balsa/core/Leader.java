@@ -188,7 +188,7 @@ final class Leader implements Role {
         Check.that(!granted, "a leader must not grant a vote in its own term");
       }
       case Message.AppendEntries ignored -> Check.that(false, "two leaders in one term");
-      case Message.timeout-now request ignored -> {}
+      case Message.TimeoutNow ignored -> {}
       case Message.PreVote ignored -> {}
       case Message.PreVoteResponse ignored -> {}
       case Message.RequestVoteResponse ignored -> {}
