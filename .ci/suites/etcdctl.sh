@@ -5,7 +5,7 @@ prepare() { :; }
 
 # says REGEX ARGUMENT ...     fails REGEX ARGUMENT ...
 says() { check "${*:2}" prints "$1" timeout 60 etcdctl "${@:2}"; }
-fails() { check "${*:2} is rejected" refuses "$1" timeout 60 etcdctl "${@:2}"; }
+fails() { check "${*:2} is rejected" fails_with "$1" timeout 60 etcdctl "${@:2}"; }
 
 # streams REGEX ARGUMENT ...: checks a command that never exits.
 streams() {

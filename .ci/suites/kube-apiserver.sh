@@ -15,11 +15,11 @@ events() { api "$configmaps?watch=1&timeoutSeconds=3&$1" | jq -r .type; }
 
 objects() {
   check 'create' kubectl create configmap first --from-literal n=1
-  check 'create rejects a duplicate name' refuses 'already exists' create first
+  check 'create rejects a duplicate name' fails_with 'already exists' create first
   api $configmaps/first >first.json
   check 'patch' kubectl patch configmap first -p '{"data": {"n": "2"}}'
   check 'get' prints '^2$' value first
-  check 'an update of an old version conflicts' refuses Conflict kubectl replace -f first.json
+  check 'an update of an old version conflicts' fails_with Conflict kubectl replace -f first.json
   check 'delete' kubectl delete configmap first
   check 'watch' prints '^MODIFIED DELETED$' events "resourceVersion=$(jq -r .metadata.resourceVersion first.json)"
 }
@@ -63,7 +63,7 @@ YAML
 
 event_expires() {
   api /api/v1/namespaces/suite/events -d '{"metadata": {"name": "e"}, "involvedObject": {"namespace": "suite"}}' &&
-    api /api/v1/namespaces/suite/events/e && within 30 refuses NotFound api /api/v1/namespaces/suite/events/e
+    api /api/v1/namespaces/suite/events/e && within 30 fails_with NotFound api /api/v1/namespaces/suite/events/e
 }
 
 # A write to another resource makes the ConfigMap cache lag. Only a progress notification brings it up to date.
@@ -79,7 +79,7 @@ streams_a_list() {
 old_page_is_gone() {
   local token
   token=$(api '/api/v1/namespaces?limit=1' | jq -r .metadata.continue) &&
-    within 60 refuses '"code": ?410' api "/api/v1/namespaces?limit=1&continue=$token"
+    within 60 fails_with '"code": ?410' api "/api/v1/namespaces?limit=1&continue=$token"
 }
 
 run() {

@@ -34,7 +34,7 @@ has() { healthy "$1" && prints "^$3\$" at "$1" get "$2" --print-value-only; }
 # has_snapshot N: the member has the keys, the lease and the users of snapshot.db, and not the later write.
 has_snapshot() {
   has "$1" key saved && prints 'TTL\(3000s\).*leased' at "$1" lease timetolive --keys "$lease" &&
-    ETCDCTL_USER=reader:pw has "$1" leased yes && ETCDCTL_USER=reader:pw refuses 'permission denied' at "$1" put leased no
+    ETCDCTL_USER=reader:pw has "$1" leased yes && ETCDCTL_USER=reader:pw fails_with 'permission denied' at "$1" put leased no
 }
 
 save() {
@@ -83,7 +83,7 @@ one_member() {
   launch 1 --data-dir output-dir --wal-dir wal
   check 'a restore to the same path, with --wal-dir' has_snapshot 1
   check 'the revision is bumped' prints '^1000000003$' revision
-  check 'a watcher must list again' refuses compacted at 1 watch key --rev 5
+  check 'a watcher must list again' fails_with compacted at 1 watch key --rev 5
   etcdctl snapshot save bumped.db >>fill.log 2>&1
   check 'a snapshot has the bumped revision' prints ', 1000000003, ' etcdutl snapshot status bumped.db
   halt 1

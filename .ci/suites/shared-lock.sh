@@ -70,7 +70,7 @@ run() {
   member 1 >member-1.log 2>&1 &
   member 2 >member-2.log 2>&1 &
   await_member 0 && await_member 1 || return
-  check 'etcdctl sees the leader of a Java election' within 30 refuses 'java-[12]' timeout 2 etcdctl elect -l /election/scheduler
+  check 'etcdctl sees the leader of a Java election' within 30 fails_with 'java-[12]' timeout 2 etcdctl elect -l /election/scheduler
   check 'three clients count to 30 under the lock' count_together
   join java 1 && join etcdctl 2 && join python 3 || return
   for signal in STOP KILL; do

@@ -13,7 +13,7 @@ client = etcd3.client(port=2381, timeout=3)
 prefix = sys.argv[1] + "/"
 
 
-def answered(call):
+def retry(call):
     """Retries a call while the cluster elects a leader."""
     while True:
         try:
@@ -23,17 +23,17 @@ def answered(call):
 
 
 def keep_alive():
-    while answered(lease.refresh)[0].TTL > 0:
+    while retry(lease.refresh)[0].TTL > 0:
         time.sleep(2)
 
 
-lease = answered(lambda: client.lease(10))
+lease = retry(lambda: client.lease(10))
 key = f"{prefix}{lease.id:x}"
 threading.Thread(target=keep_alive, daemon=True).start()
-answered(lambda: client.put(key, "python", lease))
-token = answered(lambda: client.get(key))[1].create_revision
+retry(lambda: client.put(key, "python", lease))
+token = retry(lambda: client.get(key))[1].create_revision
 while True:
-    queue = answered(lambda: client.get_prefix_response(prefix, sort_target="create", sort_order="ascend"))
+    queue = retry(lambda: client.get_prefix_response(prefix, sort_target="create", sort_order="ascend"))
     place = [pair.create_revision for pair in queue.kvs].index(token)  # fails if the lease has expired
     if place == 0:
         break

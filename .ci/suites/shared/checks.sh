@@ -23,8 +23,8 @@ prints() {
 
 not() { ! "$@"; }
 
-# refuses REGEX COMMAND ...: succeeds if the command fails and its output matches.
-refuses() { prints "$1" not "${@:2}"; }
+# fails_with REGEX COMMAND ...: succeeds if the command fails and its output matches.
+fails_with() { prints "$1" not "${@:2}"; }
 
 # within SECONDS COMMAND ...: retries a command until it succeeds.
 within() {
