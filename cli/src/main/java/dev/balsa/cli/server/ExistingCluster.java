@@ -4,6 +4,7 @@ import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.internal.member.MemberConfig;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
 import dev.balsa.server.cluster.ClusterDescription;
@@ -11,6 +12,7 @@ import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,8 +46,13 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
           "--initial-cluster-state existing requires the other members in --initial-cluster");
     }
     for (int attempt = 1; ; attempt++) {
-      Map<MemberUrl, String> errors = new ConcurrentHashMap<>();
+      Map<MemberUrl, Exception> errors = new ConcurrentHashMap<>();
       ClusterDescription cluster = newest(describe(JOIN_MILLIS, errors));
+      for (Exception error : errors.values()) {
+        if (error instanceof UnsupportedFormatException tooOld) {
+          throw Failure.of(tooOld);
+        }
+      }
       long id = cluster == null ? 0 : cluster.memberAt(own);
       if (cluster != null && id != 0 && !cluster.started().contains(id)) {
         return identity(cluster, id, !cluster.isInitialVoter(id));
@@ -53,10 +60,12 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
       if (attempt < JOIN_ATTEMPTS) {
         Thread.sleep(RETRY_MILLIS);
       } else if (cluster == null) {
+        Map<MemberUrl, String> messages = new HashMap<>();
+        errors.forEach((peer, error) -> messages.put(peer, String.valueOf(error.getMessage())));
         throw new Failure(
             ExitCode.UNAVAILABLE,
             "Cannot join the cluster because no other member responds: "
-                + errors
+                + messages
                 + ". Check --initial-cluster. A cluster cannot mix etcd and Balsa members.");
       } else {
         throw id != 0
@@ -147,7 +156,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
    *
    * @param errors receives the error for each peer that does not respond
    */
-  private List<ClusterDescription> describe(int timeoutMillis, Map<MemberUrl, String> errors) {
+  private List<ClusterDescription> describe(int timeoutMillis, Map<MemberUrl, Exception> errors) {
     List<ClusterDescription> responses = new CopyOnWriteArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (MemberUrl peer : others) {
@@ -155,7 +164,7 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
           try {
             responses.add(ClusterDescription.fetch(peer, security, timeoutMillis));
           } catch (IOException | IllegalArgumentException e) {
-            errors.put(peer, String.valueOf(e.getMessage()));
+            errors.put(peer, e);
           }
         });
       }

@@ -6,6 +6,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.GroupSendQuota;
 import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Multiplexes many Raft groups over one connection in each direction per pair of members. Groups
@@ -128,6 +130,17 @@ public final class SharedTransport implements AutoCloseable {
     @Override
     public boolean isConnected(long member) {
       return connections.isConnected(member);
+    }
+
+    @Override
+    public @Nullable Build build(long member) {
+      return connections.build(member);
+    }
+
+    /** {@inheritDoc} Members that are not in this group may still connect. */
+    @Override
+    public void level(int level) {
+      connections.level(id, level);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.balsa.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetLimits;
@@ -323,7 +324,7 @@ class SharedTransportTest {
             default -> throw new AssertionError(frame.type());
           };
       if (whole != null && frame.groupId() == group) {
-        found.add(Members.round(MessageCodec.decode(whole)));
+        found.add(Members.round(MessageCodec.decode(whole, ClusterLevel.FIRST)));
       }
     }
     assertThat(found).containsExactlyElementsOf(LongStream.of(rounds).boxed().toList());
@@ -354,7 +355,10 @@ class SharedTransportTest {
     Machine one = machine(1);
     Group seven = one.serve(7);
     try (RawPeer two = RawPeer.connect(one.shared.boundAddress(), Members.identity(2, 1), 1)) {
-      two.send(FrameType.MESSAGE, 5, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
+      two.send(
+          FrameType.MESSAGE,
+          5,
+          out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out));
       assertThat(two.expect(FrameType.NO_GROUP).groupId()).isEqualTo(5);
       two.send(FrameType.NO_GROUP, 7, out -> {});
       assertThat(seven.nextLost()).isEqualTo(2);

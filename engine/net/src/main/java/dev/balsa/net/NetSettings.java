@@ -4,6 +4,7 @@ import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tls.CertificateNames;
+import dev.balsa.node.Build;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,6 +26,8 @@ import java.util.TreeMap;
  * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
  *     ignored without TLS
  * @param known the known peers
+ * @param build this member's build, which must be that of its nodes; {@link Build#current()} by
+ *     default
  */
 public record NetSettings(
     long groupId,
@@ -34,7 +37,8 @@ public record NetSettings(
     NetLimits limits,
     Security security,
     String cluster,
-    List<KnownPeer> known) {
+    List<KnownPeer> known,
+    Build build) {
   /**
    * Validates the settings without accessing the network.
    *
@@ -92,7 +96,15 @@ public record NetSettings(
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
     return new NetSettings(
-        0, identity, bind, peers, NetLimits.DEFAULT, new Security.LoopbackOnly(), "", List.of());
+        0,
+        identity,
+        bind,
+        peers,
+        NetLimits.DEFAULT,
+        new Security.LoopbackOnly(),
+        "",
+        List.of(),
+        Build.current());
   }
 
   /**
@@ -107,16 +119,24 @@ public record NetSettings(
       Security security,
       String cluster) {
     return new NetSettings(
-        0, identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of());
+        0, identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of(), Build.current());
   }
 
   /** Returns a copy with the given limits. */
   public NetSettings withLimits(NetLimits newLimits) {
-    return new NetSettings(groupId, identity, bind, peers, newLimits, security, cluster, known);
+    return new NetSettings(
+        groupId, identity, bind, peers, newLimits, security, cluster, known, build);
   }
 
   /** Returns a copy with the given known peers. */
   public NetSettings withKnown(List<KnownPeer> newKnown) {
-    return new NetSettings(groupId, identity, bind, peers, limits, security, cluster, newKnown);
+    return new NetSettings(
+        groupId, identity, bind, peers, limits, security, cluster, newKnown, build);
+  }
+
+  /** Returns a copy with the given build. */
+  public NetSettings withBuild(Build newBuild) {
+    return new NetSettings(
+        groupId, identity, bind, peers, limits, security, cluster, known, newBuild);
   }
 }

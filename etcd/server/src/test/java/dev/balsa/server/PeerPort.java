@@ -9,8 +9,10 @@ import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
 import dev.balsa.net.tls.TlsFiles;
 import dev.balsa.net.tls.TlsSockets;
+import dev.balsa.net.wire.CallFrame;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
+import dev.balsa.node.Build;
 import dev.balsa.server.events.EventHub;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.testing.Ports;
@@ -132,7 +134,7 @@ final class PeerPort implements AutoCloseable {
   private static byte[] frame(FrameType type, Bytes request) {
     ByteBuf buffer = Unpooled.buffer();
     int start = Frame.open(buffer, type, 0);
-    buffer.writeLong(1).writeBytes(request.toArray());
+    new CallFrame(Build.current(), 1, request).encode(buffer);
     Frame.seal(buffer, start, new CRC32C());
     return ByteBufUtil.getBytes(buffer);
   }

@@ -4,7 +4,6 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
-import dev.balsa.net.wire.RejectedException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,13 +53,13 @@ final class PeerProxy implements AutoCloseable {
       long peer = sender(in);
       Thread.startVirtualThread(() -> pass(back, dialer, member, peer));
       pass(in, target, peer, member);
-    } catch (IOException | RejectedException gone) {
+    } catch (IOException gone) {
       // The dialer sees a closed connection, as it would without a proxy.
     }
   }
 
   /** Returns the member named in the handshake, or 0. All members dial from the same host. */
-  private static long sender(InputStream in) throws IOException, RejectedException {
+  private static long sender(InputStream in) throws IOException {
     in.mark(Frame.HEADER_BYTES + HelloFrame.BODY_BYTES_MAX);
     Frame first = Frame.readFrom(in, HelloFrame.BODY_BYTES_MAX);
     in.reset();

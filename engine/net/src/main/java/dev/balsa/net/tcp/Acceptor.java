@@ -253,6 +253,12 @@ final class Acceptor {
     return members.containsKey(member);
   }
 
+  /** Closes the connections of members whose builds are below a level in force. */
+  void closeTooOld() {
+    members.forEach(
+        (member, inbound) -> net.ifTooOld(member, inbound.build(), inbound::disconnect));
+  }
+
   void tick(long nowNanos) {
     for (Inbound inbound : members.values()) {
       inbound.tick(nowNanos);

@@ -1,6 +1,6 @@
 package dev.balsa.net.tcp;
 
-import dev.balsa.core.ByteReader;
+import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Message;
 import dev.balsa.log.directory.Identity;
@@ -8,6 +8,7 @@ import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsRules;
+import dev.balsa.net.wire.CallFrame;
 import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
@@ -16,6 +17,7 @@ import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.RejectedException;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.ExistingConnection;
@@ -40,6 +42,8 @@ final class Inbound implements Connection.Owner {
   private final Connection connection;
   private final Timer timer;
   private @Nullable Identity member;
+  private @Nullable Build build;
+  private int level;
   private boolean lost;
   private boolean called;
   private long probeToken;
@@ -61,6 +65,11 @@ final class Inbound implements Connection.Owner {
   /** Returns the remote member, or null until the handshake completes. */
   @Nullable Identity member() {
     return member;
+  }
+
+  /** Returns the remote member's build, or null until the handshake completes. */
+  @Nullable Build build() {
+    return build;
   }
 
   @Override
@@ -93,7 +102,7 @@ final class Inbound implements Connection.Owner {
         throw new WireFormatException("a " + frame.type() + " frame after a CALL");
       }
       if (frame.type() == FrameType.CALL) {
-        call(Bytes.wrap(frame.body()));
+        call(CallFrame.decode(frame.body()));
         return;
       }
       if (frame.type() != FrameType.HELLO) {
@@ -120,7 +129,7 @@ final class Inbound implements Connection.Owner {
       case REFUSED -> {
         RejectionFrame rejection = RejectionFrame.decode(frame.body());
         net.rejected(Direction.INBOUND, true, other.memberId(), connection, rejection);
-        net.onRejection(rejection);
+        net.onRejection(rejection, /* isAuthenticated= */ true);
         connection.close(rejection.text());
       }
       case PONG -> {
@@ -140,23 +149,29 @@ final class Inbound implements Connection.Owner {
   }
 
   /** The connection remains pending, so the handshake limits also apply to calls. */
-  private void call(Bytes body) throws WireFormatException {
-    if (body.length() < Long.BYTES) {
-      throw new WireFormatException(
-          "a CALL of " + body.length() + " bytes is too short for a caller ID");
-    }
+  private void call(CallFrame call) throws WireFormatException {
     called = true;
-    ByteReader in = new ByteReader("a call", body);
-    long caller = in.anyLong("caller");
+    long caller = call.caller();
     String objection = net.certified(connection).verify(caller);
     if (objection != null) {
       reject(0, new RejectionFrame(RejectionReason.WRONG_CERTIFICATE, objection));
       return;
     }
     timer.set(PeerCalls.REPLY_MILLIS_MAX, () -> connection.close("the call timed out"));
-    Bytes request = in.rest();
+    Build own = net.settings().build();
+    if (!own.supports(call.level())) {
+      throw new WireFormatException(
+          "a call at level %d, but this member runs Balsa %s, which supports levels up to %d"
+              .formatted(call.level(), own.version(), own.highestLevel()));
+    }
+    Bytes request = call.request();
     if (request.equals(PeerCalls.BOOTSTRAP_ID)) {
-      connection.send(FrameType.REPLY, out -> out.writeLong(net.bootstrapId()));
+      reply(new ByteWriter(Long.BYTES).anyLong(net.bootstrapId()).written());
+      return;
+    }
+    Verdict.Reject tooOld = net.checkBuild(caller, call.build());
+    if (tooOld != null) {
+      reject(caller, RejectionFrame.of(tooOld));
       return;
     }
     acceptor
@@ -165,7 +180,7 @@ final class Inbound implements Connection.Owner {
         .whenCompleteAsync(
             (reply, failure) -> {
               if (failure == null) {
-                connection.send(FrameType.REPLY, out -> out.writeBytes(reply.toArray()));
+                reply(reply);
               } else {
                 connection.closeAfter(
                     new RejectionFrame(
@@ -175,14 +190,16 @@ final class Inbound implements Connection.Owner {
             net::execute);
   }
 
+  private void reply(Bytes reply) {
+    connection.send(FrameType.REPLY, out -> CallFrame.encodeReply(reply, out));
+  }
+
   private void hello(Frame frame) throws WireFormatException {
-    long claimed = 0;
-    Identity other;
+    Hello hello = HelloFrame.decode(frame.body()).hello();
+    Identity other = hello.identity();
+    long claimed = other.memberId();
     Verdict.Admit admitted;
     try {
-      Hello hello = HelloFrame.decode(frame.body()).hello();
-      other = hello.identity();
-      claimed = other.memberId();
       admitted = net.admit(hello, connection);
     } catch (RejectedException e) {
       reject(claimed, e.rejection());
@@ -190,6 +207,8 @@ final class Inbound implements Connection.Owner {
     }
     timer.cancel();
     member = other;
+    build = hello.build();
+    level = net.levelWith(hello);
     connection.establish(net.limits().sizes().frameBytesMax(), acceptor.established(this, other));
     connection.send(FrameType.WELCOME, net.hello(claimed)::encode);
     net.report(new NetEvent.Connected(other.memberId(), Direction.INBOUND, connection.remote()));
@@ -212,7 +231,7 @@ final class Inbound implements Connection.Owner {
               + "; this connection serves group "
               + net.settings().groupId());
     }
-    PeerMessage decoded = MessageCodec.decode(body);
+    PeerMessage decoded = MessageCodec.decode(body, level);
     if (decoded instanceof PeerMessage.Consensus consensus) {
       Message message = consensus.message();
       long own = net.settings().identity().memberId();

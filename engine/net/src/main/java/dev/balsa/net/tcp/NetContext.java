@@ -14,6 +14,7 @@ import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.RejectedException;
 import dev.balsa.net.wire.RejectionFrame;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.Admission;
@@ -31,10 +32,15 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The shared state of one transport. Confined to the event loop unless noted otherwise. */
+/**
+ * The shared state of one transport. Confined to the event loop unless noted otherwise.
+ *
+ * <p>This class is long because it applies the decisions of {@link Admission} to all connections.
+ */
 final class NetContext {
   private static final System.Logger LOG = AsyncLogger.of(NetContext.class);
 
@@ -118,6 +124,23 @@ final class NetContext {
         theirs, admission.checkOutbound(dialed, theirs, certified(from), former, now), now);
   }
 
+  /** Returns the level that a connection speaks. */
+  int levelWith(Hello theirs) {
+    return Math.min(settings.build().highestLevel(), theirs.build().highestLevel());
+  }
+
+  Verdict.@Nullable Reject checkBuild(long member, Build theirs) {
+    return admission.checkBuild(member, theirs);
+  }
+
+  /** Closes a connection, given its member's build, if that is below a level in force. */
+  void ifTooOld(long member, @Nullable Build theirs, Consumer<String> close) {
+    Verdict.Reject reject = theirs == null ? null : checkBuild(member, theirs);
+    if (reject != null) {
+      close.accept(reject.text());
+    }
+  }
+
   private ExistingConnection former(Hello theirs, long nowNanos) {
     return acceptor == null
         ? ExistingConnection.NONE
@@ -148,7 +171,7 @@ final class NetContext {
       }
       case Verdict.Reject reject -> {
         joins(reject.requestsJoin(), theirs);
-        throw new RejectedException(reject.reason(), reject.text());
+        throw new RejectedException(RejectionFrame.of(reject));
       }
     }
   }
@@ -206,11 +229,16 @@ final class NetContext {
     });
   }
 
-  /** Applies a change of members or addresses. */
+  /** Applies a change of members, addresses or levels. */
   public void reconcilePeers() {
     reportKnownPeers();
     if (!closed) {
       reconcilePeers(member -> "member " + member + " is no longer in the cluster");
+      // The old member reconnects, and the handshake then tells it to stop.
+      peers.forEach((member, peer) -> ifTooOld(member, peer.build(), peer::close));
+      if (acceptor != null) {
+        acceptor.closeTooOld();
+      }
     }
   }
 
@@ -372,8 +400,15 @@ final class NetContext {
         owner, certificates, settings.groupId(), settings.identity().directoryId());
   }
 
-  /** Handles a rejection by the remote side. A rejection by a known peer may fence this member. */
-  void onRejection(RejectionFrame rejection) {
+  /**
+   * Handles a rejection by the remote side. A rejection by a known peer may fence this member.
+   *
+   * @param isAuthenticated whether the remote side is a member, and may therefore stop this one
+   */
+  void onRejection(RejectionFrame rejection, boolean isAuthenticated) {
+    if (isAuthenticated && !closed && rejection.reason() == RejectionReason.BUILD_TOO_OLD) {
+      groups.forEach(receiver -> receiver.levelUnsupported(rejection.level()));
+    }
     FencedDirectory fencedDirectory =
         admission.rejected(rejection.reason(), rejection.directoryId());
     if (fencedDirectory != null) {

@@ -1,5 +1,6 @@
 package dev.balsa.net.tcp;
 
+import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.NetEvent;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.PeerConnectionStatus;
@@ -10,6 +11,7 @@ import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.RejectedException;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
+import dev.balsa.node.Build;
 import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.node.admission.Verdict;
 import java.net.InetSocketAddress;
@@ -48,7 +50,7 @@ public final class Peer implements Connection.Owner {
   private volatile @Nullable Instant connectedSince;
   private volatile @Nullable String lastError;
   private @Nullable Connection connection;
-  private @Nullable HelloFrame remoteHello;
+  private volatile @Nullable HelloFrame remoteHello;
   private boolean unreachableReported;
   private boolean stopped;
   private boolean rejected;
@@ -97,6 +99,12 @@ public final class Peer implements Connection.Owner {
   /** Returns whether messages can be sent. Thread-safe. */
   public boolean isConnected() {
     return state == State.CONNECTED;
+  }
+
+  /** Returns the member's build, or null if it is not connected. Thread-safe. */
+  @Nullable Build build() {
+    HelloFrame other = remoteHello;
+    return other == null ? null : other.hello().build();
   }
 
   /** Returns the queue limits for this member. Thread-safe. */
@@ -267,7 +275,10 @@ public final class Peer implements Connection.Owner {
     if (admitted.restarted()) {
       net.memberRestarted(welcome.hello().identity());
     }
-    sender.attach(from, Math.min(welcome.frameBytesMax(), net.limits().sizes().frameBytesMax()));
+    sender.attach(
+        from,
+        Math.min(welcome.frameBytesMax(), net.limits().sizes().frameBytesMax()),
+        net.levelWith(welcome.hello()));
     drain();
   }
 
@@ -283,7 +294,8 @@ public final class Peer implements Connection.Owner {
     if (state != State.CONNECTED) {
       rejected = !rejection.reason().isTransient();
       net.rejected(Direction.OUTBOUND, true, member, from, rejection);
-      net.onRejection(rejection);
+      // TLS has verified the issuer of the certificate, but not yet the member that it names.
+      net.onRejection(rejection, net.certified(from).verify(MemberId.number(member)) == null);
     }
     from.close("member " + member + " closed the connection: " + rejection.text());
   }

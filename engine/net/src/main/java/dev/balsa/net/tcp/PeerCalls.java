@@ -1,13 +1,16 @@
 package dev.balsa.net.tcp;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsSockets;
+import dev.balsa.net.wire.CallFrame;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
-import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
+import dev.balsa.node.Build;
+import dev.balsa.node.admission.RejectionReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -25,18 +28,27 @@ import javax.net.ssl.SSLSocket;
  *
  * @param security the peer security setting
  * @param caller the number of the calling member, or 0 if it has none yet
+ * @param build the caller's build
  */
-public record PeerCalls(Security security, long caller) {
+public record PeerCalls(Security security, long caller, Build build) {
   /** Maximum request size, in bytes. */
-  public static final int REQUEST_BYTES_MAX = HelloFrame.BODY_BYTES_MAX - Long.BYTES;
+  public static final int REQUEST_BYTES_MAX = CallFrame.REQUEST_BYTES_MAX;
 
   /** How long a member keeps a call's connection open, in milliseconds. */
   public static final int REPLY_MILLIS_MAX = 30_000;
 
-  /** A built-in request to which every transport responds with its 8-byte bootstrap ID. */
+  /**
+   * A built-in request to which every transport responds with its 8-byte bootstrap ID, at any
+   * cluster level.
+   */
   public static final Bytes BOOTSTRAP_ID = Bytes.utf8("id?");
 
   private static final int REPLY_BYTES_MAX = 64 << 10;
+
+  /** Creates a caller that runs {@link Build#current()}. */
+  public PeerCalls(Security security, long caller) {
+    this(security, caller, Build.current());
+  }
 
   /** Handles calls. */
   @FunctionalInterface
@@ -55,12 +67,13 @@ public record PeerCalls(Security security, long caller) {
    *
    * @param timeoutMillis the timeout for connecting and for each read
    * @throws ConnectException if the request was not sent
+   * @throws UnsupportedFormatException if this build is below the level of the member's cluster
    * @throws IOException if no reply was received; the request may have been delivered
    */
   public Bytes call(String host, int port, Bytes request, int timeoutMillis) throws IOException {
     if (security instanceof Security.OptionalTls optional) {
       try {
-        return new PeerCalls(new Security.Tls(optional.files()), caller)
+        return new PeerCalls(new Security.Tls(optional.files()), caller, build)
             .call(host, port, request, timeoutMillis);
       } catch (ConnectException | SSLHandshakeException notDelivered) {
         // The member may accept only plaintext.
@@ -74,14 +87,20 @@ public record PeerCalls(Security security, long caller) {
       CRC32C crc = new CRC32C();
       ByteBuf buffer = Unpooled.buffer();
       int start = Frame.open(buffer, FrameType.CALL, 0);
-      buffer.writeLong(caller).writeBytes(request.toArray());
+      CallFrame call = new CallFrame(build, caller, request);
+      call.encode(buffer);
       Frame.seal(buffer, start, crc);
       buffer.readBytes(socket.getOutputStream(), buffer.readableBytes());
-      Frame reply = Frame.readFrom(socket.getInputStream(), REPLY_BYTES_MAX);
+      Frame reply = Frame.readFrom(socket.getInputStream(), 1 + REPLY_BYTES_MAX);
       if (reply.type() != FrameType.REPLY) {
-        throw new IOException(RejectionFrame.decode(reply.body()).text());
+        RejectionFrame rejection = RejectionFrame.decode(reply.body());
+        if (rejection.reason() == RejectionReason.BUILD_TOO_OLD) {
+          UnsupportedFormatException.checkLevel(
+              "the member at " + host + ":" + port, rejection.level(), build.highestLevel());
+        }
+        throw new IOException(rejection.text());
       }
-      return Bytes.wrap(reply.body());
+      return call.decodeReply(reply.body());
     } catch (WireFormatException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
     }

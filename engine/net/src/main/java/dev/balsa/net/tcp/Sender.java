@@ -29,6 +29,7 @@ final class Sender {
   private final SendQueue<Outgoing> sendQueue;
   private @Nullable Connection connection;
   private int frameBytesMax;
+  private int level;
   private @Nullable ByteBuf fragmented;
   private boolean pingDue;
   private boolean draining;
@@ -42,9 +43,10 @@ final class Sender {
   }
 
   /** Starts sending on a connection, beginning with the queued messages. */
-  void attach(Connection newConnection, int newFrameBytesMax) {
+  void attach(Connection newConnection, int newFrameBytesMax, int newLevel) {
     connection = newConnection;
     frameBytesMax = newFrameBytesMax;
+    level = newLevel;
     drain();
   }
 
@@ -121,7 +123,7 @@ final class Sender {
         PeerMessage message = sendQueue.remove(next);
         done.accept(next);
         int start = Frame.open(out, FrameType.MESSAGE, next.groupId());
-        MessageCodec.encode(message, out);
+        MessageCodec.encode(message, level, out);
         Frame.seal(out, start, to.crc());
         frames++;
       }
@@ -137,7 +139,7 @@ final class Sender {
     if (whole == null) {
       whole = to.buffer(message.bytes);
       fragmented = whole;
-      MessageCodec.encode(message.message(), whole);
+      MessageCodec.encode(message.message(), level, whole);
     }
     ByteBuf part =
         whole.readRetainedSlice(

@@ -15,6 +15,7 @@ import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.Certificates;
 import dev.balsa.net.tls.CurrentCertificates;
 import dev.balsa.net.wire.MessageCodec;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.Admission;
@@ -67,6 +68,7 @@ public final class TcpTransport implements Transport {
     this.admission =
         new Admission(
             settings.identity(),
+            settings.build(),
             settings.groupId(),
             settings.peers(),
             settings.known(),
@@ -235,6 +237,11 @@ public final class TcpTransport implements Transport {
       public void disconnected(long member) {
         receiver.disconnected(member);
       }
+
+      @Override
+      public void levelUnsupported(int level) {
+        receiver.levelUnsupported(level);
+      }
     };
   }
 
@@ -283,6 +290,17 @@ public final class TcpTransport implements Transport {
       }
     }
     change(() -> admission.configured(group, configuration));
+  }
+
+  /** {@inheritDoc} Closes their existing connections. */
+  @Override
+  public void level(int level) {
+    change(() -> admission.level(level));
+  }
+
+  /** Like {@link #level(int)}, but rejects only the members of the given group. */
+  public void level(long group, int level) {
+    change(() -> admission.level(group, level));
   }
 
   /**
@@ -351,6 +369,13 @@ public final class TcpTransport implements Transport {
         && now.acceptor().hasConnectionFrom(member);
   }
 
+  @Override
+  public @Nullable Build build(long member) {
+    Running now = running;
+    Peer peer = now == null ? null : now.net().peers().get(member);
+    return peer != null && isConnected(member) ? peer.build() : null;
+  }
+
   private void checkAddressee(long to, Message message) {
     long own = settings.identity().memberId();
     if (message.to() != to || message.from() != own) {
@@ -406,7 +431,8 @@ public final class TcpTransport implements Transport {
    */
   public PeerCalls calls(PeerCalls.Handler handler) {
     started().acceptor().calls(handler);
-    return new PeerCalls(settings.security(), MemberId.number(settings.identity().memberId()));
+    return new PeerCalls(
+        settings.security(), MemberId.number(settings.identity().memberId()), settings.build());
   }
 
   private Running started() {

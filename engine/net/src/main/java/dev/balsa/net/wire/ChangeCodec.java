@@ -52,22 +52,24 @@ final class ChangeCodec {
   static ForwardedChange request(ByteReader in) {
     return new ForwardedChange(
         in.anyLong("id"),
-        constant(in, "change", KINDS),
+        kind(in),
         in.member("member"),
         in.text("address", in.size("address")),
         in.count("knownIndex"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {
-    return new ForwardedChangeResponse(
-        in.anyLong("id"), constant(in, "outcome", OUTCOMES), in.text("text", in.size("text")));
+    long id = in.anyLong("id");
+    int number = in.octet("outcome");
+    Outcome outcome = number < OUTCOMES.size() ? OUTCOMES.get(number) : Outcome.UNKNOWN;
+    return new ForwardedChangeResponse(id, outcome, in.text("text", in.size("text")));
   }
 
-  private static <T> T constant(ByteReader in, String name, List<T> constants) {
-    int number = in.octet(name);
-    if (number >= constants.size()) {
-      throw in.malformed(name + " " + number + " is unknown to this version");
+  private static Kind kind(ByteReader in) {
+    int number = in.octet("change");
+    if (number >= KINDS.size()) {
+      throw in.malformed("change " + number + " is unknown to this version");
     }
-    return constants.get(number);
+    return KINDS.get(number);
   }
 }

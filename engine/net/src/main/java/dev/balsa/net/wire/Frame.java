@@ -9,7 +9,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wire protocol frame: a {@value #HEADER_BYTES}-byte big-endian header followed by a body.
+ * A wire protocol frame: a {@value #HEADER_BYTES}-byte big-endian header followed by a body. The
+ * header is the same at every cluster level.
  *
  * <pre>
  *  0  4  magic "BLSA"

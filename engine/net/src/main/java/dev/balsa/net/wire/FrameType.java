@@ -22,10 +22,7 @@ public enum FrameType {
    */
   NO_GROUP(8),
 
-  /**
-   * Sent instead of {@link #HELLO}. Contains the caller's number (8 bytes) and an application
-   * request.
-   */
+  /** Sent instead of {@link #HELLO}. Contains a {@link CallFrame}. */
   CALL(9),
 
   /** The response to {@link #CALL}. The caller then closes the connection. */

@@ -7,26 +7,28 @@ import dev.balsa.core.MalformedBytesException;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.net.NetLimits;
+import dev.balsa.node.Build;
 import dev.balsa.node.admission.Hello;
-import dev.balsa.node.admission.RejectionReason;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The body of {@link FrameType#HELLO} and {@link FrameType#WELCOME}: the sender's identity and size
- * limits.
+ * The body of {@link FrameType#HELLO} and {@link FrameType#WELCOME}: the sender's build, identity
+ * and size limits.
+ *
+ * <p>The dialer speaks first, before it knows the other build, so every build must understand the
+ * handshake of every other. The existing fields and their limits therefore never change. A later
+ * level may append fields, which this build ignores.
  *
  * @param frameBytesMax the maximum frame body size that the sender accepts
  * @param messageBytesMax the maximum reassembled message size that the sender accepts
  */
 public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
-  /** The version of the message protocol, which is independent of the frame version. */
-  public static final int VERSION = 9;
 
-  /** Maximum body size until the handshake completes. */
-  public static final int BODY_BYTES_MAX = 2048;
+  /** Maximum body size until the handshake completes. More than half is left for later levels. */
+  public static final int BODY_BYTES_MAX = 4096;
 
   public static HelloFrame of(Hello hello, NetLimits limits) {
     return new HelloFrame(hello, limits.sizes().frameBytesMax(), limits.sizes().messageBytesMax());
@@ -34,7 +36,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
 
   public void encode(ByteBuf out) {
     Identity identity = hello.identity();
-    out.writeShort(VERSION);
+    BuildCodec.encode(hello.build(), out);
     out.writeLong(identity.clusterId());
     out.writeLong(hello.groupId());
     out.writeLong(identity.memberId());
@@ -58,12 +60,8 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     out.writeBytes(text);
   }
 
-  /**
-   * Decodes a handshake. The version is checked first, because the rest of the layout may differ.
-   *
-   * @throws RejectedException if the protocol version does not match
-   */
-  public static HelloFrame decode(byte[] body) throws WireFormatException, RejectedException {
+  /** Decodes the handshake of any build. */
+  public static HelloFrame decode(byte[] body) throws WireFormatException {
     try {
       return read(new ByteReader("a handshake", Bytes.wrap(body)));
     } catch (IllegalArgumentException e) {
@@ -71,17 +69,8 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     }
   }
 
-  private static HelloFrame read(ByteReader in) throws RejectedException {
-    int version = in.unsignedShort("protocol version");
-    if (version != VERSION) {
-      throw new RejectedException(
-          RejectionReason.PROTOCOL_VERSION,
-          "protocol version expected "
-              + VERSION
-              + ", got "
-              + version
-              + "; run compatible versions of Balsa");
-    }
+  private static HelloFrame read(ByteReader in) {
+    Build build = BuildCodec.read(in);
     long clusterId = in.anyLong("cluster id");
     long groupId = in.anyLong("group id");
     long memberId = in.member("member id");
@@ -96,8 +85,8 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     long founder = in.count("founder");
     List<KnownPeer> known = known(in);
     boolean named = in.bool("named by a configuration");
-    Hello hello = new Hello(identity, groupId, peerId, named, address(in), founder, known);
-    in.end();
+    Hello hello = new Hello(build, identity, groupId, peerId, named, address(in), founder, known);
+
     if (frameBytesMax < NetLimits.FRAME_BYTES_MIN || messageBytesMax < NetLimits.FRAME_BYTES_MIN) {
       throw new MalformedBytesException(
           "frameBytesMax "

@@ -6,14 +6,18 @@ import dev.balsa.node.admission.RejectionReason;
 public final class RejectedException extends Exception {
   private static final long serialVersionUID = 1;
 
-  private final RejectionReason reason;
+  private final transient RejectionFrame rejection;
 
   public RejectedException(RejectionReason reason, String message) {
-    super(message, null, false, false);
-    this.reason = reason;
+    this(new RejectionFrame(reason, message));
+  }
+
+  public RejectedException(RejectionFrame rejection) {
+    super(rejection.text(), null, false, false);
+    this.rejection = rejection;
   }
 
   public RejectionFrame rejection() {
-    return new RejectionFrame(reason, String.valueOf(getMessage()));
+    return rejection;
   }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.net.wire;
 
 import dev.balsa.core.ByteReader;
-import dev.balsa.core.MalformedBytesException;
 import dev.balsa.core.Rejection;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +30,8 @@ final class RejectionCodec {
   }
 
   /**
-   * Reads a reason, or null for 0.
-   *
-   * @throws MalformedBytesException if the number is unknown
+   * Reads a reason, or null for 0. Every rejection means that the request had no effect, so an
+   * unknown one is read as the reason that reports a difference in versions.
    */
   static @Nullable Rejection read(ByteReader in) {
     int number = in.octet("refusal");
@@ -45,6 +43,6 @@ final class RejectionCodec {
         return rejection;
       }
     }
-    throw new MalformedBytesException("rejection reason " + number + " is unknown to this version");
+    return Rejection.UNREADABLE;
   }
 }

@@ -4,26 +4,34 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.MalformedBytesException;
 import dev.balsa.node.admission.RejectionReason;
+import dev.balsa.node.admission.Verdict;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
  * The body of a {@link FrameType#REFUSED} frame, which reports why the connection is being closed.
+ * It can precede the handshake, so its fields never change. A later level may add reasons and
+ * append fields.
  *
  * @param text one human-readable line of at most {@value #TEXT_BYTES_MAX} UTF-8 bytes
+ * @param level see {@link Verdict.Reject#level}
  * @param directoryId the sender's directory ID, so that only a known peer's verdict is trusted; 0
  *     until the frame is sent
  */
-public record RejectionFrame(RejectionReason reason, String text, long directoryId) {
+public record RejectionFrame(RejectionReason reason, String text, int level, long directoryId) {
   static final int TEXT_BYTES_MAX = 1000;
 
   public RejectionFrame(RejectionReason reason, String text) {
-    this(reason, text, 0);
+    this(reason, text, 0, 0);
+  }
+
+  public static RejectionFrame of(Verdict.Reject reject) {
+    return new RejectionFrame(reject.reason(), reject.text(), reject.level(), 0);
   }
 
   /** Returns a copy with the given sender directory ID. */
   public RejectionFrame from(long newDirectoryId) {
-    return new RejectionFrame(reason, text, newDirectoryId);
+    return new RejectionFrame(reason, text, level, newDirectoryId);
   }
 
   public void encode(ByteBuf out) {
@@ -33,6 +41,7 @@ public record RejectionFrame(RejectionReason reason, String text, long directory
     out.writeLong(directoryId);
     out.writeShort(length);
     out.writeBytes(bytes, 0, length);
+    out.writeByte(level);
   }
 
   /**
@@ -51,7 +60,7 @@ public record RejectionFrame(RejectionReason reason, String text, long directory
     RejectionReason reason = RejectionReason.of(in.unsignedShort("rejection reason"));
     long directoryId = in.anyLong("directory ID of a rejection");
     int length = in.unsignedShort("length of the rejection text");
-    if (length > TEXT_BYTES_MAX || length != in.remaining()) {
+    if (length > TEXT_BYTES_MAX || length > in.remaining()) {
       throw new MalformedBytesException(
           "a rejection text of "
               + length
@@ -60,7 +69,8 @@ public record RejectionFrame(RejectionReason reason, String text, long directory
               + " bytes left; the limit is "
               + TEXT_BYTES_MAX);
     }
-    String text = in.rest().utf8();
-    return new RejectionFrame(reason, text.replaceAll("\\p{Cc}", "?"), directoryId);
+    String text = in.bytes("rejection text", length).utf8();
+    int level = in.octet("level of a rejection");
+    return new RejectionFrame(reason, text.replaceAll("\\p{Cc}", "?"), level, directoryId);
   }
 }

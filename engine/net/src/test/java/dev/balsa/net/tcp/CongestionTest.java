@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.wire.FragmentAssembler;
@@ -64,7 +65,7 @@ class CongestionTest {
             default -> throw new AssertionError(frame.type());
           };
       if (whole != null) {
-        messages.add(MessageCodec.decode(whole));
+        messages.add(MessageCodec.decode(whole, ClusterLevel.FIRST));
       }
     }
     return messages;

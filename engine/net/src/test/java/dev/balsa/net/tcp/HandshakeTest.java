@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
@@ -10,7 +11,6 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
-import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.node.admission.RejectionReason;
@@ -72,7 +72,8 @@ class HandshakeTest {
             ours.limits(),
             new Security.LoopbackOnly(),
             "",
-            List.of());
+            List.of(),
+            ours.build());
     try (Node one = members.node(1).start();
         Node two = new Node(other).start()) {
       assertRejected(
@@ -194,21 +195,6 @@ class HandshakeTest {
   }
 
   @Test
-  void rejectsOtherProtocolVersion() throws IOException {
-    try (Node one = members.node(1).start();
-        RawPeer two = RawPeer.dial(members.address(1))) {
-      two.send(FrameType.HELLO, out -> out.writeShort(999).writeBytes(new byte[500]));
-      RejectionFrame rejection = two.rejection();
-      assertThat(rejection.reason()).isEqualTo(RejectionReason.PROTOCOL_VERSION);
-      assertThat(rejection.text())
-          .startsWith("protocol version expected " + HelloFrame.VERSION + ", got 999;");
-      assertThat(
-              one.awaitRejection(Direction.INBOUND, false, RejectionReason.PROTOCOL_VERSION).text())
-          .isEqualTo(rejection.text());
-    }
-  }
-
-  @Test
   void inboundHandshakeTimesOut() throws IOException {
     NetSettings hasty =
         members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
@@ -284,7 +270,9 @@ class HandshakeTest {
   void newConnectionReplacesOldOne() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer old = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
-      old.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
+      old.send(
+          FrameType.MESSAGE,
+          out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out));
       one.awaitMessages(1);
       try (RawPeer same = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
         one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected");
@@ -293,7 +281,8 @@ class HandshakeTest {
           one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected", 2);
           same.awaitEnd();
           restarted.send(
-              FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 2), out));
+              FrameType.MESSAGE,
+              out -> MessageCodec.encode(Members.heartbeat(2, 1, 2), ClusterLevel.FIRST, out));
           one.awaitMessages(2);
           assertThat(one.messages())
               .containsExactly(Members.heartbeat(2, 1, 1), Members.heartbeat(2, 1, 2));

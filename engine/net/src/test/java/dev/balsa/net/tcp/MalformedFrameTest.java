@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
@@ -124,7 +125,7 @@ class MalformedFrameTest {
     rejectedAfterHandshake(
         FrameType.MESSAGE,
         5,
-        out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out),
+        out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out),
         "a message for group 5; this connection serves group 0");
   }
 
@@ -133,7 +134,7 @@ class MalformedFrameTest {
     rejectedAfterHandshake(
         FrameType.MESSAGE,
         0,
-        out -> MessageCodec.encode(Members.heartbeat(3, 1, 1), out),
+        out -> MessageCodec.encode(Members.heartbeat(3, 1, 1), ClusterLevel.FIRST, out),
         "a message from member 3 to 1; this connection is from member 2 to 1");
     assertThat(one.messages()).isEmpty();
   }
@@ -158,7 +159,9 @@ class MalformedFrameTest {
   @Test
   void rejectsMessageBeforeHandshake() throws IOException {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
-      stranger.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
+      stranger.send(
+          FrameType.MESSAGE,
+          out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out));
       assertThat(stranger.rejection().text())
           .isEqualTo("the first frame is MESSAGE; it must be HELLO");
       one.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED);
@@ -171,7 +174,7 @@ class MalformedFrameTest {
     try (RawPeer stranger = RawPeer.dial(members.address(1))) {
       stranger.sendBytes(header(FrameType.HELLO, HelloFrame.BODY_BYTES_MAX + 1));
       assertThat(stranger.rejection().text())
-          .isEqualTo("a HELLO frame declares 2049 bytes; at most 2048 are accepted");
+          .isEqualTo("a HELLO frame declares 4097 bytes; at most 4096 are accepted");
     }
   }
 
@@ -204,7 +207,9 @@ class MalformedFrameTest {
       two.awaitEvent("refused", 2);
       // A running member would reconnect and replace this connection.
       try (RawPeer four = RawPeer.connect(members.address(2), Members.identity(4, 1), 2)) {
-        four.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(4, 2, 8), out));
+        four.send(
+            FrameType.MESSAGE,
+            out -> MessageCodec.encode(Members.heartbeat(4, 2, 8), ClusterLevel.FIRST, out));
         two.awaitMessages(1);
       }
       for (RawPeer stranger : strangers) {

@@ -1,6 +1,7 @@
 package dev.balsa.net.tcp;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -12,6 +13,7 @@ import dev.balsa.net.NetLimits;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.Security;
 import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
@@ -25,6 +27,8 @@ import java.util.TreeMap;
 /** Test fixture with the identities, addresses, and messages of a cluster's members. */
 public final class Members {
   public static final long CLUSTER = 0xba15aL;
+  public static final Build OLD_BUILD = new Build("1.0.0", ClusterLevel.FIRST);
+  public static final Build NEW_BUILD = new Build("9.0.0", ClusterLevel.TEST);
 
   /** The maximum that {@link NetLimits.Timeouts} accepts for most timeouts. */
   static final int MINUTE_MILLIS = 60_000;
@@ -100,7 +104,7 @@ public final class Members {
 
   public NetSettings settings(Identity identity) {
     InetSocketAddress own = address(MemberId.number(identity.memberId()));
-    return NetSettings.of(identity, own, addresses).withLimits(QUICK);
+    return NetSettings.of(identity, own, addresses).withLimits(QUICK).withBuild(OLD_BUILD);
   }
 
   /** Returns the TLS settings of a member in the given cluster. */
@@ -110,7 +114,15 @@ public final class Members {
 
   NetSettings settings(long member, Security security, String cluster) {
     return new NetSettings(
-        0, identity(member, 1), address(member), addresses, QUICK, security, cluster, List.of());
+        0,
+        identity(member, 1),
+        address(member),
+        addresses,
+        QUICK,
+        security,
+        cluster,
+        List.of(),
+        OLD_BUILD);
   }
 
   /** Returns the settings of a node of members 1 to 3 in which a paused JVM causes no election. */

@@ -70,6 +70,11 @@ public final class Node implements Transport.Receiver, NetListener, AutoCloseabl
   }
 
   @Override
+  public synchronized void levelUnsupported(int level) {
+    event("level unsupported " + level);
+  }
+
+  @Override
   public synchronized void on(NetEvent event) {
     switch (event) {
       case NetEvent.Connected made -> event("connected " + made.member() + " " + made.direction());

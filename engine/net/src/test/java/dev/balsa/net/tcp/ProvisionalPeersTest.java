@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
@@ -201,9 +202,11 @@ class ProvisionalPeersTest {
             .isOne();
         assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, SECOND, OF_ONE);
         second.send(
-            FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(SECOND, 3, 1), out));
+            FrameType.MESSAGE,
+            out -> MessageCodec.encode(Members.heartbeat(SECOND, 3, 1), ClusterLevel.FIRST, out));
         one.send(
-            FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(OF_ONE, 3, 1), out));
+            FrameType.MESSAGE,
+            out -> MessageCodec.encode(Members.heartbeat(OF_ONE, 3, 1), ClusterLevel.FIRST, out));
         three.awaitMessages(2);
       }
     }
@@ -216,7 +219,8 @@ class ProvisionalPeersTest {
         RawPeer again = provisional(FIRST)) {
       first.awaitEnd();
       again.send(
-          FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(FIRST, 3, 1), out));
+          FrameType.MESSAGE,
+          out -> MessageCodec.encode(Members.heartbeat(FIRST, 3, 1), ClusterLevel.FIRST, out));
       three.awaitMessages(1);
       assertThat(three.transport().status()).containsOnlyKeys(1L, 2L, FIRST);
     }

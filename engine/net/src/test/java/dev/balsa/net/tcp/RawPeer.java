@@ -1,6 +1,8 @@
 package dev.balsa.net.tcp;
 
 import dev.balsa.log.directory.Identity;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsSockets;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
@@ -17,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import javax.net.ssl.SSLSocket;
 
 /** A manually driven peer on a plain socket. */
 public final class RawPeer implements Closeable {
@@ -50,8 +53,18 @@ public final class RawPeer implements Closeable {
     return new RawPeer(server.accept());
   }
 
+  static RawPeer acceptTls(ServerSocket server, TlsFiles files) throws IOException {
+    Socket plain = server.accept();
+    SSLSocket socket =
+        (SSLSocket)
+            TlsSockets.of(files.trusted(), files.certificate(), files.key())
+                .createSocket(plain, "member", plain.getPort(), true);
+    socket.setUseClientMode(false);
+    return new RawPeer(socket);
+  }
+
   static HelloFrame hello(Identity from, long to) {
-    return new HelloFrame(new Hello(from, 0, to, false, ""), 64 << 10, 8 << 20);
+    return new HelloFrame(new Hello(Members.OLD_BUILD, from, 0, to, false, ""), 64 << 10, 8 << 20);
   }
 
   /** Returns the handshake of a member whose configuration includes both sides. */
@@ -61,7 +74,8 @@ public final class RawPeer implements Closeable {
 
   /** Like {@link #namedHello(Identity, long)}, with the sender's configured address. */
   static HelloFrame namedHello(Identity from, long to, String address) {
-    return new HelloFrame(new Hello(from, 0, to, true, address), 64 << 10, 8 << 20);
+    return new HelloFrame(
+        new Hello(Members.OLD_BUILD, from, 0, to, true, address), 64 << 10, 8 << 20);
   }
 
   /** Dials and performs the handshake. */

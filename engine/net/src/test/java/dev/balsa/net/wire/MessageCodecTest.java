@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.Message;
@@ -11,8 +12,13 @@ import dev.balsa.core.Message.AppendEntries;
 import dev.balsa.core.Rejection;
 import dev.balsa.net.RandomMessages;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
+import dev.balsa.node.PeerMessage.ForwardedReadResponse;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +28,7 @@ public class MessageCodecTest {
   public static byte[] encode(PeerMessage message) {
     ByteBuf out = Unpooled.directBuffer();
     try {
-      MessageCodec.encode(message, out);
+      MessageCodec.encode(message, ClusterLevel.FIRST, out);
       byte[] bytes = new byte[out.readableBytes()];
       out.readBytes(bytes);
       return bytes;
@@ -37,11 +43,39 @@ public class MessageCodecTest {
       for (long seed = 0; seed < 300; seed++) {
         PeerMessage message = new RandomMessages(seed).of(kind);
         byte[] bytes = encode(message);
-        assertThat(MessageCodec.decode(bytes)).as("kind %d seed %d", kind, seed).isEqualTo(message);
+        assertThat(MessageCodec.decode(bytes, ClusterLevel.FIRST))
+            .as("kind %d seed %d", kind, seed)
+            .isEqualTo(message);
         assertThat(MessageCodec.measure(message))
             .as("kind %d seed %d", kind, seed)
             .isEqualTo(bytes.length);
       }
+    }
+  }
+
+  @Test
+  void everyKindRoundTripsAtTheTestLevelWhereOnlyAppendEntriesDiffers() throws WireFormatException {
+    for (int kind = 0; kind < RandomMessages.KINDS; kind++) {
+      PeerMessage message = new RandomMessages(1).of(kind);
+      ByteBuf out = Unpooled.buffer();
+      MessageCodec.encode(message, ClusterLevel.TEST, out);
+      byte[] bytes = ByteBufUtil.getBytes(out);
+      assertThat(MessageCodec.decode(bytes, ClusterLevel.TEST)).isEqualTo(message);
+      assertThat(MessageCodec.measure(message)).isEqualTo(bytes.length);
+      boolean appends = message instanceof PeerMessage.Consensus(AppendEntries unused);
+      assertThat(Arrays.equals(bytes, encode(message))).isEqualTo(!appends);
+    }
+  }
+
+  @Test
+  void unknownRejectionFailsAndUnknownOutcomeIsUnknown() throws WireFormatException {
+    byte[] rejected = encode(new ForwardedReadResponse(1, Rejection.UNREADABLE, 0, 2, 3));
+    byte[] unknown = encode(new ForwardedChangeResponse(1, Outcome.UNKNOWN, "why"));
+    for (byte[] known : List.of(rejected, unknown)) {
+      byte[] later = known.clone();
+      later[1 + Long.BYTES] = 99;
+      assertThat(MessageCodec.decode(later, ClusterLevel.FIRST))
+          .isEqualTo(MessageCodec.decode(known, ClusterLevel.FIRST));
     }
   }
 
@@ -71,7 +105,8 @@ public class MessageCodecTest {
         new PeerMessage.Consensus(new AppendEntries(1, 2, 2, 7, 1, entries, 6, 3));
     byte[] body = encode(message);
     AppendEntries decoded =
-        (AppendEntries) ((PeerMessage.Consensus) MessageCodec.decode(body)).message();
+        (AppendEntries)
+            ((PeerMessage.Consensus) MessageCodec.decode(body, ClusterLevel.FIRST)).message();
     assertThat(decoded.entries().get(0).payload().sharedArray()).isSameAs(body);
     assertThat(decoded.entries().get(1).payload().sharedArray()).isSameAs(body);
   }
@@ -145,7 +180,7 @@ public class MessageCodecTest {
             + "87",
         "unsupported configuration format 135");
     rejected("", "a message of 0 bytes is truncated in message kind, at byte 0");
-    rejected("63", "message kind 99 is unknown to this version");
+    rejected("63", "message kind 99 is unknown at level 1");
     rejected("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
     rejected(
         "22" + "0000000000000001".repeat(2) + "00" + "00",
@@ -163,7 +198,7 @@ public class MessageCodecTest {
     rejected(
         "20" + "0000000000000001" + "FFFFFFFF",
         "commands is 4294967295; the maximum is 2147483647");
-    rejected("23" + "0000000000000001" + "63", "rejection reason 99 is unknown to this version");
+
     rejected("06" + "0000000000000001".repeat(4) + "04", "flags 4 are unknown to this version");
     rejected(
         "27" + "0000000000000002".repeat(2) + "01" + "0000000000000007" + "00000000",
@@ -181,7 +216,8 @@ public class MessageCodecTest {
   }
 
   private static void rejected(String hex, String text) {
-    assertThatThrownBy(() -> MessageCodec.decode(java.util.HexFormat.of().parseHex(hex)))
+    assertThatThrownBy(
+            () -> MessageCodec.decode(java.util.HexFormat.of().parseHex(hex), ClusterLevel.FIRST))
         .isInstanceOf(WireFormatException.class)
         .hasMessage(text);
   }

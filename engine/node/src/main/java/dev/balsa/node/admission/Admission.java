@@ -14,6 +14,7 @@ import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.admission.Verdict.Admit;
 import dev.balsa.node.admission.Verdict.Reject;
 import java.net.InetSocketAddress;
@@ -35,11 +36,13 @@ public final class Admission {
   public static final int PROVISIONAL_MAX = 32;
 
   private final Identity own;
+  private final Build build;
   private final long groupId;
   private final ConfiguredPeers configured;
   private final KnownPeers known;
   private final ProvisionalPeers provisional;
   private final Formation formation;
+  private final RequiredLevels levels;
   private Map<Long, InetSocketAddress> members = Map.of();
   private Map<Long, InetSocketAddress> configuredAddresses = Map.of();
 
@@ -47,6 +50,7 @@ public final class Admission {
    * Creates an instance with the state available at startup.
    *
    * @param own the identity of this member
+   * @param build the build of this member
    * @param groupId the Raft group, which must be the same on all members
    * @param members the addresses of the other members
    * @param known the peers recorded in the data directory
@@ -54,13 +58,16 @@ public final class Admission {
    */
   public Admission(
       Identity own,
+      Build build,
       long groupId,
       Map<Long, InetSocketAddress> members,
       List<KnownPeer> known,
       int capacity) {
     this.own = own;
+    this.build = build;
     this.groupId = groupId;
     this.configured = new ConfiguredPeers(own.memberId());
+    this.levels = new RequiredLevels(configured);
     this.known = new KnownPeers(known, capacity);
     this.provisional = new ProvisionalPeers();
     addresses(members);
@@ -70,6 +77,7 @@ public final class Admission {
   /** Returns the first message to send on a connection to the given peer. */
   public Hello hello(long member) {
     return new Hello(
+        build,
         own.withBootstrapId(bootstrapId()),
         groupId,
         member,
@@ -163,7 +171,28 @@ public final class Admission {
           theirs.groupId(),
           "configure the same group on all members");
     }
-    return null;
+    // This precedes the checks that could fence or replace the peer. It also stops the peer, so it
+    // must not apply to a cluster of the same name, such as one restored from before the upgrade.
+    boolean isSameCluster = other.bootstrapId() == 0 || other.bootstrapId() == bootstrapId();
+    return isSameCluster ? checkBuild(other.memberId(), theirs.build()) : null;
+  }
+
+  /**
+   * Returns the rejection of a peer whose build is below a level in force, or null. The caller must
+   * check its open connections again after {@link #level} and {@link #configured}.
+   */
+  public @Nullable Reject checkBuild(long member, Build theirs) {
+    return levels.check(member, theirs);
+  }
+
+  /** Raises the level that all peers must support. */
+  public void level(int level) {
+    levels.raise(level);
+  }
+
+  /** Raises the level that the members of one of many groups must support. */
+  public void level(long group, int level) {
+    levels.raise(group, level);
   }
 
   private @Nullable Reject checkMember(Hello theirs, boolean requestsJoin, boolean isProvisional) {
@@ -274,6 +303,7 @@ public final class Admission {
   public void left(long group) {
     configured.configured(group, Configuration.NONE);
     known.configured(group, Configuration.NONE);
+    levels.left(group);
   }
 
   /** Sets the addresses of the other members. An entry for this member is ignored. */

@@ -38,6 +38,12 @@ final class ConfiguredPeers {
     return groups.values().stream().anyMatch(named -> named.members().contains(member));
   }
 
+  /** Returns whether the configuration of a group includes both this member and the peer. */
+  boolean include(long group, long member) {
+    Named named = groups.get(group);
+    return named != null && named.members().contains(member);
+  }
+
   /**
    * Returns this member's address in a configuration that also includes the peer, or an empty
    * string.

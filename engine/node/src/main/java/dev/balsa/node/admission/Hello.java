@@ -2,11 +2,13 @@ package dev.balsa.node.admission;
 
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
+import dev.balsa.node.Build;
 import java.util.List;
 
 /**
  * The first message on a connection, which identifies the sender and the expected receiver.
  *
+ * @param build the sender's build
  * @param groupId the sender's Raft group
  * @param peerId the member that the sender expects to reach
  * @param named whether the sender's latest configuration includes both members
@@ -17,6 +19,7 @@ import java.util.List;
  * @param known the peers that the sender has recorded; at most {@link KnownPeer#MAX}
  */
 public record Hello(
+    Build build,
     Identity identity,
     long groupId,
     long peerId,
@@ -30,7 +33,8 @@ public record Hello(
   }
 
   /** Creates the message of a member that has no known peers and was not restored. */
-  public Hello(Identity identity, long groupId, long peerId, boolean named, String address) {
-    this(identity, groupId, peerId, named, address, 0, List.of());
+  public Hello(
+      Build build, Identity identity, long groupId, long peerId, boolean named, String address) {
+    this(build, identity, groupId, peerId, named, address, 0, List.of());
   }
 }

@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 public enum RejectionReason {
   /** A reason that this version does not recognize. The rejection message explains it. */
   OTHER(0),
-  /** The two sides use different protocol versions. */
-  PROTOCOL_VERSION(1),
+  /**
+   * The member's build does not support the level of its cluster. The member stops, and its data
+   * directory remains usable by a newer build.
+   */
+  BUILD_TOO_OLD(1),
   /** The other side belongs to another cluster. */
   WRONG_CLUSTER(2),
   /** The other side serves another Raft group. */

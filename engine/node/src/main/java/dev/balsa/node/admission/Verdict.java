@@ -17,8 +17,15 @@ public sealed interface Verdict {
    *
    * @param text a message with the expected value, the actual value and the remedy
    * @param requestsJoin see {@link Admit}
+   * @param level the level that the peer must support if the reason is {@link
+   *     RejectionReason#BUILD_TOO_OLD}, and otherwise 0
    */
-  record Reject(RejectionReason reason, String text, boolean requestsJoin) implements Verdict {
+  record Reject(RejectionReason reason, String text, boolean requestsJoin, int level)
+      implements Verdict {
+    Reject(RejectionReason reason, String text, boolean requestsJoin) {
+      this(reason, text, requestsJoin, 0);
+    }
+
     Reject(RejectionReason reason, String text) {
       this(reason, text, false);
     }

@@ -5,10 +5,12 @@ import static dev.balsa.node.admission.RejectionReason.CLONED_DIRECTORY;
 import static dev.balsa.node.admission.RejectionReason.DIRECTORY_CHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,8 @@ class AdmissionTest {
           3L, InetSocketAddress.createUnresolved("c", 1));
 
   private static Admission member(long member, long bootstrapId) {
-    return new Admission(identity(member, 1, bootstrapId), 0, MEMBERS, List.of(), KnownPeer.MAX);
+    return new Admission(
+        identity(member, 1, bootstrapId), Build.current(), 0, MEMBERS, List.of(), KnownPeer.MAX);
   }
 
   private static Identity identity(long member, long directory, long bootstrapId) {
@@ -35,7 +38,7 @@ class AdmissionTest {
   }
 
   private static Hello hello(Identity from, long to, boolean named) {
-    return new Hello(from, 0, to, named, "");
+    return new Hello(Build.current(), from, 0, to, named, "");
   }
 
   private static Verdict check(Admission admission, Hello hello) {
@@ -60,6 +63,55 @@ class AdmissionTest {
     assertRejected(check(second, alone.hello(2)), BOOTSTRAP_MISMATCH);
     assertThat(alone.known()).isEmpty();
     assertThat(check(member(3, 123), second.hello(3))).isInstanceOf(Verdict.Admit.class);
+  }
+
+  private static Admission upgraded() {
+    Admission admission = member(1, 11);
+    admission.level(ClusterLevel.TEST);
+    return admission;
+  }
+
+  private static Hello oldHello(Identity from) {
+    return new Hello(new Build("1.0.0", ClusterLevel.FIRST), from, 0, 1, true, "");
+  }
+
+  @Test
+  void oldBuildIsRejectedWithoutBeingRecordedFencedOrReplaced() {
+    Admission admission = member(1, 11);
+    assertThat(check(admission, oldHello(identity(2, 1, 11)))).isInstanceOf(Verdict.Admit.class);
+    List<KnownPeer> known = admission.known();
+    admission.level(ClusterLevel.TEST);
+    long successor = MemberId.successor(2, () -> 5);
+    for (Identity old :
+        List.of(identity(3, 1, 11), identity(2, 2, 11), identity(successor, 3, 0))) {
+      assertThat(check(admission, oldHello(old)))
+          .isInstanceOfSatisfying(
+              Verdict.Reject.class,
+              reject -> {
+                assertThat(reject.reason()).isEqualTo(RejectionReason.BUILD_TOO_OLD);
+                assertThat(reject.level()).isEqualTo(ClusterLevel.TEST);
+                assertThat(reject.requestsJoin()).isFalse();
+              });
+    }
+    assertThat(admission.known()).isEqualTo(known);
+  }
+
+  @Test
+  void leftoverOfUpgradedClusterDoesNotStopClusterRestoredWithOldBuild() {
+    assertRejected(check(upgraded(), oldHello(identity(2, 2, 12))), BOOTSTRAP_MISMATCH);
+    Identity foreign = new Identity(8, 2, 1, 1, List.of(), 11);
+    assertRejected(check(upgraded(), oldHello(foreign)), RejectionReason.WRONG_CLUSTER);
+  }
+
+  @Test
+  void levelOfOneGroupAppliesOnlyToItsMembers() {
+    Admission admission = member(1, 11);
+    admission.configured(5, new Configuration(List.of(1L, 2L)));
+    admission.configured(6, new Configuration(List.of(1L, 3L)));
+    admission.level(5, ClusterLevel.TEST);
+    admission.level(6, ClusterLevel.FIRST);
+    assertRejected(check(admission, oldHello(identity(2, 1, 11))), RejectionReason.BUILD_TOO_OLD);
+    assertThat(check(admission, oldHello(identity(3, 1, 11)))).isInstanceOf(Verdict.Admit.class);
   }
 
   @Test
@@ -93,7 +145,8 @@ class AdmissionTest {
       check(admission, hello(identity(third, 1, 11), 1, true));
     }
     Admission later =
-        new Admission(identity(1, 1, 11), 0, MEMBERS, admission.known(), KnownPeer.MAX);
+        new Admission(
+            identity(1, 1, 11), Build.current(), 0, MEMBERS, admission.known(), KnownPeer.MAX);
     assertRejected(check(later, hello(identity(2, 2, 11), 1, true)), DIRECTORY_CHANGED);
   }
 

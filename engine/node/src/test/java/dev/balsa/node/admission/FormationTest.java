@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
+import dev.balsa.node.Build;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +36,8 @@ class FormationTest {
     long unformed = Bootstrap.unformed(7, voters, List.of(backup)).id();
     Identity identity =
         new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), unformed);
-    return new Member(id, new Admission(identity, 0, addresses, List.of(), KnownPeer.MAX));
+    return new Member(
+        id, new Admission(identity, Build.current(), 0, addresses, List.of(), KnownPeer.MAX));
   }
 
   /** Returns a random majority, of any size, of a new restore. */

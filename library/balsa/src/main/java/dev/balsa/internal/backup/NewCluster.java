@@ -182,7 +182,7 @@ public final class NewCluster {
     Member member = Member.of(1, address);
     try {
       Bytes reply =
-          new PeerCalls(cluster.network().security(), 0)
+          new PeerCalls(cluster.network().security(), 0, cluster.part().build())
               .call(member.host(), member.port(), PeerCalls.BOOTSTRAP_ID, 5 * PROBE_MILLIS);
       return reply.length() == Long.BYTES
           && Bootstrap.haveSameOrigin(unformedId, ByteBuffer.wrap(reply.toArray()).getLong());

@@ -271,7 +271,8 @@ public record MemberAssembly(
       peers.put(member.id(), InetSocketAddress.createUnresolved(member.host(), member.port()));
     }
     return NetSettings.of(identity, bind, peers, cluster.network().security(), cluster.name())
-        .withLimits(cluster.memberSettings().net());
+        .withLimits(cluster.memberSettings().net())
+        .withBuild(cluster.part().build());
   }
 
   private static NodeSettings nodeSettings(

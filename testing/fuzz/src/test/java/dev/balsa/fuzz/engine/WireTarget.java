@@ -4,20 +4,24 @@ import static dev.balsa.core.Check.that;
 import static java.net.InetSocketAddress.createUnresolved;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
+import dev.balsa.core.Rejection;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.net.NetLimits;
 import dev.balsa.net.RandomMessages;
+import dev.balsa.net.wire.CallFrame;
 import dev.balsa.net.wire.FragmentAssembler;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
-import dev.balsa.net.wire.RejectedException;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.net.wire.WireFormatException;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
+import dev.balsa.node.PeerMessage.ForwardedChangeResponse.Outcome;
 import dev.balsa.node.admission.Admission;
 import dev.balsa.node.admission.ExistingConnection;
 import dev.balsa.node.admission.ExistingConnection.Liveness;
@@ -37,7 +41,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The first byte selects a message, a series of handshakes, a rejection, a call or a stream of
- * fragments. Encoding what was decoded must give the same bytes.
+ * fragments. Encoding what was decoded must give the same bytes, except for the fields and codes of
+ * later levels.
  */
 final class WireTarget implements FuzzTarget {
   private static final int MESSAGE = 0;
@@ -45,6 +50,9 @@ final class WireTarget implements FuzzTarget {
   private static final int REJECTION = 2;
   private static final int CALL = 3;
   private static final int FRAMES = 4;
+  private static final int MESSAGE_AT_TEST_LEVEL = 5;
+  private static final int CALL_FRAME = 6;
+  private static final Build BUILD = new Build("1.0.0", ClusterLevel.FIRST);
   private static final CRC32C CRC = new CRC32C();
 
   /** A member that is joining, one that is restored, and members of two clusters. */
@@ -57,16 +65,24 @@ final class WireTarget implements FuzzTarget {
     for (int i = 0; i < 8 * RandomMessages.KINDS; i++) {
       PeerMessage message = messages.of(i % RandomMessages.KINDS);
       if (MessageCodec.measure(message) < inputBytesMax()) {
-        seeds.add(bytes(out -> MessageCodec.encode(message, out.writeByte(MESSAGE))));
+        seeds.add(
+            bytes(out -> MessageCodec.encode(message, ClusterLevel.FIRST, out.writeByte(MESSAGE))));
+        seeds.add(
+            bytes(out ->
+                MessageCodec.encode(
+                    message, ClusterLevel.TEST, out.writeByte(MESSAGE_AT_TEST_LEVEL))));
       }
     }
     for (int bootstrap : List.of(0, 1, 2)) {
       seeds.add(bytes(out -> writeHellos(bootstrap, out.writeByte(HELLOS))));
     }
-    var rejection = new RejectionFrame(RejectionReason.WRONG_CLUSTER, "another cluster", 3);
+    var rejection = new RejectionFrame(RejectionReason.WRONG_CLUSTER, "another cluster", 0, 3);
     seeds.add(bytes(out -> rejection.encode(out.writeByte(REJECTION))));
-    byte[] message = bytes(out -> MessageCodec.encode(new PeerMessage.Quiesce(1, 2), out));
+    byte[] message =
+        bytes(out -> MessageCodec.encode(new PeerMessage.Quiesce(1, 2), ClusterLevel.FIRST, out));
     seeds.add(bytes(out -> writeFragments(message, out.writeByte(FRAMES))));
+    CallFrame frame = new CallFrame(BUILD, 1, Bytes.utf8("id?"));
+    seeds.add(bytes(out -> frame.encode(out.writeByte(CALL_FRAME))));
     for (Bytes call : PeerCallBodies.seeds()) {
       seeds.add(bytes(out -> out.writeByte(CALL).writeBytes(call.toArray())));
     }
@@ -87,7 +103,12 @@ final class WireTarget implements FuzzTarget {
     byte[] body = Arrays.copyOfRange(input, 1, input.length);
     try {
       switch (input[0] & 7) {
-        case MESSAGE -> message(body);
+        case MESSAGE -> message(body, ClusterLevel.FIRST);
+        case MESSAGE_AT_TEST_LEVEL -> message(body, ClusterLevel.TEST);
+        case CALL_FRAME ->
+            that(
+                Arrays.equals(bytes(CallFrame.decode(body)::encode), body),
+                "a call has two encodings");
         case HELLOS -> hellos(Unpooled.wrappedBuffer(body));
         case REJECTION -> {
           String text = RejectionFrame.decode(body).text();
@@ -99,27 +120,40 @@ final class WireTarget implements FuzzTarget {
         default -> frames(Unpooled.wrappedBuffer(body));
       }
       return true;
-    } catch (WireFormatException | RejectedException declared) {
+    } catch (WireFormatException declared) {
       return false;
     }
   }
 
-  private static void message(byte[] body) throws WireFormatException {
-    PeerMessage message = MessageCodec.decode(body);
-    byte[] encoded = bytes(out -> MessageCodec.encode(message, out));
+  private static void message(byte[] body, int level) throws WireFormatException {
+    PeerMessage message = MessageCodec.decode(body, level);
+    byte[] encoded = bytes(out -> MessageCodec.encode(message, level, out));
     that(MessageCodec.measure(message) == encoded.length, "measure is not the length");
-    that(Arrays.equals(encoded, body), "a message has two encodings");
+    that(Arrays.equals(encoded, body) || hasFallbackCode(message), "a message has two encodings");
+  }
+
+  /** Returns whether the message has the code that unknown codes are read as. */
+  private static boolean hasFallbackCode(PeerMessage message) {
+    return switch (message) {
+      case PeerMessage.ForwardedProposalResponse m -> m.rejection() == Rejection.UNREADABLE;
+      case PeerMessage.ForwardedReadResponse m -> m.rejection() == Rejection.UNREADABLE;
+      case PeerMessage.ForwardedChangeResponse m -> m.outcome() == Outcome.UNKNOWN;
+      default -> false;
+    };
   }
 
   /** Admits handshakes at member 1. The group ID of a frame selects the existing connection. */
-  private static void hellos(ByteBuf in) throws WireFormatException, RejectedException {
+  private static void hellos(ByteBuf in) throws WireFormatException {
     var peers = Map.of(2L, createUnresolved("b", 1), 3L, createUnresolved("c", 1));
     Identity own = identity(1, BOOTSTRAP_IDS.get(in.isReadable() ? in.readByte() & 3 : 0));
     Admission admission =
-        new Admission(own, 0, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
+        new Admission(own, BUILD, 0, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
     for (Frame frame; (frame = Frame.read(in, HelloFrame.BODY_BYTES_MAX, CRC)) != null; ) {
       HelloFrame decoded = HelloFrame.decode(frame.body());
-      that(Arrays.equals(bytes(decoded::encode), frame.body()), "a handshake has two encodings");
+      byte[] encoded = bytes(decoded::encode);
+      that(
+          Arrays.equals(encoded, Arrays.copyOf(frame.body(), encoded.length)),
+          "a handshake has two encodings");
       Liveness liveness = List.of(Liveness.values()).get(Math.floorMod(frame.groupId(), 3));
       var existing = new ExistingConnection(frame.groupId() >>> 8, liveness);
       Hello hello = decoded.hello();
@@ -140,7 +174,7 @@ final class WireTarget implements FuzzTarget {
     for (long member = 2; member <= 4; member++) {
       Identity identity = identity(member, BOOTSTRAP_IDS.get(bootstrap));
       List<KnownPeer> known = List.of(identity(1, 0).knownPeer());
-      Hello hello = new Hello(identity, 0, 1, true, "d:1", 1, known);
+      Hello hello = new Hello(BUILD, identity, 0, 1, true, "d:1", 1, known);
       int start = Frame.open(out, FrameType.HELLO, 0);
       new HelloFrame(hello, NetLimits.FRAME_BYTES_MIN, NetLimits.FRAME_BYTES_MIN).encode(out);
       Frame.seal(out, start, CRC);
@@ -153,7 +187,7 @@ final class WireTarget implements FuzzTarget {
       that(frame.body().length <= 1024, "a frame exceeds the limit");
       byte[] whole = frame.type() == FrameType.FRAGMENT ? fragments.add(frame.body()) : null;
       if (whole != null) {
-        message(whole);
+        message(whole, ClusterLevel.FIRST);
       }
     }
   }

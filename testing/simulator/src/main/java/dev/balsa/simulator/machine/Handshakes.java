@@ -5,6 +5,7 @@ import dev.balsa.core.Configuration.Address;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.admission.Admission;
 import dev.balsa.node.admission.CertificateCheck;
 import dev.balsa.node.admission.ExistingConnection;
@@ -45,7 +46,12 @@ public final class Handshakes {
       addresses.put(machine, InetSocketAddress.createUnresolved(host(machine), PORT));
     }
     return new Admission(
-        directory.identity(), GROUP, addresses, directory.known(), places(world.plan()));
+        directory.identity(),
+        Build.current(),
+        GROUP,
+        addresses,
+        directory.known(),
+        places(world.plan()));
   }
 
   /** Returns the known-peer limit: above the number of voters, but below that of replacements. */
