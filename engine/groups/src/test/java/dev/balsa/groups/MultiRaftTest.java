@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
@@ -12,6 +13,7 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.net.FencedException;
 import dev.balsa.net.NetListener;
 import dev.balsa.net.tcp.Members;
+import dev.balsa.node.Build;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeLimits;
@@ -151,6 +153,31 @@ class MultiRaftTest {
     ListMachine machine = new ListMachine();
     assertThat(Await.result(startGroup(member, 1, 7, machine).read(machine::applied)))
         .containsExactly("kept");
+  }
+
+  @Test
+  void groupsAreUpgradedSeparatelyAndNewOnesStartAtTheLevelOfTheDirectory() throws Exception {
+    Bootstrap bootstrap = Bootstrap.of(Members.CLUSTER, List.of(1L, 2L));
+    DataDirectory directory =
+        DataDirectory.open(root.resolve("one"), Members.CLUSTER, 1, bootstrap, ClusterLevel.TEST);
+    MultiRaft member = start(directory);
+    NodeSettings settings =
+        NodeSettings.of(1, new Configuration(List.of(1L)), 7)
+            .withBuild(new Build("1.1.0", ClusterLevel.TEST));
+    RaftNode first = member.startGroup(1, settings, LOG, new ListMachine());
+    RaftNode second = member.startGroup(2, settings, LOG, new ListMachine());
+    for (RaftNode node : List.of(first, second, first, second)) {
+      Await.result(node.propose(Bytes.utf8("command")));
+    }
+    assertThat(directory.level()).isEqualTo(ClusterLevel.FIRST);
+
+    assertThat(Await.result(first.upgrade())).isEqualTo(ClusterLevel.TEST);
+    assertThat(directory.level()).isEqualTo(ClusterLevel.TEST);
+    second.close();
+    RaftNode restarted = member.startGroup(2, settings, LOG, new ListMachine());
+    assertThat(Await.result(restarted.read(restarted::level))).isEqualTo(ClusterLevel.FIRST);
+    RaftNode third = member.startGroup(3, settings, LOG, new ListMachine());
+    Await.until("the new group is raised", () -> third.level() == ClusterLevel.TEST);
   }
 
   @Test

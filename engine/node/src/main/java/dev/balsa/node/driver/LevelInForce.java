@@ -68,6 +68,18 @@ final class LevelInForce {
     if (committed <= level) {
       return;
     }
+    record(committed);
+    transport.level(committed);
+    level = committed;
+    LOGGER.log(System.Logger.Level.INFO, "member " + self + " is at cluster level " + committed);
+  }
+
+  /**
+   * Records a committed level without entering it. Thread-safe.
+   *
+   * @throws UncheckedIOException if the build does not support it, or it cannot be recorded
+   */
+  void record(int committed) {
     check(committed);
     try {
       recorded.raiseLevel(committed);
@@ -75,9 +87,6 @@ final class LevelInForce {
       throw new UncheckedIOException(
           "cannot record cluster level " + committed + ": " + e.getMessage(), e);
     }
-    transport.level(committed);
-    level = committed;
-    LOGGER.log(System.Logger.Level.INFO, "member " + self + " is at cluster level " + committed);
   }
 
   /** Stops the node and returns false if its build does not support a committed level. */

@@ -1,6 +1,7 @@
 package dev.balsa.node.driver;
 
 import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
 import dev.balsa.core.Message;
 import dev.balsa.core.Settings;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Writes to the log with group commit: all entries that arrive during one sync are written together
@@ -61,6 +63,7 @@ final class LogWriter implements Agent {
   private final Lifecycle lifecycle;
   private final UnsyncedEntries unsyncedEntries;
   private final long pauseNanos;
+  private final Consumer<List<Entry>> beforeAppend;
   private final List<Effect.ToLog> batch = new ArrayList<>();
   private final List<Effect.Persist> unsynced = new ArrayList<>();
   private boolean full;
@@ -72,8 +75,11 @@ final class LogWriter implements Agent {
    * Creates a writer for the given log.
    *
    * @param pauseNanos the retry interval while the disk is full
+   * @param beforeAppend called with the entries of each write, which it can prevent by throwing
    */
-  LogWriter(SegmentedLog log, NodeContext context, long pauseNanos) {
+  LogWriter(
+      SegmentedLog log, NodeContext context, long pauseNanos, Consumer<List<Entry>> beforeAppend) {
+    this.beforeAppend = beforeAppend;
     this.log = log;
     this.inbox = context.mailboxes().logWriter();
     this.consensus = context.mailboxes().consensus();
@@ -126,6 +132,7 @@ final class LogWriter implements Agent {
     for (int i = 0; i < batch.size(); i++) {
       if (batch.get(i) instanceof Effect.Persist write) {
         if (write.hardState() != null || write.start() != null || !write.entries().isEmpty()) {
+          beforeAppend.accept(write.entries());
           log.append(write.hardState(), write.start(), write.entries());
         }
         unsynced.add(write);
@@ -213,7 +220,7 @@ final class LogWriter implements Agent {
       try {
         append();
         log.sync();
-      } catch (IOException e) {
+      } catch (IOException | UncheckedIOException e) {
         LOGGER.log(
             System.Logger.Level.WARNING,
             "cannot write the last applied entries, which a majority has: " + e.getMessage());

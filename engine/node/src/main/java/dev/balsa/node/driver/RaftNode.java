@@ -118,7 +118,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             new DivergenceDetector(
                 settings, raft.configuration(), hashes, transport, observers, lifecycle),
             log.recordedLevel());
-    LogWriter logWriter = new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()));
     this.applier =
         new Applier(
             settings,
@@ -127,6 +126,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             HashedMachine.of(settings, stateMachine, hashes),
             consensus::status,
             context);
+    var levels = new AppendedLevels(recovered.configurations(), stateMachine, applier.level());
+    LogWriter logWriter =
+        new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()), levels::check);
     Snapshotter snapshotter =
         Snapshotter.of(log, settings, stateMachine, context, scheduler.snapshotWriter());
     AgentRunner segmentMaker =

@@ -68,7 +68,7 @@ class LogWriterTest {
   void open() throws IOException {
     disk = new FaultyDisk(FileDisk.at(directory));
     log = SegmentedLog.open(disk, SETTINGS);
-    writer = new LogWriter(log, context, PAUSE_NANOS);
+    writer = new LogWriter(log, context, PAUSE_NANOS, entries -> {});
   }
 
   @AfterEach
@@ -260,7 +260,7 @@ class LogWriterTest {
     assertThat(log.recovered().lastIndex()).isEqualTo(last);
     done();
     record.clear();
-    writer = new LogWriter(log, context, PAUSE_NANOS);
+    writer = new LogWriter(log, context, PAUSE_NANOS, entries -> {});
     assertThat(record).containsExactly("full");
     assertThat(done()).hasSize(1);
   }

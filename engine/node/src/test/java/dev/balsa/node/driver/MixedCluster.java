@@ -23,6 +23,9 @@ final class MixedCluster implements AutoCloseable {
   static final Build NEW = new Build("1.1.0", 2);
   static final Build NEWER = new Build("1.2.0", 3);
 
+  /** The only build above the first level whose snapshots the sessions can restore. */
+  static final Build TEST = new Build("1.3.0", ClusterLevel.TEST);
+
   /** Takes a snapshot every 4 KiB and retains no log. */
   private static final SnapshotLimits OFTEN = new SnapshotLimits(4096, 0, 1024, 2, 100, 1000);
 
@@ -130,12 +133,12 @@ final class MixedCluster implements AutoCloseable {
     }
   }
 
-  /** Checks that a member stops as too old with nothing of level 2 recorded, and kills it. */
+  /** Checks that a member stops as too old with no higher level recorded, and kills it. */
   void assertStopsAsTooOld(Member member) {
     stepped.until("the old member stops", () -> member.failure() != null);
     assertThat(Objects.requireNonNull(member.failure()).getCause())
         .isInstanceOf(UnsupportedFormatException.class)
-        .hasMessageContaining("level 2, but this build (1.0.0) supports levels up to 1");
+        .hasMessageContaining(", but this build (1.0.0) supports levels up to 1");
     assertThat(identity(member.id()).level).isEqualTo(ClusterLevel.FIRST);
     assertThat(member.node().level()).isEqualTo(ClusterLevel.FIRST);
     stepped.kill(member.id());

@@ -3,12 +3,16 @@ package dev.balsa.node.driver;
 import static dev.balsa.node.Requests.assertUnknown;
 import static dev.balsa.node.driver.MixedCluster.NEW;
 import static dev.balsa.node.driver.MixedCluster.OLD;
+import static dev.balsa.node.driver.MixedCluster.TEST;
 import static dev.balsa.node.driver.MixedCluster.others;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Message;
 import dev.balsa.log.UnsupportedFormatException;
+import dev.balsa.node.ListMachine;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.driver.SteppedCluster.Member;
 import java.nio.file.Path;
@@ -122,7 +126,7 @@ class OldBuildTest {
 
   @Test
   void snapshotIsInstalledOnlyByABuildThatSupportsIt() {
-    try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW, NEW)) {
+    try (MixedCluster cluster = new MixedCluster(directory, TEST, TEST, TEST)) {
       cluster.write(30);
       Member leader = cluster.stepped.leader();
       Member old = cluster.restart(4, OLD);
@@ -130,9 +134,9 @@ class OldBuildTest {
       cluster.assertStopsAsTooOld(old);
       assertThat(old.log().snapshots().newest()).isNull();
 
-      Member joined = cluster.restart(4, NEW);
+      Member joined = cluster.restart(4, TEST);
       assertThat(cluster.await(added)).isCompleted();
-      cluster.assertLevel(2);
+      cluster.assertLevel(ClusterLevel.TEST);
       assertThat(joined.node().status().snapshotIndex()).isPositive();
     }
   }
@@ -144,6 +148,27 @@ class OldBuildTest {
       assertThatThrownBy(() -> cluster.restart(1, OLD))
           .hasCauseInstanceOf(UnsupportedFormatException.class);
       assertThat(cluster.restart(1, NEW).node().level()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void levelIsRecordedBeforeItsFirstCommandIsWritten() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      List.of(1L, 2L, 3L).forEach(id -> cluster.restart(id, TEST));
+      cluster.write(1);
+      Member leader = cluster.stepped.leader();
+      Member follower = cluster.stepped.follower();
+      cluster.stepped.stalled.add(follower.id());
+      assertThat(cluster.await(leader.node().upgrade())).isCompleted();
+      for (Bytes command : List.of(Bytes.utf8("older"), ListMachine.NEWER)) {
+        assertThat(cluster.identity(follower.id()).level).isEqualTo(ClusterLevel.FIRST);
+        assertThat(cluster.await(leader.node().propose(command))).isCompleted();
+        while (follower.consensus().doWork() + follower.logWriter().doWork() > 0) {}
+        assertThat(follower.node().status().durableIndex())
+            .isEqualTo(leader.node().status().lastIndex());
+      }
+      assertThat(cluster.identity(follower.id()).level).isEqualTo(ClusterLevel.TEST);
+      assertThat(follower.node().level()).as("its applier has not run").isEqualTo(1);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.Member;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Recovered;
@@ -75,13 +76,18 @@ public record OpenedDirectory(DataDirectory directory, SegmentedLog log, boolean
   /** Returns whether the log or a snapshot records a membership change since bootstrap. */
   public boolean hasChangedMembers() {
     Recovered recovered = log.recovered();
-    return !recovered.configurations().isEmpty()
+    return recovered.configurations().stream().anyMatch(each -> !isRaise(each.configuration()))
         || (recovered.snapshot() != null
             && !recovered
                 .snapshot()
                 .configuration()
                 .electorate()
                 .equals(directory.bootstrap().voters()));
+  }
+
+  private boolean isRaise(Configuration configuration) {
+    return configuration.level() > ClusterLevel.FIRST
+        && configuration.members().equals(directory.bootstrap().voters());
   }
 
   /** Returns the configurations stored on this member, oldest first. */
