@@ -65,6 +65,22 @@ groups:
         annotations:
           summary: A membership change has been in progress for 30 minutes.
           action: "Run 'balsa member list' and 'balsa explain'."
+      - alert: BalsaVersionsDiffer
+        expr: count by (job) (count by (job, version) (balsa_build_info)) > 1
+        for: 4h
+        labels:
+          severity: warning
+        annotations:
+          summary: The members have been running different versions for four hours.
+          action: "Finish or revert the rolling upgrade; 'balsa status' shows each member's version."
+      - alert: BalsaUpgradePending
+        expr: min by (job) (balsa_highest_level) > max by (job) (balsa_cluster_level)
+        for: 7d
+        labels:
+          severity: info
+        annotations:
+          summary: All members have supported a higher cluster level for a week.
+          action: "If you do not need to return to the previous version, take a backup and run 'balsa upgrade'."
       - alert: BalsaClientLimitReached
         expr: rate(balsa_limit_reached_total[5m]) > 0
         for: 10m

@@ -11,6 +11,7 @@ import dev.balsa.cli.client.PutCommand;
 import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
+import dev.balsa.cli.client.UpgradeCommand;
 import dev.balsa.cli.files.CertCommand;
 import dev.balsa.cli.files.LogCommand;
 import dev.balsa.cli.files.RecoverCommand;
@@ -99,6 +100,11 @@ final class Commands {
               "transfer",
               "Transfer leadership to another member",
               () -> new TransferCommand()),
+          new Entry(
+              Task.OPERATE,
+              "upgrade",
+              "Raise the cluster level after a rolling upgrade",
+              () -> new UpgradeCommand()),
           new Entry(
               Task.OPERATE,
               "snapshot",

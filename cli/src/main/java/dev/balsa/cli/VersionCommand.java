@@ -18,7 +18,10 @@ import picocli.CommandLine.Spec;
 final class VersionCommand implements Runnable, IVersionProvider {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--json", description = "Print JSON, including the etcd API and Java versions.")
+  @Option(
+      names = "--json",
+      description =
+          "Print JSON, including the highest cluster level and the etcd API and Java versions.")
   private boolean json;
 
   @Override
@@ -34,6 +37,7 @@ final class VersionCommand implements Runnable, IVersionProvider {
             json
                 ? new JsonWriter()
                     .text("version", Build.current().version())
+                    .number("highestLevel", Build.current().highestLevel())
                     .text("etcdVersion", Version.ETCD)
                     .text("javaVersion", Runtime.version().toString())
                     .end()

@@ -54,6 +54,7 @@ class MainTest {
         "put",
         "del",
         "status",
+        "upgrade",
         "log cat",
         "log verify",
         "doctor",

@@ -28,6 +28,8 @@ class NoFlagsTest {
     try {
       assertThat(new String(session.getInputStream().readAllBytes(), UTF_8))
           .contains("put: 0 OK\n", "get: 0 hello\n")
+          .containsPattern("running Balsa \\S+, whose highest cluster level is 1")
+          .contains("the cluster is at level 1")
           .containsPattern("status: 0 .*\n127.0.0.1:2379 +\\S+ +leader ")
           .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader");
     } finally {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * <p>Any member can change the membership or transfer leadership; it forwards the request to the
- * leader. Thread-safe.
+ * <p>Any member can change the membership, transfer leadership or raise the cluster level; it
+ * forwards the request to the leader. Thread-safe.
  */
 public interface BalsaMember extends Balsa {
   /**
@@ -112,6 +112,22 @@ public interface BalsaMember extends Balsa {
    * @throws UnknownOutcomeException if no new leader is seen in time, or the thread is interrupted
    */
   void transferLeadership(long id);
+
+  /**
+   * Raises the cluster level to the highest one that all members support, and waits until it is in
+   * force. Does nothing if there is no higher level.
+   *
+   * <p>The level selects the formats and features that the members use. Call this method after all
+   * members have been restarted with a new version of Balsa. It <b>cannot be undone</b>: afterward,
+   * a version that does not support the level can only restore an earlier backup.
+   *
+   * @return the cluster level
+   * @throws RejectedException if there is no leader, or a member is not connected or supports no
+   *     higher level; the message names those members
+   * @throws UnknownOutcomeException if the leader fails or does not respond in time, or the thread
+   *     is interrupted; it is safe to call this method again
+   */
+  int upgrade();
 
   /**
    * {@return whether this member is the leader and has applied all entries of earlier terms} It may

@@ -17,6 +17,9 @@ import java.util.OptionalLong;
  * @param appliedIndex the index of the last log entry that the member has applied
  * @param storeBytes the size of the stored data that counts toward the quota
  * @param quotaBytes the quota of the cluster, which is the smallest quota of any member
+ * @param clusterLevel the {@linkplain BalsaMember#upgrade cluster level} in force
+ * @param versions the versions of this member and the members that it is connected to, in order of
+ *     ID
  * @param problems one sentence for each reason that the member is unhealthy; empty if it is healthy
  */
 public record MemberStatus(
@@ -30,6 +33,8 @@ public record MemberStatus(
     long appliedIndex,
     long storeBytes,
     long quotaBytes,
+    int clusterLevel,
+    List<MemberVersion> versions,
     List<String> problems) {
   /** The role of a member. */
   public enum Role {
@@ -49,6 +54,7 @@ public record MemberStatus(
   public MemberStatus {
     voters = List.copyOf(voters);
     learners = List.copyOf(learners);
+    versions = List.copyOf(versions);
     problems = List.copyOf(problems);
   }
 

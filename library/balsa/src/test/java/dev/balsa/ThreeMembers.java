@@ -6,6 +6,7 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.internal.member.MemberSettings;
+import dev.balsa.node.Build;
 import dev.balsa.node.RequestException;
 import dev.balsa.testing.Await;
 import java.nio.file.Path;
@@ -109,7 +110,15 @@ public final class ThreeMembers implements AutoCloseable {
   }
 
   public EmbeddedMember start(int member, MemberSettings settings) {
-    EmbeddedMember balsa = cluster.settings(settings).directory(directory(member)).start(member);
+    return start(member, cluster.settings(settings));
+  }
+
+  EmbeddedMember start(int member, Build build) {
+    return start(member, cluster.build(build));
+  }
+
+  private EmbeddedMember start(int member, MemberConfig config) {
+    EmbeddedMember balsa = config.directory(directory(member)).start(member);
     running[member - 1] = balsa;
     return balsa;
   }

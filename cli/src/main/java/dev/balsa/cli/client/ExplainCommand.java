@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Diagnoses why a cluster is not working.",
       "Each member reports why there is no leader, which members are delaying commits, "
-          + "why reads are blocked, and the progress of any membership change."
+          + "why reads are blocked, and the progress of any membership change or upgrade."
     },
     footer = {
       "",

@@ -1,6 +1,7 @@
 package dev.balsa.cli.files;
 
 import dev.balsa.Member;
+import dev.balsa.cli.output.Confirmation;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.json.JsonWriter;
@@ -10,7 +11,6 @@ import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.process.ExitCode;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -127,7 +127,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (chosen == null) {
       return ExitCode.DONE.number();
     }
-    if (!yes && !confirm(System.console(), chosen, out)) {
+    if (!yes && !confirm(chosen)) {
       throw new Failure(ExitCode.FAILED, "Nothing was changed: the name did not match.");
     }
     MemberConfig cluster = MemberConfig.of(List.of(self)).name(chosen).directory(directory);
@@ -221,17 +221,11 @@ public final class RecoverCommand implements Callable<Integer> {
         "May appear: writes that were never acknowledged to their clients.");
   }
 
-  private static boolean confirm(@Nullable Console console, String chosen, PrintWriter out) {
-    if (console == null || !console.isTerminal()) {
-      throw new Failure(
-          ExitCode.USAGE,
-          "Cannot ask for confirmation without a terminal. Run the command again with " + "--yes.");
-    }
-    out.println();
-    out.println(
+  private static boolean confirm(String chosen) {
+    return Confirmation.ask(
         "This permanently abandons the former cluster. Its other members must never be "
-            + "started again.");
-    out.flush();
-    return chosen.equals(console.readLine("Type the name of the new cluster to continue: "));
+            + "started again.",
+        "Type the name of the new cluster to continue",
+        chosen);
   }
 }

@@ -22,6 +22,7 @@ public enum Faq {
   ADDRESS_UNUSABLE("an-address-cannot-be-used"),
   DAMAGED("a-log-is-corrupt"),
   UNSUPPORTED_FORMAT("the-data-has-an-unsupported-format"),
+  UPGRADE_BLOCKED("the-cluster-level-cannot-be-raised"),
   WRONG_IDENTITY("a-data-directory-belongs-to-another-member"),
   INSECURE("a-port-would-be-open-without-authentication"),
   CERTIFICATES("certificates-cannot-be-used"),

@@ -4,6 +4,7 @@ import dev.balsa.internal.member.EmbeddedMember;
 import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.server.Server;
 import dev.balsa.server.audit.AuditLog;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class ServerProcess implements Server.Lifecycle {
         // Bitnami's scripts wait for this text of etcd's, as proof of membership.
         log.announce("established TCP streaming connection with remote peer");
       }
+      ServerLog.info("the cluster is at level " + server.member().raftNode().level());
       log.announce(READY);
       if (awaitsQuorum) {
         notifySystemd();
@@ -54,6 +56,10 @@ final class ServerProcess implements Server.Lifecycle {
   }
 
   private void describe(EmbeddedMember member) {
+    Build build = member.raftNode().settings().build();
+    ServerLog.info(
+        "running Balsa %s, whose highest cluster level is %d"
+            .formatted(build.version(), build.highestLevel()));
     long id = member.identity().memberId();
     ServerLog.info(
         "%s is member %s (%x in etcdctl) of cluster %s; clients at %s, peers at %s, data in %s, pid %d"

@@ -2,6 +2,7 @@ package dev.balsa.cli.server;
 
 import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.internal.member.StoreMemory;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeLimits;
 import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
@@ -44,6 +45,11 @@ public final class InProcessMember {
 
   /** Starts a member with flags of {@code balsa node}. */
   public static Server start(List<String> arguments) {
+    return start(arguments, Build.current());
+  }
+
+  /** Starts a member that acts as the given build. */
+  public static Server start(List<String> arguments, Build build) {
     ServerConfig config;
     try {
       config = ServerFlags.config(Flags.of(arguments, Map.of()));
@@ -54,7 +60,7 @@ public final class InProcessMember {
         config.cluster().memberSettings().with(SETTINGS.consensus()).with(SETTINGS.node());
     return Server.start(
         new ServerConfig(
-            config.cluster().settings(member),
+            config.cluster().settings(member).build(build),
             config.member(),
             config.listeners(),
             config.peerAddresses(),

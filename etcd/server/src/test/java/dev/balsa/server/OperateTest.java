@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.Build;
 import dev.balsa.server.stepped.SteppedCluster.Kind;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
@@ -36,13 +37,15 @@ class OperateTest {
           assertThat(described.add(line.split(" ", -1)[2])).as(line).isTrue();
         } else if (!line.isEmpty() && !line.startsWith("# HELP ")) {
           assertThat(line)
-              .matches("[a-z_]+(\\{\\w+=\"[\\w.+]+\"(,\\w+=\"[\\w.+]+\")*})? -?\\d+(\\.\\d+)?");
+              .matches("[a-z_]+(\\{\\w+=\"[\\w.+-]+\"(,\\w+=\"[\\w.+-]+\")*})? -?\\d+(\\.\\d+)?");
           assertThat(described).contains(line.split("(_bucket|_sum|_count)?[{ ]", -1)[0]);
         }
       }
       assertThat(reply.body())
           .contains("balsa_term 3\n", "balsa_up 1\n", "balsa_elections_total 3\n")
           .contains("balsa_peer_connected{peer=\"2\"} 0\n")
+          .contains("balsa_build_info{version=\"" + Build.current().version() + "\"} 1\n")
+          .contains("balsa_cluster_level 1\n", "balsa_highest_level 1\n")
           .contains("balsa_clients 1\n", "balsa_client_requests_total 0\n");
     }
   }

@@ -1,5 +1,6 @@
 package dev.balsa.telemetry;
 
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,5 +10,28 @@ import java.util.function.LongSupplier;
  * @param description one sentence of help text
  * @param isCounter whether the value only increases while the member runs
  * @param value reads the current value; thread-safe, and does not block
+ * @param tags constant tags by name, such as the version of {@code balsa.build.info}
  */
-public record Metric(String name, String description, boolean isCounter, LongSupplier value) {}
+public record Metric(
+    String name,
+    String description,
+    boolean isCounter,
+    LongSupplier value,
+    Map<String, String> tags) {
+  /** Copies the tags. */
+  public Metric {
+    tags = Map.copyOf(tags);
+  }
+
+  /**
+   * Creates a metric without tags.
+   *
+   * @param name a dot-separated name
+   * @param description one sentence of help text
+   * @param isCounter whether the value only increases while the member runs
+   * @param value reads the current value
+   */
+  public Metric(String name, String description, boolean isCounter, LongSupplier value) {
+    this(name, description, isCounter, value, Map.of());
+  }
+}

@@ -9,6 +9,7 @@ import dev.balsa.telemetry.Metric;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -68,15 +69,20 @@ public final class BalsaMetrics implements MeterBinder {
   private void register(Metric metric, MeterRegistry registry) {
     // Micrometer references the measured object weakly, so it must not be the metric.
     ToDoubleFunction<Balsa> value = unused -> (double) metric.value().getAsLong();
+    Tags all =
+        tags.and(
+            metric.tags().entrySet().stream()
+                .map(tag -> Tag.of(tag.getKey(), tag.getValue()))
+                .toList());
     if (metric.isCounter()) {
       FunctionCounter.builder(metric.name(), balsa, value)
           .description(metric.description())
-          .tags(tags)
+          .tags(all)
           .register(registry);
     } else {
       Gauge.builder(metric.name(), balsa, value)
           .description(metric.description())
-          .tags(tags)
+          .tags(all)
           .register(registry);
     }
   }

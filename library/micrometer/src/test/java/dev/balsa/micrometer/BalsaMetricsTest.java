@@ -34,6 +34,17 @@ class BalsaMetricsTest {
   }
 
   @Test
+  void buildInfoNamesTheVersion(TestCluster cluster) {
+    BalsaMember member = cluster.member(1);
+    new BalsaMetrics(member, "part", "a").bindTo(registry);
+
+    String version = member.status().versions().getFirst().version();
+    assertThat(registry.get("balsa.build.info").tags("version", version, "part", "a").gauge())
+        .matches(gauge -> gauge.value() == 1);
+    assertThat(gauge("balsa.cluster.level", "a")).isEqualTo(member.status().clusterLevel());
+  }
+
+  @Test
   void requestsAreTimedByOperationAndOutcome(TestCluster cluster) {
     int leader = cluster.leader();
     BalsaMember member = cluster.member(leader);

@@ -17,6 +17,8 @@ import dev.balsa.etcd.admin.TakeSnapshotRequest;
 import dev.balsa.etcd.admin.TakeSnapshotResponse;
 import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.admin.TransferLeadershipResponse;
+import dev.balsa.etcd.admin.UpgradeRequest;
+import dev.balsa.etcd.admin.UpgradeResponse;
 
 /** The methods of {@code balsa.Admin}. etcd rejects them as unimplemented. */
 public final class AdminRpc {
@@ -57,6 +59,10 @@ public final class AdminRpc {
       TRANSFER_LEADERSHIP =
           Rpc.write(
               "balsa.Admin/TransferLeadership", TransferLeadershipResponse.getDefaultInstance());
+
+  /** Raises the cluster level, and waits until the new level is in force. */
+  public static final Rpc<UpgradeRequest, UpgradeResponse> UPGRADE =
+      Rpc.write("balsa.Admin/Upgrade", UpgradeResponse.getDefaultInstance());
 
   /** Takes a snapshot. It is safe to resend, because a second snapshot does no harm. */
   public static final Rpc<TakeSnapshotRequest, TakeSnapshotResponse> TAKE_SNAPSHOT =

@@ -15,6 +15,8 @@ import dev.balsa.etcd.admin.TakeSnapshotRequest;
 import dev.balsa.etcd.admin.TakeSnapshotResponse;
 import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.admin.TransferLeadershipResponse;
+import dev.balsa.etcd.admin.UpgradeRequest;
+import dev.balsa.etcd.admin.UpgradeResponse;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.cluster.ClusterChange;
@@ -74,6 +76,7 @@ public final class AdminService {
     methods.add("Admin/MoveMember", MoveMemberRequest.getDefaultInstance(), this::move);
     methods.add(
         "Admin/TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), this::transfer);
+    methods.add("Admin/Upgrade", UpgradeRequest.getDefaultInstance(), (call, _) -> upgrade(call));
     methods.add(
         "Admin/TakeSnapshot",
         TakeSnapshotRequest.getDefaultInstance(),
@@ -128,6 +131,14 @@ public final class AdminService {
           member.node().transferLeadership(resolve(request.getTo())),
           leader ->
               call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
+    }
+  }
+
+  private void upgrade(Call call) {
+    if (call.propose()) {
+      call.when(
+          member.node().upgrade(),
+          level -> call.respond(UpgradeResponse.newBuilder().setLevel(level).build()));
     }
   }
 

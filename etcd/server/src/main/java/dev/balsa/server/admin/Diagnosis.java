@@ -6,11 +6,16 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.PeerConnectionStatus;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.UpgradeCheck;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -105,6 +110,7 @@ final class Diagnosis {
               + " committed entries behind; reads on this member wait until it catches up.");
     }
     change();
+    upgrade();
   }
 
   private void leader() {
@@ -299,5 +305,37 @@ final class Diagnosis {
     } else {
       lines.add("A membership change is not yet known to be committed.");
     }
+  }
+
+  private void upgrade() {
+    UpgradeCheck check = status.upgradeCheck();
+    Map<Build, List<String>> users = new LinkedHashMap<>();
+    new TreeMap<>(check.builds())
+        .forEach((id, build) ->
+            users.computeIfAbsent(build, _ -> new ArrayList<>()).add(MemberId.text(id)));
+    if (users.size() > 1) {
+      lines.add(
+          "The members run different versions: %s. The cluster is at level %d."
+              .formatted(
+                  users.entrySet().stream()
+                      .map(each -> describeBuild(each.getKey(), each.getValue()))
+                      .collect(Collectors.joining("; ")),
+                  check.level()));
+    } else if (check.available() > Math.max(check.level(), members.level())) {
+      // The configuration already has the new level while a raise is being committed.
+      lines.add(
+          ("All members support level %d, but the cluster is at level %d. To complete the"
+                  + " upgrade, take a backup and run 'balsa upgrade'.")
+              .formatted(check.available(), check.level()));
+    }
+  }
+
+  private static String describeBuild(Build build, List<String> users) {
+    return "%s (highest level %d) on %s %s"
+        .formatted(
+            build.version(),
+            build.highestLevel(),
+            users.size() == 1 ? "member" : "members",
+            String.join(", ", users));
   }
 }

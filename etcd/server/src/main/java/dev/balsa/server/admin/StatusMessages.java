@@ -5,6 +5,7 @@ import dev.balsa.core.FollowerStatus;
 import dev.balsa.core.RoleName;
 import dev.balsa.etcd.admin.MemberStatus;
 import dev.balsa.etcd.admin.Membership;
+import dev.balsa.etcd.admin.Versions;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
@@ -12,7 +13,9 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.UpgradeCheck;
 import dev.balsa.server.rpc.ServedMember;
+import java.util.List;
 import java.util.Locale;
 
 /** Converts a member's status and membership to protobuf messages. */
@@ -23,7 +26,9 @@ final class StatusMessages {
     Identity identity = member.identity();
     NodeStatus status = member.node().status();
     return MemberStatus.newBuilder()
-        .setVersion(Build.current().version())
+        .setVersion(status.levels().build().version())
+        .setHighestLevel(status.levels().build().highestLevel())
+        .setVersions(versions(status.upgradeCheck()))
         .setMember(identity.memberId())
         .setCluster(hex(identity.formedId()))
         .setDirectory(hex(identity.directoryId()))
@@ -71,6 +76,21 @@ final class StatusMessages {
       return configuration.isStaging() ? "leaving" : "voter";
     }
     return configuration.learners().contains(id) ? "learner" : "leaving";
+  }
+
+  private static Versions versions(UpgradeCheck check) {
+    Versions.Builder versions =
+        Versions.newBuilder().setClusterLevel(check.level()).setAvailableLevel(check.available());
+    List<Long> blockers = check.blockers();
+    for (long id : check.members()) {
+      Versions.Member.Builder member =
+          versions.addMembersBuilder().setId(id).setBlocksUpgrade(blockers.contains(id));
+      Build build = check.builds().get(id);
+      if (build != null) {
+        member.setVersion(build.version()).setHighestLevel(build.highestLevel());
+      }
+    }
+    return versions.build();
   }
 
   private static MemberStatus.Follower follower(NodeStatus status, FollowerStatus follower) {

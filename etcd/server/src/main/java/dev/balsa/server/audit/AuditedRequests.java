@@ -7,11 +7,11 @@ import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.Interceptor;
 import java.util.regex.Pattern;
 
-/** Logs the authorized requests to change the members or the leader, before they are executed. */
+/** Logs the authorized requests to change the members, leader or level, before they run. */
 public record AuditedRequests(AuditLog audit, Store store) implements Interceptor {
   private static final Pattern METHODS =
       Pattern.compile(
-          "Cluster/Member(?!List).*|Admin/(.+Member|TransferLeadership)|Maintenance/MoveLeader");
+          "Cluster/Member(?!List).*|Admin/(.+Member|TransferLeadership|Upgrade)|Maintenance/MoveLeader");
 
   @Override
   public void intercept(Call call, Message request, Runnable proceed) {

@@ -44,6 +44,7 @@ final class MethodRules {
     return (method.startsWith("Cluster/") && !method.equals("Cluster/MemberList"))
         || (method.startsWith("Admin/") && method.endsWith("Member"))
         || method.equals("Admin/TransferLeadership")
+        || method.equals("Admin/Upgrade")
         || method.equals("Maintenance/MoveLeader");
   }
 

@@ -19,7 +19,6 @@ import dev.balsa.server.limits.Limit;
 import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.ServedMember;
 import dev.balsa.server.transport.HttpExchange;
-import dev.balsa.telemetry.Metric;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -106,14 +105,8 @@ public final class MetricsService {
       String name = "balsa_" + gauge.name().toLowerCase(Locale.ROOT);
       out.gauge(name, gauge.description(), gauge.read(status, view, member.limits()));
     }
-    for (Metric each : MemberGauge.tableMetrics(member.node(), member.store().cache())) {
-      String name = each.name().replace('.', '_');
-      if (each.isCounter()) {
-        out.counter(name + "_total", each.description(), each.value().getAsLong());
-      } else {
-        out.gauge(name, each.description(), each.value().getAsLong());
-      }
-    }
+    out.metric(MemberGauge.buildInfo(status.levels().build()));
+    MemberGauge.tableMetrics(member.node(), member.store().cache()).forEach(out::metric);
     out.counter(
         "balsa_messages_dropped_total",
         "Incoming peer messages that were dropped.",

@@ -1,8 +1,10 @@
 package dev.balsa.server.metrics;
 
 import dev.balsa.node.timing.DurationHistogram;
+import dev.balsa.telemetry.Metric;
 import java.math.BigDecimal;
 import java.util.NavigableMap;
+import java.util.stream.Collectors;
 
 /** Writes the Prometheus text format. Names, help texts and labels are not escaped. */
 final class PrometheusText {
@@ -35,6 +37,18 @@ final class PrometheusText {
   void info(String name, String help, String label) {
     family(name, "gauge", help);
     sample(name, label, 1);
+  }
+
+  /** Writes one of the library's metrics, under the name that Micrometer would give it. */
+  void metric(Metric metric) {
+    String name = metric.name().replace('.', '_') + (metric.isCounter() ? "_total" : "");
+    family(name, metric.isCounter() ? "counter" : "gauge", metric.description());
+    String labels =
+        metric.tags().entrySet().stream()
+            .map(tag -> label(tag.getKey(), tag.getValue()))
+            .sorted()
+            .collect(Collectors.joining(","));
+    sample(name, labels, metric.value().getAsLong());
   }
 
   void histogram(String name, String help, DurationHistogram durations) {

@@ -37,6 +37,7 @@ public final class AdminJson {
       case "Admin/ReplaceMember" -> new Route("POST", "/balsa/members/replace");
       case "Admin/MoveMember" -> new Route("POST", "/balsa/members/move");
       case "Admin/TransferLeadership" -> new Route("POST", "/balsa/transfer");
+      case "Admin/Upgrade" -> new Route("POST", "/balsa/upgrade");
       case "Admin/TakeSnapshot" -> new Route("POST", "/balsa/snapshot");
       case "Admin/Events" -> new Route("GET", "/events");
       default -> throw new IllegalArgumentException(method + " has no HTTP path");

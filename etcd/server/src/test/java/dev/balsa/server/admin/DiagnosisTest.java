@@ -19,7 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
-  private static final NodeStatus.Levels LEVELS = new NodeStatus.Levels(1, Build.current(), Map.of());
+  private static final NodeStatus.Levels LEVELS =
+      new NodeStatus.Levels(1, Build.current(), Map.of());
   private static final MembershipView THREE =
       new MembershipView(new Configuration(List.of(1L, 2L, 3L)), 0, true);
 
@@ -55,7 +56,8 @@ class DiagnosisTest {
             members.isCommitted(),
             diskFull,
             followers);
-    return new NodeStatus(1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false, LEVELS);
+    return new NodeStatus(
+        1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false, LEVELS);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -105,7 +107,8 @@ class DiagnosisTest {
   void reportsPause() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus paused =
-        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false, LEVELS);
+        new NodeStatus(
+            1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false, LEVELS);
 
     assertThat(Diagnosis.lines(paused, List.of()).getFirst())
         .startsWith("This member applies no entries until");
@@ -116,7 +119,8 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false, LEVELS);
+        new NodeStatus(
+            1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false, LEVELS);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
@@ -125,11 +129,41 @@ class DiagnosisTest {
     assertThat(lines.get(1)).startsWith("Member 2 has not responded to vote requests for 4000 ms");
   }
 
+  private static List<String> upgradeLines(int level, Map<Long, Build> peers) {
+    CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
+    var levels = new NodeStatus.Levels(level, new Build("1.1.0", 2), peers);
+    NodeStatus status =
+        new NodeStatus(
+            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, false, levels);
+    return Diagnosis.lines(status, List.of()).stream().skip(1).toList();
+  }
+
+  @Test
+  void reportsMixedVersions() {
+    Build old = new Build("1.0.0", 1);
+    assertThat(upgradeLines(1, Map.of(2L, old, 3L, old)))
+        .containsExactly(
+            "The members run different versions: 1.1.0 (highest level 2) on member 1; 1.0.0"
+                + " (highest level 1) on members 2, 3. The cluster is at level 1.");
+  }
+
+  @Test
+  void suggestsAnUpgradeOnlyIfAllMembersSupportAHigherLevel() {
+    Build same = new Build("1.1.0", 2);
+    assertThat(upgradeLines(1, Map.of(2L, same, 3L, same)))
+        .singleElement()
+        .asString()
+        .startsWith("All members support level 2, but the cluster is at level 1.");
+    assertThat(upgradeLines(1, Map.of(2L, same))).isEmpty();
+    assertThat(upgradeLines(2, Map.of(2L, same, 3L, same))).isEmpty();
+  }
+
   @Test
   void reportsRepair() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus repairing =
-        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true, LEVELS);
+        new NodeStatus(
+            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true, LEVELS);
     assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
         .startsWith("A state file is corrupt or missing");
   }

@@ -119,7 +119,8 @@ final class PermissionsTest {
             "members/replace",
             "members/move",
             "snapshot",
-            "transfer")) {
+            "transfer",
+            "upgrade")) {
       assertEquals(NO_USER, member.anonymous.http("POST", "/balsa/" + path, "{}").error(), path);
       assertEquals(DENIED, ann.http("POST", "/balsa/" + path, "{}").error(), path);
     }

@@ -320,6 +320,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   }
 
   @Override
+  public int upgrade() {
+    return changes.upgrade();
+  }
+
+  @Override
   public void observe(RequestObserver observer) {
     observers.add(observer);
   }

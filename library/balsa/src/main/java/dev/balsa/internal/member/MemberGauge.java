@@ -5,6 +5,7 @@ import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.table.BlockCache;
+import dev.balsa.node.Build;
 import dev.balsa.node.Counter;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.driver.RaftNode;
@@ -12,6 +13,7 @@ import dev.balsa.telemetry.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,6 +35,8 @@ public enum MemberGauge {
   DISK_IS_FULL("1 if the disk is full and writes are rejected."),
   APPLY_PAUSED("1 while the member applies no entries until its tables are written."),
   MEMBERS_CHANGING("1 while a membership change is in progress."),
+  CLUSTER_LEVEL("The cluster level in force."),
+  HIGHEST_LEVEL("The highest cluster level that the member's version supports."),
   STORE_KEYS("Number of keys in the store."),
   STORE_BYTES("Bytes in the store that count against the quota."),
   STORE_BYTES_MAX("The store quota in bytes."),
@@ -67,6 +71,8 @@ public enum MemberGauge {
       case DISK_IS_FULL -> toLong(status.diskFull());
       case APPLY_PAUSED -> toLong(status.paused());
       case MEMBERS_CHANGING -> toLong(status.members().isChanging());
+      case CLUSTER_LEVEL -> status.levels().level();
+      case HIGHEST_LEVEL -> status.levels().build().highestLevel();
       case STORE_KEYS -> store.keyCount();
       case STORE_BYTES ->
           limits.historyBytesMax() == StoreLimits.HISTORY_UNLIMITED
@@ -90,8 +96,19 @@ public enum MemberGauge {
       LongSupplier value = () -> gauge.read(member.node().status(), member.store().view(), limits);
       metrics.add(new Metric(metricName(gauge), gauge.description, false, value));
     }
+    metrics.add(buildInfo(member.node().settings().build()));
     metrics.addAll(tableMetrics(member.node(), member.store().cache()));
     return List.copyOf(metrics);
+  }
+
+  /** Returns the metric that names Balsa's version. */
+  public static Metric buildInfo(Build build) {
+    return new Metric(
+        "balsa.build.info",
+        "Always 1; its label is the version of Balsa.",
+        false,
+        () -> 1,
+        Map.of("version", build.version()));
   }
 
   /** Returns the metrics of the store's tables, of the jobs that write them, and of their cache. */

@@ -2,17 +2,21 @@ package dev.balsa.internal.member;
 
 import dev.balsa.MemberStatus;
 import dev.balsa.MemberStatus.Role;
+import dev.balsa.MemberVersion;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.kv.StoreView;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /** Builds the public status of a member, including the reasons that it is unhealthy. */
 final class MemberHealth {
@@ -47,7 +51,19 @@ final class MemberHealth {
         node.appliedIndex(),
         storeBytes,
         quotaBytes,
+        node.levels().level(),
+        versions(node),
         problems);
+  }
+
+  private static List<MemberVersion> versions(NodeStatus node) {
+    Map<Long, Build> builds = new TreeMap<>();
+    node.levels().peerBuilds().forEach((id, build) -> builds.put(MemberId.number(id), build));
+    builds.put(MemberId.number(node.member()), node.levels().build());
+    List<MemberVersion> versions = new ArrayList<>();
+    builds.forEach(
+        (id, build) -> versions.add(new MemberVersion(id, build.version(), build.highestLevel())));
+    return versions;
   }
 
   private static List<Long> numbers(List<Long> ids) {

@@ -4,6 +4,7 @@ import dev.balsa.Member;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.exception.RejectedException.Reason;
 import dev.balsa.exception.UnknownOutcomeException;
+import dev.balsa.internal.backend.Failures;
 import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.Deadline;
 import dev.balsa.log.directory.MemberId;
@@ -14,9 +15,10 @@ import dev.balsa.node.PeerMessage.ForwardedChangeResponse;
 import dev.balsa.node.driver.RaftNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Changes the membership or the leader, and blocks until the outcome is known. Thread-safe. */
+/** Changes the members, leader or level, and blocks until the outcome is known. Thread-safe. */
 record MembershipChanges(RaftNode node, ApplicationThreads threads) {
   void addVoter(Member added) {
     request(Kind.ADD_VOTER, added.id(), added.address());
@@ -39,6 +41,21 @@ record MembershipChanges(RaftNode node, ApplicationThreads threads) {
 
   void transferLeadership(long id) {
     request(Kind.TRANSFER_LEADERSHIP, id, "");
+  }
+
+  int upgrade() {
+    // The node limits the wait.
+    CompletableFuture<Integer> level = node.upgrade();
+    await(level, Long.MAX_VALUE);
+    if (!level.isDone()) {
+      throw new UnknownOutcomeException(
+          "interrupted while waiting for the upgrade; it is safe to retry");
+    }
+    try {
+      return level.join();
+    } catch (CompletionException failed) {
+      throw Failures.convert(failed);
+    }
   }
 
   private void request(Kind kind, long id, String address) {

@@ -1,0 +1,32 @@
+package dev.balsa.cli.output;
+
+import dev.balsa.server.process.ExitCode;
+import java.io.Console;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the user to confirm an action that cannot be undone. */
+public final class Confirmation {
+  private Confirmation() {}
+
+  /**
+   * Prints a warning and a prompt on the terminal, and returns whether the user typed the expected
+   * text.
+   *
+   * @throws Failure if there is no terminal
+   */
+  public static boolean ask(String warning, String prompt, String expected) {
+    Console console = System.console();
+    if (!isTerminal(console)) {
+      throw new Failure(
+          ExitCode.USAGE,
+          warning
+              + " Cannot ask for confirmation without a terminal. Run the command again with"
+              + " --yes.");
+    }
+    return expected.equals(console.readLine("%n%s%n%s: ", warning, prompt));
+  }
+
+  private static boolean isTerminal(@Nullable Console console) {
+    return console != null && console.isTerminal();
+  }
+}
