@@ -101,7 +101,7 @@
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
-    <version.japicmp>0.27.0</version.japicmp>
+    <version.japicmp>0.26.2</version.japicmp>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
