@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.balsa.Clusters;
 import dev.balsa.Member;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
+import dev.balsa.node.Build;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.SystemTest;
 import java.nio.file.Path;
@@ -89,6 +91,17 @@ class MemberListTest {
       assertThat(get(one, "a")).isEqualTo("1");
       assertThat(get(two, "a")).isEqualTo("1");
     }
+  }
+
+  @Test
+  void raisedLevelIsNotTakenForMembershipChange() throws Exception {
+    Build newer = new Build("1.1.0", ClusterLevel.TEST);
+    try (EmbeddedMember one = start(told(1, 2).build(newer), 1);
+        EmbeddedMember two = start(told(1, 2).build(newer), 2)) {
+      assertThat(two.waitUntilReady(Await.TIMEOUT)).isTrue();
+      assertThat(one.upgrade()).isEqualTo(ClusterLevel.TEST);
+    }
+    assertRejected(told(1).build(newer), 1).withMessageContaining("'balsa member remove 2'");
   }
 
   @Test
