@@ -22,7 +22,7 @@ final class MutantsOfSessions {
               "X2",
               "sessions omitted from snapshots",
               NODE + "sessions/Sessions.java",
-              "      new SessionSnapshot(nowMillis, sessions).write(out, hash);\n",
+              "      new SessionSnapshot(nowMillis, sessions).write(out, level, hash);\n",
               ""),
           usual(
               "X3",
