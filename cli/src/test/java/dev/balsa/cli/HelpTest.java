@@ -143,7 +143,7 @@ class HelpTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"hello", "x", "upgrade"})
+  @CsvSource({"hello", "x", "uninstall"})
   void unrelatedWordGetsNoSuggestion(String word) {
     assertThat(Run.of(word).err().lines())
         .containsExactly(

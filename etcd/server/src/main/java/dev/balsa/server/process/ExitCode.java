@@ -37,7 +37,8 @@ public enum ExitCode {
   DIRECTORY_GONE(
       15,
       "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
-  UNSUPPORTED_FORMAT(16, "The data has a format version that this release cannot read."),
+  UNSUPPORTED_FORMAT(
+      16, "This version is too old for the cluster level, or for the format of the data."),
   INTERRUPTED(130, "The command was interrupted with Ctrl-C."),
   OUT_OF_MEMORY(
       137,
