@@ -113,6 +113,7 @@ class FlagsTest {
         "--name | requires a value",
         "--listen-peer-urls unix://a:1 | peers need TCP",
         "--heartbeat-interval 900 | from 1 to 200",
+        "--leader-priority 0 | from 1 to 10",
         "--auto-compaction-retention 1d | such as 500ms",
         "--listen-client-urls https://127.0.0.1:1 | --cert-file",
         "--initial-cluster a=http://a:1 | --name is default",

@@ -62,21 +62,6 @@ public final class ImmutableTreeMap<K extends Comparable<? super K>, V> {
     return root == null ? null : least(root).value;
   }
 
-  /** Returns the value for the lowest key at or after the given one, or null if there is none. */
-  public @Nullable V ceiling(K key) {
-    V found = null;
-    Node<K, V> node = root;
-    while (node != null) {
-      if (key.compareTo(node.key) <= 0) {
-        found = node.value;
-        node = node.left;
-      } else {
-        node = node.right;
-      }
-    }
-    return found;
-  }
-
   /** Returns a map in which the key has the given value. */
   public ImmutableTreeMap<K, V> with(K key, V value) {
     return new ImmutableTreeMap<>(put(root, key, value), get(key) == null ? size + 1 : size);
