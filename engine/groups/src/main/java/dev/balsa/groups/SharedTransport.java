@@ -50,8 +50,17 @@ public final class SharedTransport implements AutoCloseable {
     return new SharedTransport(settings, limits, listener);
   }
 
-  /** Returns a group's settings with windows that fit in its share of the send queues. */
+  /**
+   * Returns a group's settings with windows that fit in its share of the send queues.
+   *
+   * @throws IllegalArgumentException if the group's build has another highest level than the one
+   *     that the handshakes name
+   */
   public NodeSettings fit(NodeSettings group) {
+    if (group.build().highestLevel() != settings.build().highestLevel()) {
+      throw new IllegalArgumentException(
+          "the group runs " + group.build() + ", but its transport runs " + settings.build());
+    }
     return limits.fit(group, settings.limits());
   }
 

@@ -25,7 +25,7 @@ public final class FileFormats {
    * result, a corrupted version field is reported as an unsupported format. This errs on the safe
    * side: the member stops and keeps its files.
    *
-   * The version of an identity slot is the cluster level. It is recorded before anything else of
+   * Rule D7. The version of an identity slot is the cluster level. It is recorded before anything else of
    * that level, so it also protects the formats that are not checked here: log entries, journal
    * records and state files. In a backup, the manifest has that role.
    */

@@ -2,11 +2,13 @@ package dev.balsa.lab.lesson;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Message;
+import dev.balsa.node.Build;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transport decorator that makes a leader repair logs as in Figure 2: each rejected AppendEntries
@@ -51,6 +53,11 @@ public final class SingleStepBacktracking implements Transport {
           public void disconnected(long member) {
             receiver.disconnected(member);
           }
+
+          @Override
+          public void levelUnsupported(int level) {
+            receiver.levelUnsupported(level);
+          }
         });
   }
 
@@ -94,6 +101,16 @@ public final class SingleStepBacktracking implements Transport {
   @Override
   public boolean isConnected(long member) {
     return transport.isConnected(member);
+  }
+
+  @Override
+  public @Nullable Build build(long member) {
+    return transport.build(member);
+  }
+
+  @Override
+  public void level(int level) {
+    transport.level(level);
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.balsa.core.SnapshotMeta;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.Scrub;
@@ -82,7 +83,13 @@ public final class LogTarget implements FuzzTarget {
   @Override
   public boolean run(byte[] input) throws IOException {
     MemoryDisk disk = valid.diskChangedBy(input);
-    LogScanner.Verdict verdict = LogScanner.of(disk).verify();
+    LogScanner.Verdict verdict;
+    try {
+      verdict = LogScanner.of(disk).verify();
+    } catch (UnsupportedFormatException newer) {
+      checkRejected(disk, input);
+      return false;
+    }
     SegmentedLog opened;
     try {
       opened = SegmentedLog.open(disk, SETTINGS);
@@ -101,6 +108,15 @@ public final class LogTarget implements FuzzTarget {
       that(log.lastIndex() == lastIndex, "a synced entry is missing");
     }
     return true;
+  }
+
+  private void checkRejected(MemoryDisk disk, byte[] input) throws IOException {
+    try {
+      SegmentedLog.open(disk, SETTINGS).close();
+      that(false, "a log with an unsupported record was opened");
+    } catch (DamagedLogException expected) {
+      that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a newer log was changed");
+    }
   }
 
   /** Returns the index of the entry that it appends. */
