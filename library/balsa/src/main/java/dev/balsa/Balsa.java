@@ -380,7 +380,7 @@ public interface Balsa extends AutoCloseable {
   /**
    * Returns a future that completes when this instance has stopped. It completes normally after
    * {@link #close}. It fails with the cause if a member cannot continue, for example with a {@link
-   * BalsaStartException} if it is fenced. Dependent actions may block.
+   * BalsaStartException} if it is fenced or too old for the cluster. Dependent actions may block.
    *
    * @return a new future; completing or canceling it has no effect on this instance
    */

@@ -6,6 +6,7 @@ import dev.balsa.core.Message;
 import dev.balsa.core.RoleName;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.PeerMessage;
@@ -13,6 +14,7 @@ import dev.balsa.node.Transport;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents the elections that a paused or overloaded JVM would cause, by dropping a follower's
@@ -65,6 +67,11 @@ public final class StableLeader implements MemberConfig.Observing {
               public void disconnected(long member) {
                 receiver.disconnected(member);
               }
+
+              @Override
+              public void levelUnsupported(int level) {
+                receiver.levelUnsupported(level);
+              }
             });
       }
 
@@ -82,6 +89,16 @@ public final class StableLeader implements MemberConfig.Observing {
       @Override
       public boolean isConnected(long member) {
         return transport.isConnected(member);
+      }
+
+      @Override
+      public @Nullable Build build(long member) {
+        return transport.build(member);
+      }
+
+      @Override
+      public void level(int level) {
+        transport.level(level);
       }
 
       @Override

@@ -2,8 +2,11 @@ package dev.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.core.ClusterLevel;
+import dev.balsa.exception.BalsaStartException;
+import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.exception.RejectedException;
 import dev.balsa.node.Build;
 import dev.balsa.testing.Await;
@@ -51,7 +54,20 @@ class UpgradeTest {
           .isEqualTo(List.of("balsa.cluster.level 127", "balsa.highest.level 127"));
       follower.counter("hits").add(1);
       assertThat(follower.counter("hits").get()).isEqualTo(2);
+
+      members.stop(3);
+      assertTooOld(catchThrowable(() -> members.start(3, OLD)));
+      try (BalsaMember empty = members.cluster.directory(root.resolve("empty")).start(3)) {
+        assertTooOld(Await.failure(empty.terminated()));
+      }
     }
+  }
+
+  private static void assertTooOld(Throwable thrown) {
+    assertThat(thrown)
+        .isInstanceOfSatisfying(
+            BalsaStartException.class,
+            failure -> assertThat(failure.kind()).isEqualTo(Kind.UNSUPPORTED_FORMAT));
   }
 
   private static void restart(ThreeMembers members, int member) throws InterruptedException {

@@ -33,7 +33,7 @@ public final class BalsaStartException extends BalsaException {
     FENCED,
     /** The data directory is corrupt. */
     CORRUPT,
-    /** An incompatible version of Balsa wrote the data directory. No file was changed. */
+    /** This version of Balsa is too old for the cluster level or the data, which is intact. */
     UNSUPPORTED_FORMAT,
     /** The data directory cannot be created, read or written. */
     DIRECTORY_UNUSABLE,

@@ -17,6 +17,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.Store;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.TcpTransport;
@@ -183,10 +184,21 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                       } else if (failure.getCause() instanceof EntriesLostException lost) {
                         member.entriesLost(lost);
                       } else {
-                        terminated.completeExceptionally(failure);
+                        terminated.completeExceptionally(explainStop(failure));
                       }
                     },
                     member.threads().callbacks()));
+  }
+
+  /** Reports an old build in the same way, whether it is detected at startup or later. */
+  private Throwable explainStop(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof UnsupportedFormatException) {
+        String text = "Member " + self().id() + " has stopped: " + each.getMessage();
+        return new BalsaStartException(BalsaStartException.Kind.UNSUPPORTED_FORMAT, text, each);
+      }
+    }
+    return failure;
   }
 
   @Override
