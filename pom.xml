@@ -54,6 +54,7 @@
     <module>testing/contract</module>
     <module>testing/interleavings</module>
     <module>testing/fuzz</module>
+    <module>testing/golden</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>
