@@ -3,12 +3,12 @@ package dev.balsa.cli;
 import dev.balsa.cli.backup.BackupCommand;
 import dev.balsa.cli.backup.ImportCommand;
 import dev.balsa.cli.backup.RestoreCommand;
+import dev.balsa.cli.backup.SnapshotCommand;
 import dev.balsa.cli.client.DelCommand;
 import dev.balsa.cli.client.ExplainCommand;
 import dev.balsa.cli.client.GetCommand;
 import dev.balsa.cli.client.MemberCommand;
 import dev.balsa.cli.client.PutCommand;
-import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
 import dev.balsa.cli.client.UpgradeCommand;
@@ -108,7 +108,7 @@ final class Commands {
           new Entry(
               Task.OPERATE,
               "snapshot",
-              "Make a member take a snapshot now",
+              "Make a member take a snapshot, or save one to a file",
               () -> new SnapshotCommand()),
           new Entry(
               Task.OPERATE,

@@ -9,6 +9,7 @@ import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -68,6 +69,8 @@ public final class Main implements Callable<Integer> {
   public static void main(String[] args) {
     if (args.length > 0 && args[0].endsWith("/etcd")) {
       args[0] = "etcd"; // the path of the image's script, for which this JVM is the interpreter
+    } else if (args.length > 0 && args[0].equals("/usr/local/bin/balsa")) {
+      args = Arrays.copyOfRange(args, 1, args.length); // the image's other script
     }
     if (args.length > 0
         && List.of("node", "etcd").contains(args[0])

@@ -9,6 +9,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.backup.ImportDirectory;
 import dev.balsa.log.backup.NewMember;
+import dev.balsa.log.directory.StagedDirectory;
 import dev.balsa.server.migration.EtcdImport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,6 +70,11 @@ final class NewMemberArguments {
     NewMember member = NewCluster.member(cluster(), number());
     member.requireEmpty();
     return member;
+  }
+
+  /** Returns whether the directory is missing, empty or left over from an interrupted command. */
+  boolean isEmpty() throws IOException {
+    return StagedDirectory.isEmpty(directory);
   }
 
   /** Creates the member's directory; see {@link NewCluster#createMember}. */

@@ -48,7 +48,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "BACKUP",
-      description = "A directory from 'balsa backup', or a file from 'etcdctl snapshot save'.")
+      description =
+          "A directory from 'balsa backup', or a file from 'balsa snapshot save' or etcdctl.")
   private Path source;
 
   @Mixin private NewMemberArguments target;
@@ -66,11 +67,27 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Restore even if the cluster that was backed up is still running.")
   private boolean force;
 
+  @Option(
+      names = "--skip-existing",
+      description =
+          "Succeed without restoring if the data directory is not empty, as an init "
+              + "container must.")
+  private boolean skipsExisting;
+
   @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   @Override
   public Integer call() throws IOException {
+    if (skipsExisting && !target.isEmpty()) {
+      spec.commandLine()
+          .getOut()
+          .println(
+              json
+                  ? new JsonWriter().bool("skipped", true).end()
+                  : "Skipped the restore, because the data directory is not empty.");
+      return ExitCode.DONE.number();
+    }
     NewMember member = target.member();
     JsonWriter result = new JsonWriter().number("member", member.member());
     String restored;

@@ -13,19 +13,24 @@ public final class ClientTlsArguments {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "Use TLS, and verify the members' certificates against this CA (PEM).")
+      defaultValue = "${env:BALSA_CACERT}",
+      description =
+          "Use TLS, and verify the members' certificates against this CA (PEM; default: "
+              + "BALSA_CACERT).")
   private @Nullable Path trusted;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "Client certificate, for members that require one.")
+      defaultValue = "${env:BALSA_CERT}",
+      description = "Client certificate, for members that require one (default: BALSA_CERT).")
   private @Nullable Path certificate;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "Private key of the client certificate (PEM).")
+      defaultValue = "${env:BALSA_KEY}",
+      description = "Private key of the client certificate (PEM; default: BALSA_KEY).")
   private @Nullable Path key;
 
   /** Loads the TLS context from the files, or returns null for plaintext. */

@@ -8,6 +8,7 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
+import dev.balsa.server.migration.SourceCluster;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -112,7 +114,18 @@ public final class Endpoints {
     }
   }
 
-  EtcdClient client() {
+  /**
+   * Returns the endpoints as the source of a snapshot.
+   *
+   * @param progress receives a message for each failover
+   */
+  public SourceCluster source(Consumer<String> progress) {
+    String login = user == null || user.isEmpty() ? null : user;
+    return new SourceCluster(addresses(), security.tls(), login, timeout(), progress);
+  }
+
+  /** Returns a client for all endpoints, which is logged in if a user was specified. */
+  public EtcdClient client() {
     return client(addresses());
   }
 

@@ -166,6 +166,46 @@ class BackupCommandsTest {
   }
 
   @Test
+  @SystemTest
+  void savedSnapshotReplacesOldestAndIsRestoredOnce() throws IOException {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    String oldest = "snapshot-20010101T000000Z.db";
+    // The new snapshot must survive even if the clock was wrong for the others.
+    List<String> future = List.of("snapshot-29990101T000000Z.db", "snapshot-29990102T000000Z.db");
+    for (String name : List.of(oldest, oldest + ".1.part", future.get(0), future.get(1), "a.db")) {
+      Files.createFile(backups.resolve(name));
+    }
+    String nowhere = "--endpoints=127.0.0.1:" + Ports.reserve();
+    assertThat(Run.of("snapshot", "save", path("backups"), "--keep=1", nowhere).code())
+        .isEqualTo(ExitCode.UNAVAILABLE.number());
+    assertThat(backups.toFile().list()).hasSize(5);
+    Path file;
+    try (Fixture member = Fixture.start(directory.resolve("data"))) {
+      member.run("set", "k", "saved");
+      String at = "--endpoints=127.0.0.1:" + member.ports.get(1);
+      Run saved = Run.client("snapshot", "save", path("backups"), "--keep=2", "--json", at);
+      file = Path.of(JsonMapper.shared().readTree(saved.out()).get("file").asString());
+    }
+    assertThat(backups.toFile().list())
+        .containsExactlyInAnyOrder(file.getFileName().toString(), future.get(1), "a.db");
+    String[] restore = {"restore", file.toString(), "--data-dir", path("new"), "--skip-existing"};
+    assertThat(done(restore)).startsWith("Restored 1 keys");
+    assertThat(done(restore)).startsWith("Skipped");
+    try (Fixture restored = Fixture.start(directory.resolve("new"))) {
+      assertThat(restored.run("get", "k").out()).isEqualTo("saved\n");
+    }
+  }
+
+  @Test
+  void snapshotSaveRejectsAmbiguousArguments() {
+    rejected(ExitCode.USAGE, "add --keep", "snapshot", "save", path(""));
+    rejected(ExitCode.USAGE, "existing directory", "snapshot", "save", path("a"), "--keep=1");
+    rejected(ExitCode.USAGE, "at least 1", "snapshot", "save", path(""), "--keep=0");
+    rejected(ExitCode.USAGE, "does not exist", "snapshot", "save", path("a/b"), "--endpoints=h:1");
+    rejected(ExitCode.USAGE, "must follow", "snapshot", "--endpoints=h:1", "save", path("a"));
+  }
+
+  @Test
   void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
     String text = Files.writeString(directory.resolve("text"), "no snapshot").toString();
     String target = "--data-dir=" + path("new");

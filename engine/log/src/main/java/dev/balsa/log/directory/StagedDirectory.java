@@ -60,10 +60,15 @@ public final class StagedDirectory implements AutoCloseable {
    * @throws IllegalArgumentException otherwise
    */
   public static void requireEmpty(Path target) throws IOException {
-    if (Files.exists(target) && !(Files.isDirectory(target) && isDisposable(target))) {
+    if (!isEmpty(target)) {
       throw new IllegalArgumentException(
           "directory " + target + " is not empty; specify a new or empty directory");
     }
+  }
+
+  /** Returns whether {@link #requireEmpty} accepts a target. */
+  public static boolean isEmpty(Path target) throws IOException {
+    return !Files.exists(target) || (Files.isDirectory(target) && isDisposable(target));
   }
 
   private static boolean isDisposable(Path target) throws IOException {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -85,7 +86,8 @@ final class Warnings {
         long sinceNanos = before.getOrDefault(link.member(), nowNanos);
         unreachableSinceNanos.put(link.member(), sinceNanos);
         if (nowNanos - sinceNanos >= UNREACHABLE.toNanos()) {
-          warn(peer, REPEAT, "cannot reach " + peer + ": " + link.lastError());
+          String reason = Objects.requireNonNullElse(link.lastError(), "no response yet");
+          warn(peer, REPEAT, "cannot reach " + peer + ": " + reason);
         }
       } else if (link.roundTripMicros() > SLOW_ROUND_TRIP_MICROS) {
         long millis = link.roundTripMicros() / 1000;

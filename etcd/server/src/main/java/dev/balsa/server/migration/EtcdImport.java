@@ -61,7 +61,7 @@ public final class EtcdImport {
     }
   }
 
-  private static void checkDigest(Path path, FileChannel file) throws IOException {
+  static void checkDigest(Path path, FileChannel file) throws IOException {
     if (file.size() % SECTOR_BYTES != EtcdSchema.DIGEST_BYTES) {
       throw new DamagedBackupException(
           path,

@@ -14,14 +14,11 @@ import dev.balsa.etcd.rpc.LeaseLeasesResponse;
 import dev.balsa.etcd.rpc.LeaseStatus;
 import dev.balsa.etcd.rpc.LeaseTimeToLiveRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
-import dev.balsa.etcd.rpc.SnapshotRequest;
-import dev.balsa.etcd.rpc.SnapshotResponse;
 import dev.balsa.etcd.rpc.WatchRequest;
 import dev.balsa.etcd.rpc.WatchResponse;
 import dev.balsa.kv.StoreBuilder;
 import io.grpc.Status;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,29 +61,12 @@ public final class EtcdMirror {
       throws IOException {
     Path file = scratch.resolve("etcd.db");
     try {
-      long bytes = source.withMember(member -> download(member, file));
+      long bytes = source.withMember(member -> SnapshotDownload.download(member, file));
       source.report("Reading a snapshot of " + bytes + " bytes.");
       return EtcdImport.read(file, true, store);
     } finally {
       Files.deleteIfExists(file);
     }
-  }
-
-  private static long download(EtcdClient member, Path file) throws IOException {
-    // After this read, the member has applied every acknowledged write.
-    revision(member);
-    try (OutputStream out = Files.newOutputStream(file);
-        var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
-      for (SnapshotResponse chunk = stream.next(SourceCluster.TIMEOUT);
-          chunk != null;
-          chunk = stream.next(SourceCluster.TIMEOUT)) {
-        chunk.getBlob().writeTo(out);
-      }
-      if (!stream.hasEnded()) {
-        throw ClientException.unavailable("the snapshot download has stalled");
-      }
-    }
-    return Files.size(file);
   }
 
   /**
@@ -221,7 +201,7 @@ public final class EtcdMirror {
   }
 
   /** Returns the cluster's revision, using a linearizable read. */
-  private static long revision(EtcdClient member) {
+  static long revision(EtcdClient member) {
     RangeRequest request = RangeRequest.newBuilder().setKey(FIRST_KEY).build();
     return member.call(Rpc.RANGE, request).getHeader().getRevision();
   }

@@ -15,8 +15,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running cluster that an import reads from. Uses one member at a time, and fails over to the
- * next. Not thread-safe.
+ * The running cluster that an import or a backup reads from. Uses one member at a time, and fails
+ * over to the next. Not thread-safe.
  */
 public final class SourceCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -48,11 +48,21 @@ public final class SourceCluster implements AutoCloseable {
       @Nullable SSLContext tls,
       @Nullable String user,
       Consumer<String> progress) {
+    this(endpoints, tls, user, TIMEOUT, progress);
+  }
+
+  /** Creates a source with the given timeout for each request other than a download. */
+  public SourceCluster(
+      List<InetSocketAddress> endpoints,
+      @Nullable SSLContext tls,
+      @Nullable String user,
+      Duration timeout,
+      Consumer<String> progress) {
     this.login = user == null ? null : login(user);
     ClientSettings settings =
         ClientSettings.DEFAULT
             .withConnectTimeout(CONNECT_TIMEOUT)
-            .withRequestTimeout(TIMEOUT)
+            .withRequestTimeout(timeout)
             .withTls(tls);
     // One client per member, because the steps of an attempt must all reach the same one.
     this.members = endpoints.stream().map(each -> new EtcdClient(each, settings)).toList();

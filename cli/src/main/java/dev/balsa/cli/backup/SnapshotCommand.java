@@ -1,5 +1,6 @@
-package dev.balsa.cli.client;
+package dev.balsa.cli.backup;
 
+import dev.balsa.cli.client.Endpoints;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.etcd.admin.TakeSnapshotRequest;
 import dev.balsa.etcd.client.AdminRpc;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
+    subcommands = SnapshotSaveCommand.class,
     description = {
       "Triggers a snapshot of a member's state.",
       "Members also take snapshots automatically. A snapshot speeds up restarts and "
@@ -27,6 +29,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  balsa snapshot                             # the first member that responds",
       "  balsa snapshot --endpoints 10.0.0.2:2379   # a specific member",
+      "  balsa snapshot save snapshot.db            # download a backup instead",
       "",
       "The snapshot is written in the background. Once it is durable, 'balsa status "
           + "--json' reports it as snapshotIndex."
