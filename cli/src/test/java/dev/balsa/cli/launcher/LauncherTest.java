@@ -203,7 +203,7 @@ class LauncherTest {
     assertThat(packaging.resolve("image/config.json"))
         .content()
         .containsIgnoringWhitespaces("/bin/java\"," + String.join(",", withoutShell) + "]");
-    assertThat(packaging.resolve("kubernetes/members.yaml"))
+    assertThat(packaging.resolve("helm/balsa/templates/statefulset.yaml"))
         .content()
         .doesNotContain("command:", "-XX");
     assertThat(packaging.resolve("debian/balsa@.service"))

@@ -1,0 +1,1 @@
+../../../prometheus/balsa-rules.yaml
