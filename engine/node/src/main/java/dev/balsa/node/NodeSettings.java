@@ -229,6 +229,16 @@ public record NodeSettings(
 
   /** Returns a copy with the given build. */
   public NodeSettings withBuild(Build newBuild) {
-    return new NodeSettings(member, configuration, consensus, limits, snapshots, seed, entriesBetweenHashes, scrub, files, newBuild);
+    return new NodeSettings(
+        member,
+        configuration,
+        consensus,
+        limits,
+        snapshots,
+        seed,
+        entriesBetweenHashes,
+        scrub,
+        files,
+        newBuild);
   }
 }
