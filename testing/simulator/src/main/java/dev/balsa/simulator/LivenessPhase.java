@@ -9,13 +9,16 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.simulator.clients.Clients;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.faults.MemberChanges;
+import dev.balsa.simulator.faults.Nemesis;
 import dev.balsa.simulator.faults.TableCorruptions;
+import dev.balsa.simulator.faults.Upgrades;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.invariants.ObservedCluster;
 import dev.balsa.simulator.machine.Incarnation;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.World;
 import dev.balsa.simulator.plan.Fault;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.store.StoreClients;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +47,7 @@ final class LivenessPhase {
   private final StoreClients storeClients;
   private final MemberChanges changes;
   private final TableCorruptions tables;
+  private final Upgrades upgrades;
   private final SeededRandom random;
   private final long electionNanos;
   private final List<Machine> healed = new ArrayList<>();
@@ -57,28 +61,35 @@ final class LivenessPhase {
       StaleReads staleReads,
       StoreClients storeClients,
       MemberChanges changes,
-      TableCorruptions tables) {
+      Nemesis nemesis) {
     this.world = world;
     this.clients = clients;
     this.staleReads = staleReads;
     this.storeClients = storeClients;
     this.changes = changes;
-    this.tables = tables;
+    this.tables = nemesis.tables();
+    this.upgrades = nemesis.upgrades();
     this.random = new SeededRandom(world.plan().seed()).fork("recovery");
     this.electionNanos = world.plan().electionNanos();
   }
 
   void run() {
     heal();
-    waitUntilUp();
-    waitWhileRepairing();
-    waitUntilApplied();
-    waitWhileCatchingUp();
+    awaitRecovery();
+    if (upgrades.awaitOldBuilds(this::members)) {
+      awaitRecovery();
+    }
     world.corruption().uncover(healed, this::write);
     awaitWrite();
     awaitRejoins();
     waitWhileChanging();
     awaitRemovalNotices();
+    if (LevelPlan.isMixed(world.plan()) && members().size() == configuration().members().size()) {
+      upgrades.installNewBuilds(members());
+      awaitRecovery();
+      awaitWrite();
+      upgrades.raise(this::members, random);
+    }
     settle();
     if (world.plan().disk().tables()) {
       tables.awaitRepairs();
@@ -86,6 +97,13 @@ final class LivenessPhase {
     }
     read();
     failOver();
+  }
+
+  private void awaitRecovery() {
+    waitUntilUp();
+    waitWhileRepairing();
+    waitUntilApplied();
+    waitWhileCatchingUp();
   }
 
   private void awaitWrite() {
@@ -141,9 +159,12 @@ final class LivenessPhase {
   private void heal() {
     List<Machine> good = new ArrayList<>(world.machines());
     good.removeIf(machine -> !mayHeal(machine));
-    // Completing a membership change or repairing a table may require all remaining members.
+    // Completing a membership change, repairing a table or raising the level may require all
+    // remaining members.
     boolean needsAll =
-        world.plan().membership().any() || world.plan().faults().containsKey(Fault.CORRUPT_TABLE);
+        world.plan().membership().any()
+            || world.plan().faults().containsKey(Fault.CORRUPT_TABLE)
+            || (LevelPlan.isMixed(world.plan()) && random.below(3) > 0);
     int least = needsAll ? good.size() : world.size() / 2 + 1;
     int count = random.between(least, good.size());
     while (healed.size() < count) {

@@ -101,7 +101,7 @@ public final class Run {
 
   /** Heals a majority, and checks that it recovers. */
   void checkLiveness() {
-    new LivenessPhase(world, clients, staleReads, storeClients, changes, nemesis.tables()).run();
+    new LivenessPhase(world, clients, staleReads, storeClients, changes, nemesis).run();
   }
 
   private void checkHistory() {

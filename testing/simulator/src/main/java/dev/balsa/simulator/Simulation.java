@@ -2,6 +2,7 @@ package dev.balsa.simulator;
 
 import dev.balsa.core.Check;
 import dev.balsa.core.Settings;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,8 +185,8 @@ public final class Simulation {
   }
 
   /**
-   * Measures the single-core speed of five-member runs, including faults and all checks. Runs the
-   * same seeds repeatedly on the calling thread.
+   * Measures the single-core speed of five-member runs of one build, including faults and all
+   * checks. Runs the same seeds repeatedly on the calling thread.
    *
    * @param seeds the number of seeds per round, at least 1; the first five-member seeds are used
    * @param shippedTimeouts whether to use the timeouts of {@link Settings#DEFAULT} instead of the
@@ -197,7 +198,7 @@ public final class Simulation {
       int seeds, boolean shippedTimeouts, double warmUpSeconds, double seconds) {
     List<Plan> plans = new ArrayList<>();
     for (long seed = 1; plans.size() < seeds; seed++) {
-      Plan plan = Plan.of(seed);
+      Plan plan = LevelPlan.remove(Plan.of(seed));
       if (plan.machines() == SPEED_MEMBERS && !plan.membership().any()) {
         plans.add(shippedTimeouts ? plan.withDefaultTimeouts() : plan);
       }

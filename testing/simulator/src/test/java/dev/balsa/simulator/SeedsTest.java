@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.core.Mark;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.TestFactory;
  * Runs whole clusters under faults. The quick tier uses fixed seeds. The other tiers derive the
  * first seed from the sources, so each change gets new seeds and each commit always the same ones;
  * {@code -Dbalsa.seeds.from=N} overrides it, and {@code -Dbalsa.seeds.tables=true} skips the seeds
- * without tables.
+ * without tables, and {@code -Dbalsa.seeds.levels=true} those without mixed levels.
  */
 class SeedsTest {
   /** The number of seeds that together must reach every rare event. */
@@ -42,6 +45,7 @@ class SeedsTest {
 
   private static final double CLUSTER_HOURS_LEAST = 100;
   private static final boolean ONLY_TABLES = Boolean.getBoolean("balsa.seeds.tables");
+  private static final boolean ONLY_LEVELS = Boolean.getBoolean("balsa.seeds.levels");
   private static final int THREADS = 2;
   private static final int MARKS_LEAST = 40;
   private static final int TIMES_EACH = 10;
@@ -54,10 +58,15 @@ class SeedsTest {
   @FaultsTest
   void previouslyFailingSeedsPass() throws IOException, InterruptedException {
     run(kept().stream().mapToLong(Long::longValue).toArray(), new Report());
-    // Most of the seeds failed before there were tables.
-    LongStream changed = kept().stream().mapToLong(Long::longValue).filter(SeedsTest::hasTables);
-    Swarm withoutTables = new Swarm(THREADS, seed -> Plan.of(seed, false));
-    assertThat(withoutTables.run(changed, outcome -> {}).failures()).isEmpty();
+    // Most of the seeds failed before there were mixed levels, and many before there were tables.
+    rerun(SeedsTest::hasLevels, seed -> LevelPlan.remove(Plan.of(seed)));
+    rerun(SeedsTest::hasTables, seed -> LevelPlan.remove(Plan.of(seed, false)));
+  }
+
+  private static void rerun(LongPredicate which, LongFunction<Plan> plans)
+      throws IOException, InterruptedException {
+    LongStream seeds = kept().stream().mapToLong(Long::longValue).filter(which);
+    assertThat(new Swarm(THREADS, plans).run(seeds, outcome -> {}).failures()).isEmpty();
   }
 
   @TestFactory
@@ -77,6 +86,7 @@ class SeedsTest {
     long[] all =
         LongStream.iterate(first, seed -> seed + 1)
             .filter(seed -> !ONLY_TABLES || hasTables(seed))
+            .filter(seed -> !ONLY_LEVELS || hasLevels(seed))
             .limit(SEEDS)
             .toArray();
     for (int offset = 0; offset < SEEDS; offset += BATCH_SIZE) {
@@ -118,6 +128,10 @@ class SeedsTest {
     return Plan.of(seed).disk().tables();
   }
 
+  private static boolean hasLevels(long seed) {
+    return LevelPlan.isMixed(Plan.of(seed));
+  }
+
   /** Runs the seeds, adds their outcomes to a total, and fails if any of them failed. */
   private static void run(long[] seeds, Report total) throws InterruptedException {
     Report report = Swarm.usual(THREADS).run(LongStream.of(seeds), total::add);
@@ -149,6 +163,7 @@ class SeedsTest {
   private static List<String> marks() {
     List<String> all = new ArrayList<>(SimMarks.ALL);
     all.addAll(SimMarks.OF_TABLES);
+    all.addAll(SimMarks.OF_LEVELS);
     Arrays.stream(Mark.values()).map(Mark::text).forEach(all::add);
     all.removeAll(OUT_OF_REACH);
     return all;

@@ -77,6 +77,9 @@ class StoriesCanFailTest {
           new Detection("E2", CRASHES, "everyCrashPointRecovers"),
           new Detection("M49", CRASHES, "everyCrashPointRecovers"),
           new Detection("V1", "Witness", "witnessRejectsReadsAndWrites"),
+          new Detection("Y8", "Upgrade", "learnerWithOlderBuildPreventsRaise"),
+          new Detection(
+              "Y9", "Upgrade", "olderBuildThatMissedRaiseStopsAndRunsAgainWithNewerBuild"),
           new Detection("X1", "Session", "retryAcrossLeaderChangeAppliesOnce"),
           new Detection("Q1", "Sleep", "quiescedGroupElectsNewLeaderAfterCrash"),
           new Detection("R12", "Client", "b54WriteCompletesOnlyAfterApply"));

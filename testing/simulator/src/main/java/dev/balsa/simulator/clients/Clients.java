@@ -193,7 +193,7 @@ public final class Clients {
   }
 
   private void write(int client, String key, Incarnation process, Action action, Request request) {
-    Bytes command = Commands.encode(request, limits);
+    Bytes command = Commands.encode(process.node().level(), request, limits);
     CommandOutcome fate = new CommandOutcome();
     outcomes.put(command, fate);
     PendingRequest pending = register(client, key, action, process, fate);

@@ -53,6 +53,7 @@ public final class Nemesis {
   private final SeededRandom leases;
   private final DataLosses losses;
   private final TableCorruptions tables;
+  private final Upgrades upgrades;
   private boolean over;
 
   public Nemesis(World world, SeededRandom random) {
@@ -68,6 +69,7 @@ public final class Nemesis {
     this.electionNanos = world.plan().electionNanos();
     this.losses = new DataLosses(world, this);
     this.tables = new TableCorruptions(world, this);
+    this.upgrades = new Upgrades(world, this, random.fork("upgrades"));
   }
 
   /** Starts injecting faults. */
@@ -81,10 +83,15 @@ public final class Nemesis {
   /** Stops injecting faults; existing faults remain. */
   public void end() {
     over = true;
+    upgrades.end();
   }
 
   public TableCorruptions tables() {
     return tables;
+  }
+
+  public Upgrades upgrades() {
+    return upgrades;
   }
 
   private void strikeLater(Fault fault, long meanNanos, SeededRandom own) {
@@ -157,15 +164,19 @@ public final class Nemesis {
       case CORRUPT_TABLE -> tables.corrupt(machine, own);
       case WIPED -> losses.wipe(machine, own);
       case CLONED_DIRECTORY -> losses.copyBeside(machine);
-      case MISTAKEN_JOIN -> {
-        Incarnation process = leader == null ? null : leader.process();
-        if (process != null) {
-          process
-              .transport()
-              .replacementHandler()
-              .joinRequestedByMistake(MemberId.successor(machine.id(), own::next));
-        }
-      }
+      case MISTAKEN_JOIN -> joinByMistake(machine, own);
+      case BUILD_CHANGE -> upgrades.changeBuild(machine, own);
+      case UPGRADE -> upgrades.upgrade(machine, own);
+    }
+  }
+
+  private void joinByMistake(Machine machine, SeededRandom own) {
+    Incarnation leader = world.leader();
+    if (leader != null) {
+      leader
+          .transport()
+          .replacementHandler()
+          .joinRequestedByMistake(MemberId.successor(machine.id(), own::next));
     }
   }
 

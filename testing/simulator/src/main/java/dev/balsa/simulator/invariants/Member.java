@@ -1,11 +1,14 @@
 package dev.balsa.simulator.invariants;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Effect;
 import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.log.directory.MemberId;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The observed state of one member. */
 public final class Member {
@@ -56,6 +59,15 @@ public final class Member {
   /** For each peer, this member's term when a message between them was last out of order. */
   final PerMember<Long> linkFaultTerms = new PerMember<>(() -> 0L);
 
+  /** The highest cluster level that the member's build supports. */
+  int highestLevel = ClusterLevel.FIRST;
+
+  /** The highest level of the build of each connected peer. */
+  final Map<Long, Integer> peerLevels = new HashMap<>();
+
+  /** The cluster level that the member reported last. */
+  int level = ClusterLevel.FIRST;
+
   Member(long id) {
     this.id = id;
   }
@@ -71,6 +83,12 @@ public final class Member {
   /** Returns whether an entry, or a snapshot that covers it, survives a restart. */
   boolean keeps(long index, long entryTerm) {
     return index <= snapshotIndex || durable.holds(index, entryTerm);
+  }
+
+  /** Returns whether the member led a term in this turn, in which it may have stepped down. */
+  boolean leadsIn(long leaderTerm) {
+    return (role == RoleName.LEADER && term == leaderTerm)
+        || (roleBefore == RoleName.LEADER && termBefore == leaderTerm);
   }
 
   public long id() {
@@ -123,6 +141,22 @@ public final class Member {
 
   public long appliedIndex() {
     return appliedIndex;
+  }
+
+  /** Records that a process with the given highest level has started, without connections. */
+  public void runs(int newHighestLevel) {
+    highestLevel = newHighestLevel;
+    peerLevels.clear();
+  }
+
+  /** Records a connection to a peer whose build has the given highest level. */
+  public void connected(long peer, int peerLevel) {
+    peerLevels.put(peer, peerLevel);
+  }
+
+  /** Records that the member has noticed the loss of a connection. */
+  public void disconnected(long peer) {
+    peerLevels.remove(peer);
   }
 
   /** Records that the member has found a corrupt state file. */

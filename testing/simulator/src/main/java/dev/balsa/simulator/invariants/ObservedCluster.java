@@ -2,6 +2,7 @@ package dev.balsa.simulator.invariants;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.ConfigurationAt;
+import dev.balsa.core.Entry;
 import dev.balsa.log.directory.MemberId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,6 +70,11 @@ public final class ObservedCluster {
     return committed.configuration(initialConfiguration).configuration();
   }
 
+  /** Returns the committed cluster level. */
+  public int level() {
+    return configuration().level();
+  }
+
   /** Returns the index of {@link #configuration}, or 0 for the initial configuration. */
   public long configurationIndex() {
     return committed.configuration(initialConfiguration).index();
@@ -77,6 +83,15 @@ public final class ObservedCluster {
   /** Returns the committed configuration as of an entry. */
   public Configuration configurationAt(long index) {
     return committed.configurationAt(index, initialConfiguration).configuration();
+  }
+
+  /** Returns the level in a member's log just before an entry, committed or not. */
+  int levelBefore(Member member, Entry entry) {
+    return member
+        .log
+        .configurationAt(entry.index() - 1, initialConfiguration)
+        .configuration()
+        .level();
   }
 
   /** Returns whether the ID appears in any committed configuration. */

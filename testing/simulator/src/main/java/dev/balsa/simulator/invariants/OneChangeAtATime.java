@@ -3,7 +3,6 @@ package dev.balsa.simulator.invariants;
 import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
-import dev.balsa.core.RoleName;
 
 /**
  * A leader appends a configuration only after the previous one has committed (dissertation §4.1)
@@ -21,7 +20,7 @@ final class OneChangeAtATime implements Property {
 
   @Override
   public void appending(Member member, Entry entry) {
-    if (entry.kind() != EntryKind.CONFIGURATION || !leadsFor(member, entry.term())) {
+    if (entry.kind() != EntryKind.CONFIGURATION || !member.leadsIn(entry.term())) {
       return;
     }
     ConfigurationAt before = member.log.configuration(cluster.initialConfiguration());
@@ -46,12 +45,6 @@ final class OneChangeAtATime implements Property {
               + entry.term()
               + " is committed");
     }
-  }
-
-  /** A leader may step down in the same turn in which it appends. */
-  private static boolean leadsFor(Member member, long term) {
-    return (member.role == RoleName.LEADER && member.term == term)
-        || (member.roleBefore == RoleName.LEADER && member.termBefore == term);
   }
 
   /** The leader may have committed the entry without reporting it yet. */

@@ -39,6 +39,8 @@ final class Rules {
         new RemovalNoticeIsValid(cluster),
         new RemovedMemberDoesNotDisrupt(cluster),
         new SnapshotConfiguration(cluster),
+        new LevelNeverDecreases(cluster),
+        new RaiseIsSupported(cluster),
         new ActiveMemberIsNotReplaced(electionNanos),
         new ReadsAreFresh(cluster),
         new ReadsAreConfirmed(cluster));

@@ -86,6 +86,12 @@
  * 0097</td><td>machine.StateFileCheck</td></tr>
  * <tr><td>a corrupt table is repaired under the same ID</td><td>decision
  * 0098</td><td>faults.TableCorruptions</td></tr>
+ * <tr><td>the cluster level never decreases</td><td>cluster levels</td><td>LevelNeverDecreases</td></tr>
+ * <tr><td>every member supports a raised level</td><td>cluster levels</td><td>RaiseIsSupported</td></tr>
+ * <tr><td>no data is above the cluster level</td><td>cluster levels</td><td>WritesAtClusterLevel</td></tr>
+ * <tr><td>the identity file has the level first</td><td>cluster levels</td><td>IdentityHasLevelFirst</td></tr>
+ * <tr><td>an older build stops; a healed cluster of new builds raises its level</td><td>cluster
+ * levels</td><td>faults.Upgrades</td></tr>
  * </table>
  */
 @NullMarked

@@ -2,6 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
@@ -20,10 +21,7 @@ final class FailureCheck {
    * @return whether the node must never run on its data again
    */
   static boolean isPermanent(World world, Incarnation process, Throwable cause) {
-    Throwable root = cause;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = rootOf(cause);
     Machine machine = process.machine();
     if (root instanceof InjectedException) {
       world.mark(SimMarks.DISK_FAILED);
@@ -34,6 +32,10 @@ final class FailureCheck {
     } else if (root instanceof EntriesLostException && machine.loss().isLost()) {
       world.mark(SimMarks.ENTRIES_LOST);
       world.trace(machine.member(), "detects that it lost entries");
+    } else if (root instanceof UnsupportedFormatException
+        && !machine.build().supports(world.checker().cluster().level())) {
+      world.mark(SimMarks.OLD_BUILD_STOPPED);
+      world.trace(machine.member(), "stops: " + root.getMessage());
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
     } else if (root instanceof DamagedLogException corrupted
@@ -50,5 +52,10 @@ final class FailureCheck {
           "a node stops only if its disk fails", "member " + machine.id() + ": " + root);
     }
     return root instanceof EntriesLostException;
+  }
+
+  static Throwable rootOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : rootOf(cause);
   }
 }

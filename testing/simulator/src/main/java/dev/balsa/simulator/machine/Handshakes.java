@@ -40,18 +40,13 @@ public final class Handshakes {
   }
 
   /** Creates the {@link Admission} of a new process, with all machines in its member list. */
-  Admission admission(SimDataDirectory directory) {
+  Admission admission(SimDataDirectory directory, Build build) {
     Map<Long, InetSocketAddress> addresses = new TreeMap<>();
     for (long machine = 1; machine <= world.plan().machines(); machine++) {
       addresses.put(machine, InetSocketAddress.createUnresolved(host(machine), PORT));
     }
     return new Admission(
-        directory.identity(),
-        Build.current(),
-        GROUP,
-        addresses,
-        directory.known(),
-        places(world.plan()));
+        directory.identity(), build, GROUP, addresses, directory.known(), places(world.plan()));
   }
 
   /** Returns the known-peer limit: above the number of voters, but below that of replacements. */
@@ -111,7 +106,7 @@ public final class Handshakes {
   public void copyDials(Incarnation original) {
     SimDataDirectory copy = original.machine().directory().copy();
     copy.starts();
-    Admission dialling = admission(copy);
+    Admission dialling = admission(copy, original.build());
     for (Machine other : world.machines()) {
       Incarnation judge = other.process();
       if (judge != null && world.network().isAlive(original, judge)) {
@@ -173,6 +168,10 @@ public final class Handshakes {
       case Verdict.Reject reject -> {
         if (reject.reason() == RejectionReason.BOOTSTRAP_MISMATCH) {
           world.mark(SimMarks.BOOTSTRAP_MISMATCH);
+        }
+        if (reject.reason() == RejectionReason.BUILD_TOO_OLD) {
+          world.mark(SimMarks.OLD_BUILD_REJECTED);
+          judged.levelUnsupported(reject.level());
         }
         if (reject.requestsJoin()) {
           asksToJoin(judge, identity);

@@ -12,6 +12,7 @@ import dev.balsa.kv.StoreView;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
@@ -22,6 +23,7 @@ import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.Scheduler;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.disk.SimClock;
+import dev.balsa.simulator.invariants.LevelNeverDecreases;
 import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
@@ -59,6 +61,8 @@ public final class Incarnation implements NodeObserver {
   private final QuiescentCore quiescentCore;
   private final SimTransport transport;
   private final SimStateMachine stateMachine;
+  private final Build build;
+  private final LevelCheck levels;
   private final Agent[] agents;
   private final Runnable[] turns;
   private final boolean[] scheduled = new boolean[AGENTS];
@@ -81,12 +85,16 @@ public final class Incarnation implements NodeObserver {
     this.log = log;
     this.random = new SeededRandom(seed);
     this.runsInline = new SeededRandom(plan.seed()).fork("visits").below(2) == 0;
+    this.build = machine.build();
     NodeSettings settings =
-        plan.settings(machine.id(), machine.member(), machine.directory().initial(), random.next());
+        plan.settings(machine.id(), machine.member(), machine.directory().initial(), random.next())
+            .withBuild(build);
     this.stateMachine = new SimStateMachine(world, machine, random.fork("table IDs"));
     if (plan.disk().tables()) {
       settings = settings.withFiles(stateMachine.tables.files(this::readLater));
     }
+    this.levels = new LevelCheck(world, machine, stateMachine.sessions);
+    log.recordLevelIn(levels);
     this.transport = new SimTransport(world, this, this::send);
     this.scheduler = new SimScheduler(world, machine, clock);
     this.node =
@@ -101,6 +109,11 @@ public final class Incarnation implements NodeObserver {
 
   public Machine machine() {
     return machine;
+  }
+
+  /** Returns the build of this process; the machine may have another one by now. */
+  Build build() {
+    return build;
   }
 
   public RaftNode node() {
@@ -306,6 +319,9 @@ public final class Incarnation implements NodeObserver {
     writerTurns = true;
     int done = agents[agent].doWork();
     writerTurns = false;
+    if (agent == SNAPSHOTTER) {
+      levels.writesSnapshots();
+    }
     if (done == 0) {
       return;
     }
@@ -343,6 +359,7 @@ public final class Incarnation implements NodeObserver {
     if (snapshot != null) {
       stateMachine.snapshot(snapshot, quiescentCore.raft().commitIndex());
       world.checker().snapshot(machine.member(), snapshot);
+      levels.keeps(snapshot);
     }
     outgoing.forEach(Runnable::run);
     outgoing.clear();
@@ -362,6 +379,12 @@ public final class Incarnation implements NodeObserver {
     wakePendingAgents();
   }
 
+  /** Called when a peer rejects this build because the cluster is at the given level. */
+  void levelUnsupported(int level) {
+    node.levelUnsupported(level);
+    wake(CONSENSUS);
+  }
+
   /** Adds an observer of all subsequent node events. */
   public void observe(NodeObserver observer) {
     observers.add(observer);
@@ -378,6 +401,7 @@ public final class Incarnation implements NodeObserver {
       world.digest().mix(world.nowNanos());
       world.digest().mix(consensus.message());
     }
+    levels.sends(message);
     world.network().send(machine.member(), to, message);
   }
 
@@ -385,7 +409,10 @@ public final class Incarnation implements NodeObserver {
   public void on(NodeEvent event) {
     switch (event) {
       case NodeEvent.TurnEnded turn -> turned(turn.nowNanos(), turn.events(), turn.effects());
-      case NodeEvent.Persisted persisted -> written.add(persisted.write());
+      case NodeEvent.Persisted persisted -> {
+        written.add(persisted.write());
+        levels.writes(persisted.write().entries());
+      }
       case NodeEvent.Applied applied -> applied(applied.entry(), applied.result());
       case NodeEvent.Restored restored -> restored(restored.meta());
       case NodeEvent.SnapshotArrived arrived ->
@@ -424,6 +451,7 @@ public final class Incarnation implements NodeObserver {
     world.guard(() -> {
       world.checker().turned(machine.member(), nowNanos, events, effects);
       world.checker().configurationActive(machine.member(), quiescentCore.raft().configuration());
+      LevelNeverDecreases.check(world.checker().cluster().member(machine.member()), node.level());
     });
   }
 

@@ -4,7 +4,9 @@ import dev.balsa.core.Recovered;
 import dev.balsa.log.DamagedLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.InjectedException;
@@ -13,6 +15,7 @@ import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ public final class Machine {
   private final ScrubCheck scrubCheck;
   private final StateFileCheck stateFiles;
   private @Nullable Incarnation process;
+  private Build build;
   private int starts;
   private boolean starting;
   private boolean held;
@@ -60,6 +64,7 @@ public final class Machine {
             random.below(1_000_000_000_000L),
             plan.leadership().clockRate(plan.clockSkew(), random));
     this.directory = new SimDataDirectory(plan, id, random);
+    this.build = LevelPlan.initialBuild(plan, id);
     this.loss = new DataLoss(world, this, directory);
     this.scrubCheck = new ScrubCheck(world, this);
     this.stateFiles = new StateFileCheck(world, this, random.fork("state files"));
@@ -73,6 +78,21 @@ public final class Machine {
   /** Returns the ID of the member on this machine, which changes after data loss. */
   public long member() {
     return directory.identity().memberId();
+  }
+
+  /** Returns the installed build, which is also that of any running process. */
+  public Build build() {
+    return build;
+  }
+
+  /** Stops any process, gracefully if it is running, and installs a build without starting it. */
+  public void install(Build newBuild) {
+    if (starting) {
+      kill();
+    }
+    stop();
+    world.trace(member(), "has the " + newBuild.version() + " build installed");
+    build = newBuild;
   }
 
   public SimDisk disk() {
@@ -122,6 +142,13 @@ public final class Machine {
   /** Starts a process, unless one is already running or the machine is held down. */
   public void start() {
     if (process != null || starting || held || rejects || left) {
+      return;
+    }
+    if (!build.supports(directory.level())) {
+      // As in DataDirectory, this precedes any other access to the files.
+      world.mark(SimMarks.OLD_BUILD_NOT_STARTED);
+      install(LevelPlan.NEW);
+      startLater();
       return;
     }
     int start = ++starts;
@@ -213,8 +240,12 @@ public final class Machine {
     } else {
       world.checker().started(member(), recovered, opened.entries());
     }
+    world.checker().cluster().member(member()).runs(build.highestLevel());
     Incarnation begun = new Incarnation(world, this, opened.log(), clock, random.next());
     process = begun;
+    if (!build.supports(begun.raft().configuration().level())) {
+      world.mark(SimMarks.OLD_BUILD_DURING_RAISE);
+    }
     world.network().began(id);
     world.starts(begun);
     begun.begin();
@@ -340,6 +371,9 @@ public final class Machine {
     failed.close();
     disk().exit();
     ended();
+    if (FailureCheck.rootOf(cause) instanceof UnsupportedFormatException) {
+      install(LevelPlan.NEW);
+    }
     startLater();
   }
 
@@ -442,6 +476,7 @@ public final class Machine {
 
   void disconnected(long from) {
     if (process != null) {
+      world.checker().cluster().member(member()).disconnected(from);
       process.disconnected(from);
     }
   }

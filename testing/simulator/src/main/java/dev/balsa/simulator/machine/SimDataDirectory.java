@@ -1,5 +1,6 @@
 package dev.balsa.simulator.machine;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Recovered;
 import dev.balsa.log.LogSettings;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimDataDirectory {
   /** A copy of a data directory. */
-  public record Backup(Identity identity, List<KnownPeer> known, Map<String, Inode> files) {}
+  public record Backup(
+      Identity identity, int level, List<KnownPeer> known, Map<String, Inode> files) {}
 
   private static final long CLUSTER = 0xba15a;
 
@@ -37,6 +39,7 @@ public final class SimDataDirectory {
   private final Plan plan;
   private Configuration initial;
   private Identity identity;
+  private int level = ClusterLevel.FIRST;
   private List<KnownPeer> known = List.of();
   private final Map<Long, KnownPeer> met = new TreeMap<>();
   private SimDisk disk;
@@ -75,6 +78,15 @@ public final class SimDataDirectory {
 
   Identity identity() {
     return identity;
+  }
+
+  /** Returns the cluster level in the identity file. */
+  int level() {
+    return level;
+  }
+
+  void level(int newLevel) {
+    level = newLevel;
   }
 
   /** Returns the initial configuration, as recorded at the first start. */
@@ -146,12 +158,13 @@ public final class SimDataDirectory {
 
   /** Returns a copy of the durable data. */
   Backup backup() {
-    return new Backup(identity, known, disk.backup());
+    return new Backup(identity, level, known, disk.backup());
   }
 
   /** Replaces the data with an older copy. */
   void putBack(Backup backup) {
     identity = backup.identity();
+    level = backup.level();
     known = backup.known();
     disk.restore(backup.files());
     incomplete = true;
@@ -171,7 +184,7 @@ public final class SimDataDirectory {
       fewer.remove(fewer.getFirst() == machine ? fewer.getLast() : fewer.getFirst());
       initial = new Configuration(fewer);
     }
-    putBack(new Backup(blank(machine), List.of(), Map.of()));
+    putBack(new Backup(blank(machine), ClusterLevel.FIRST, List.of(), Map.of()));
     return wrong;
   }
 
@@ -189,6 +202,7 @@ public final class SimDataDirectory {
     SeededRandom own = random.fork("succession", successions);
     initial = Configuration.NONE;
     identity = blank(MemberId.successor(machine, own::next));
+    level = ClusterLevel.FIRST;
     known = List.of();
     disk = blankDisk(own.fork("disk"));
     logSettings = logSettings.withOwner(own.next());

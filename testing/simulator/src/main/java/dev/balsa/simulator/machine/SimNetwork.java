@@ -1,6 +1,7 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.marks.SimMarks;
@@ -96,6 +97,12 @@ public final class SimNetwork {
   boolean isConnected(long from, long to) {
     Link link = link(from, to);
     return link.connected && link.toMember == to;
+  }
+
+  /** Returns the build at the other end of a member's connection, or null if there is none. */
+  @Nullable Build build(long from, long to) {
+    Incarnation peer = link(from, to).toProcess;
+    return peer != null && isConnected(from, to) ? peer.build() : null;
   }
 
   /** Returns whether a process is connected to another and able to respond. */
@@ -197,9 +204,18 @@ public final class SimNetwork {
       receiver.receive(from, chunk);
       if (process.node().status().messagesDropped() == dropped) {
         link.chunks.arrived(chunk);
+        markBuilds(build(to, from), process.build(), chunk);
       }
     } else {
       receiver.receive(from, message);
+    }
+  }
+
+  private void markBuilds(@Nullable Build sender, Build receiver, PeerMessage.SnapshotChunk chunk) {
+    boolean isLast = chunk.position() + chunk.bytes().length() == chunk.sizes().totalBytes();
+    if (isLast && sender != null && !sender.equals(receiver)) {
+      boolean toOld = receiver.highestLevel() < sender.highestLevel();
+      world.mark(toOld ? SimMarks.SNAPSHOT_TO_OLD_BUILD : SimMarks.SNAPSHOT_TO_NEW_BUILD);
     }
   }
 
@@ -337,15 +353,22 @@ public final class SimNetwork {
       dialed = handshakes.dial(here, peer);
     }
     if (dialed && dialedBack) {
-      there.connected = true;
-      there.toMember = peer.machine().member();
-      there.toProcess = peer;
-      back.connected = true;
-      back.toMember = here.machine().member();
-      back.toProcess = here;
+      connect(there, here, peer);
+      connect(back, peer, here);
     } else if (stillRun(here, peer)) {
       tryAgain(there, back);
     }
+  }
+
+  private void connect(Link link, Incarnation from, Incarnation to) {
+    link.connected = true;
+    link.toMember = to.machine().member();
+    link.toProcess = to;
+    world
+        .checker()
+        .cluster()
+        .member(from.machine().member())
+        .connected(link.toMember, to.build().highestLevel());
   }
 
   private static boolean stillRun(Incarnation one, Incarnation other) {

@@ -1,9 +1,12 @@
 package dev.balsa.simulator.machine;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
 import dev.balsa.node.admission.Admission;
+import org.jspecify.annotations.Nullable;
 
 /** The transport of a simulated node. */
 public final class SimTransport implements Transport {
@@ -23,7 +26,8 @@ public final class SimTransport implements Transport {
     this.world = world;
     this.process = process;
     this.outgoing = outgoing;
-    this.admission = world.network().handshakes().admission(process.machine().directory());
+    this.admission =
+        world.network().handshakes().admission(process.machine().directory(), process.build());
     this.replacementHandler = new SimReplacementHandler(world, process);
   }
 
@@ -52,6 +56,30 @@ public final class SimTransport implements Transport {
   @Override
   public boolean isConnected(long member) {
     return world.network().isConnected(process.machine().member(), member);
+  }
+
+  @Override
+  public @Nullable Build build(long member) {
+    return world.network().build(process.machine().member(), member);
+  }
+
+  @Override
+  public void level(int level) {
+    admission.level(level);
+    if (level > ClusterLevel.FIRST) {
+      // The caller is in the middle of a turn.
+      world.at(world.nowNanos(), this::closeConnectionsToOldBuilds);
+    }
+  }
+
+  private void closeConnectionsToOldBuilds() {
+    Machine own = process.machine();
+    for (Machine other : world.machines()) {
+      Build peer = process.equals(own.process()) ? build(other.member()) : null;
+      if (peer != null && admission.checkBuild(other.member(), peer) != null) {
+        world.network().reset(own.id(), other.id());
+      }
+    }
   }
 
   @Override

@@ -123,6 +123,23 @@ public final class SimMarks {
   public static final String KILLED_WITH_NEW_TABLE =
       "process ended during a job or a transfer of tables";
   public static final String VIEW_EXPIRED = "view outlived its tables";
+  public static final String BUILD_UPGRADED = "member restarted with the newer build";
+  public static final String BUILD_ROLLED_BACK =
+      "member returned to the older build before a raise";
+  public static final String OLD_BUILD_DURING_RAISE = "older build started on an uncommitted raise";
+  public static final String OLD_BUILD_NOT_STARTED = "older build rejected by its data directory";
+  public static final String OLD_BUILD_REJECTED = "older build rejected by a peer";
+  public static final String OLD_BUILD_STOPPED = "running older build stopped as unsupported";
+  public static final String LEVEL_RAISED = "cluster level raised under faults";
+  public static final String LEVEL_RAISED_HEALED = "cluster level raised after the faults";
+  public static final String UPGRADE_DONE = "upgrade reported the higher level";
+  public static final String UPGRADE_REJECTED = "upgrade rejected";
+  public static final String UPGRADE_UNKNOWN = "upgrade with an unknown outcome";
+  public static final String ABOVE_LEVEL_REJECTED = "command above the cluster level rejected";
+  public static final String SNAPSHOT_TO_OLD_BUILD =
+      "snapshot sent from the newer to the older build";
+  public static final String SNAPSHOT_TO_NEW_BUILD =
+      "snapshot sent from the older to the newer build";
 
   public static final List<String> ALL =
       List.of(
@@ -238,6 +255,24 @@ public final class SimMarks {
           TABLE_WITHOUT_SPACE,
           KILLED_WITH_NEW_TABLE,
           VIEW_EXPIRED);
+
+  /** The events that occur only in runs with mixed builds. They are not in {@link #ALL}. */
+  public static final List<String> OF_LEVELS =
+      List.of(
+          BUILD_UPGRADED,
+          BUILD_ROLLED_BACK,
+          OLD_BUILD_DURING_RAISE,
+          OLD_BUILD_NOT_STARTED,
+          OLD_BUILD_REJECTED,
+          OLD_BUILD_STOPPED,
+          LEVEL_RAISED,
+          LEVEL_RAISED_HEALED,
+          UPGRADE_DONE,
+          UPGRADE_REJECTED,
+          UPGRADE_UNKNOWN,
+          ABOVE_LEVEL_REJECTED,
+          SNAPSHOT_TO_OLD_BUILD,
+          SNAPSHOT_TO_NEW_BUILD);
 
   private SimMarks() {}
 

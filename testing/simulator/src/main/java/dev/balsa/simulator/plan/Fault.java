@@ -61,7 +61,12 @@ public enum Fault {
   CLONED_DIRECTORY(true),
 
   /** A table is corrupted, unreadable or missing; used only in runs with tables. */
-  CORRUPT_TABLE(true);
+  CORRUPT_TABLE(true),
+
+  /** A member is restarted with a newer or an older build; see {@link LevelPlan}. */
+  BUILD_CHANGE(false),
+  /** An operator tries to raise the cluster level; used only with {@link #BUILD_CHANGE}. */
+  UPGRADE(false);
 
   /** The faults that corrupt or remove synced data. */
   public static final List<Fault> CORRUPTIONS =
@@ -69,7 +74,14 @@ public enum Fault {
 
   /** The faults that are selected separately from the others. */
   static final Set<Fault> RARE =
-      Set.of(DIVERGED_STATE, WIPED, MISTAKEN_JOIN, CLONED_DIRECTORY, CORRUPT_TABLE);
+      Set.of(
+          DIVERGED_STATE,
+          WIPED,
+          MISTAKEN_JOIN,
+          CLONED_DIRECTORY,
+          CORRUPT_TABLE,
+          BUILD_CHANGE,
+          UPGRADE);
 
   private final boolean needsPeers;
 

@@ -100,7 +100,7 @@ final class PlanGenerator {
             faultFree ? 0 : random.pick(List.of(0L, 1_000L, 50_000L, 200_000L)),
             random.pick(List.of(0L, 20 * MICRO, MILLI, 5 * MILLI)),
             random.between(60 * SECOND, 180 * SECOND));
-    return tables ? withTables(plan) : plan;
+    return LevelPlan.addSometimes(tables ? withTables(plan) : plan);
   }
 
   private static Configuration members(int count) {

@@ -3,6 +3,7 @@ package dev.balsa.simulator.store;
 import dev.balsa.core.Bytes;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.codec.Origin;
 import dev.balsa.kv.requests.Caller;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.simulator.disk.SeededRandom;
@@ -51,7 +52,9 @@ final class StoreCalls {
     if (stopped || process == null || process.machine().process() != process) {
       return;
     }
-    Bytes command = Commands.encode(request, StoreLimits.DEFAULT, caller);
+    Bytes command =
+        Commands.encode(
+            process.node().level(), request, StoreLimits.DEFAULT, caller, 0, Origin.UNKNOWN);
     commands.add(command);
     var unused = process.node().propose(command);
     process.requestSubmitted();

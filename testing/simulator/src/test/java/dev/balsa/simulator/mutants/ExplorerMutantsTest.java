@@ -37,24 +37,26 @@ class ExplorerMutantsTest {
    * its own.
    */
   private static final Map<String, List<String>> DEEPER =
-      Map.of(
-          "Elections", List.of("election", "two-candidates", "five-voters", "figure-8"),
-          "Replication", List.of("replication", "figure-8", "slow-disks", "leader-disk"),
-          "Snapshots", List.of("snapshots"),
-          "Reads",
+      Map.ofEntries(
+          Map.entry("Elections", List.of("election", "two-candidates", "five-voters", "figure-8")),
+          Map.entry("Replication", List.of("replication", "figure-8", "slow-disks", "leader-disk")),
+          Map.entry("Snapshots", List.of("snapshots")),
+          Map.entry(
+              "Reads",
               List.of(
                   "reads",
                   "first-read",
                   "forwarded-reads",
                   "forwarded-writes",
                   "forwarded-figure-8",
-                  "forwarded-changes"),
-          "Leadership", List.of("leases", "transfer", "promises"),
-          "Membership", List.of("membership", "joint"),
-          "Full disks", List.of("full-disks"),
-          "Data loss and rejoining", List.of("membership"),
-          "Detected by scenarios", List.of("sole-voter", "unwritten-term"),
-          "Detected by dedicated tests", List.of("snapshots"));
+                  "forwarded-changes")),
+          Map.entry("Leadership", List.of("leases", "transfer", "promises")),
+          Map.entry("Membership", List.of("membership", "joint")),
+          Map.entry("Cluster levels", List.of("membership")),
+          Map.entry("Full disks", List.of("full-disks")),
+          Map.entry("Data loss and rejoining", List.of("membership")),
+          Map.entry("Detected by scenarios", List.of("sole-voter", "unwritten-term")),
+          Map.entry("Detected by dedicated tests", List.of("snapshots")));
 
   /** A bug that the core once had, and the run that the explorer printed for it. */
   record Regression(String mutant, String model, String reason, String scenario) {}

@@ -42,7 +42,9 @@ final class MutantSearch {
     @SuppressWarnings("unchecked")
     LongFunction<@Nullable String> seeds =
         (LongFunction<@Nullable String>)
-            type.getConstructor(boolean.class).newInstance(MutantsOfTables.ALL.contains(mutant));
+            type.getConstructor(boolean.class, boolean.class)
+                .newInstance(
+                    MutantsOfTables.ALL.contains(mutant), MutantsOfLevels.ALL.contains(mutant));
     int tried = 0;
     @Nullable String property = null;
     while (property == null && tried < mutant.seedsMax()) {

@@ -3,6 +3,7 @@ package dev.balsa.simulator.mutants;
 import dev.balsa.simulator.Outcome;
 import dev.balsa.simulator.Run;
 import dev.balsa.simulator.plan.Fault;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -17,21 +18,28 @@ public final class MutantSeeds implements LongFunction<@Nullable String> {
   private static final int CORRUPTION_TIMES = 6;
 
   private final boolean tables;
+  private final boolean levels;
 
-  /** Creates a runner in which either all seeds have tables, or none. */
-  public MutantSeeds(boolean tables) {
+  /** Creates a runner in which either all seeds have tables, or none, and likewise mixed levels. */
+  public MutantSeeds(boolean tables, boolean levels) {
     this.tables = tables;
+    this.levels = levels;
   }
 
   /** Returns the plan of a seed with a shortened safety phase. */
   Plan plan(long seed) {
-    return Plan.of(seed, tables)
-        .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
-        .moreFrequent(Fault.CORRUPTIONS, CORRUPTION_TIMES)
-        .moreFrequent(
-            List.of(
-                Fault.MISDIRECTED_WRITE, Fault.DIVERGED_STATE, Fault.WIPED, Fault.MISTAKEN_JOIN),
-            CORRUPTION_TIMES);
+    Plan plan =
+        Plan.of(seed, tables)
+            .reduced(List.of(), SAFETY_SECONDS * 1_000_000_000L)
+            .moreFrequent(Fault.CORRUPTIONS, CORRUPTION_TIMES)
+            .moreFrequent(
+                List.of(
+                    Fault.MISDIRECTED_WRITE,
+                    Fault.DIVERGED_STATE,
+                    Fault.WIPED,
+                    Fault.MISTAKEN_JOIN),
+                CORRUPTION_TIMES);
+    return levels ? LevelPlan.add(plan) : LevelPlan.remove(plan);
   }
 
   /** Returns the property that a seed violates, or null. */

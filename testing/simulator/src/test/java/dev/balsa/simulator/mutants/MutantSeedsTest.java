@@ -30,13 +30,24 @@ class MutantSeedsTest {
 
   @Test
   void unmutatedCodePassesWithTables() throws InterruptedException {
-    run(new MutantSeeds(true), MutantSearch.FIRST_SEED, Effort.choose(1, 5, Mutant.SEEDS_USUAL));
+    run(
+        new MutantSeeds(true, false),
+        MutantSearch.FIRST_SEED,
+        Effort.choose(1, 5, Mutant.SEEDS_USUAL));
+  }
+
+  @Test
+  void unmutatedCodePassesWithMixedLevels() throws InterruptedException {
+    run(
+        new MutantSeeds(false, true),
+        MutantSearch.FIRST_SEED,
+        Effort.choose(1, 5, Mutant.SEEDS_USUAL));
   }
 
   @ParameterizedTest
   @MethodSource("firstSeeds")
   void unmutatedCodePasses(long first) throws InterruptedException {
-    run(new MutantSeeds(false), first, BATCH_SIZE);
+    run(new MutantSeeds(false, false), first, BATCH_SIZE);
   }
 
   private static void run(MutantSeeds seeds, long first, int count) throws InterruptedException {

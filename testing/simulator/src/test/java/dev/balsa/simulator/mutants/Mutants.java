@@ -29,6 +29,7 @@ public final class Mutants {
     groups.put("Multi-group journal", MutantsOfJournal.ALL);
     groups.put("Leases, watches, history and users", MutantsOfStore.ALL);
     groups.put("Tables", MutantsOfTables.ALL);
+    groups.put("Cluster levels", MutantsOfLevels.ALL);
     return groups;
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Planted bugs that a scenario test detects but seeds do not. They either require conditions that
- * no seed generates, such as permanently slow disks on all members, or only waste bandwidth.
+ * seeds rarely or never generate, such as slow disks on all members, or only waste bandwidth.
  */
 public final class MutantsOfStories {
   private static final String CORE = "engine/core/src/main/java/dev/balsa/core/";
@@ -54,7 +54,19 @@ public final class MutantsOfStories {
               "follower applies entries before its term is durable",
               CORE + "State.java",
               "if (index > committedHereIndex && hardStateDurable()) {",
-              "if (index > committedHereIndex) {"));
+              "if (index > committedHereIndex) {"),
+          usual(
+              "Y8",
+              "leader ignores the builds of learners when it raises the level",
+              "engine/node/src/main/java/dev/balsa/node/requests/OpenUpgrades.java",
+              "List<Long> members = configuration.members();",
+              "List<Long> members = configuration.voters();"),
+          usual(
+              "Y9",
+              "snapshot received before its level is recorded",
+              "engine/node/src/main/java/dev/balsa/node/snapshots/IncomingSnapshots.java",
+              "log.recordedLevel().raiseLevel(chunk.meta().configuration().level());",
+              ""));
 
   private MutantsOfStories() {}
 }
