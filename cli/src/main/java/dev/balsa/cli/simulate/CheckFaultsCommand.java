@@ -12,6 +12,7 @@ import dev.balsa.faults.history.History;
 import dev.balsa.faults.random.RandomWorkload;
 import dev.balsa.faults.run.Fault;
 import dev.balsa.faults.run.FaultRun;
+import dev.balsa.faults.upgrade.UpgradeRun;
 import dev.balsa.faults.workload.Workload;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,6 +53,7 @@ import picocli.CommandLine.Spec;
       "  balsa check-faults --faults kill,partition,membership",
       "  balsa check-faults --workload random --heap 128m --seconds 1200",
       "  balsa check-faults --workload hostile --etcd etcd",
+      "  balsa check-faults --other-build /opt/balsa-previous --test-level",
       "  balsa check-faults --seed 7 --seconds 600 --json",
       "",
       "Exit codes: 1 a check failed, or a member exited or did not recover. In that "
@@ -139,6 +142,22 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       description = "The 'balsa' executable that runs the members (default: this one).")
   private @Nullable Path program;
 
+  @Option(
+      names = "--other-build",
+      paramLabel = "PATH",
+      description =
+          "Instead of injecting faults, move the members from this older build to the current one,"
+              + " back and forward again, and then raise the cluster level. PATH is a release's"
+              + " directory, its 'balsa' executable or a balsa.jar.")
+  private @Nullable Path otherBuild;
+
+  @Option(
+      names = "--test-level",
+      description =
+          "Give the newer build a higher cluster level that exists only for tests. Without"
+              + " --other-build, checks an upgrade from this build to itself.")
+  private boolean testLevel;
+
   @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
@@ -146,17 +165,19 @@ public final class CheckFaultsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (otherBuild != null || testLevel) {
+      return runUpgrade();
+    }
     Check.range("--seconds", seconds(), 1, workload.secondsMax);
     List<Fault> kinds = Fault.parse(faultNames, MEMBERS);
-    MemberCommand command = memberCommand();
+    MemberCommand command = memberCommand(launcher(), "");
     if (workload == Clients.HOSTILE) {
       return hostile.run(MEMBERS, command, Duration.ofSeconds(seconds()), json, spec.commandLine());
     } else if (hostile.hasOptions()) {
       throw new IllegalArgumentException("--attacks and --etcd require --workload hostile");
     }
     PrintWriter err = spec.commandLine().getErr();
-    Path directory = Files.createTempDirectory("balsa-faults-");
-    err.println("Seed " + seed + ". Starting three members in " + directory);
+    Path directory = newDirectory();
     History history;
     List<CheckResult> results;
     try (LocalCluster cluster = LocalCluster.createWithProxies(MEMBERS, command, directory)) {
@@ -170,6 +191,45 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       history = run.history();
       results = workload == Clients.RANDOM ? runRandom(run, cluster, err) : runBasic(run);
     }
+    return report(results, history, directory);
+  }
+
+  private int runUpgrade() throws IOException, InterruptedException {
+    for (String name : List.of("--workload", "--seconds", "--faults", "--attacks", "--etcd")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(name)) {
+        throw new IllegalArgumentException(
+            name + " cannot be used with --other-build or --test-level");
+      }
+    }
+    MemberCommand older =
+        memberCommand(otherBuild == null ? launcher() : programOf(otherBuild), "");
+    MemberCommand newer = memberCommand(launcher(), testLevel ? " -Dbalsa.testLevel=true" : "");
+    PrintWriter err = spec.commandLine().getErr();
+    Path directory = newDirectory();
+    Consumer<String> onStep =
+        step -> {
+          faults.add(step);
+          err.println("Step " + faults.size() + ": " + step);
+        };
+    History history;
+    List<CheckResult> results;
+    try (UpgradeRun run = new UpgradeRun(older, newer, directory, seed, onStep)) {
+      history = run.history();
+      results = run.run();
+    }
+    return report(results, history, directory);
+  }
+
+  private Path newDirectory() throws IOException {
+    Path directory = Files.createTempDirectory("balsa-faults-");
+    spec.commandLine()
+        .getErr()
+        .println("Seed " + seed + ". Starting three members in " + directory);
+    return directory;
+  }
+
+  private int report(List<CheckResult> results, History history, Path directory)
+      throws IOException {
     boolean passed = results.stream().allMatch(CheckResult::passed);
     spec.commandLine().getOut().println(json ? json(passed, results) : text(results));
     if (passed) {
@@ -177,7 +237,7 @@ public final class CheckFaultsCommand implements Callable<Integer> {
       return ExitCode.DONE.number();
     }
     history.save(directory.resolve("history.txt"));
-    err.println("The data, the logs and history.txt are in " + directory);
+    spec.commandLine().getErr().println("The data, the logs and history.txt are in " + directory);
     return ExitCode.FAILED.number();
   }
 
@@ -185,21 +245,45 @@ public final class CheckFaultsCommand implements Callable<Integer> {
     return duration == null ? workload.seconds : duration;
   }
 
-  /** Returns a command that starts members through the launcher, with a server's JVM options. */
-  private MemberCommand memberCommand() {
+  private String heap() {
     String heap = heapSize == null ? workload.heap : heapSize;
     if (!heap.matches("[1-9][0-9]*[mMgG]")) {
       throw new IllegalArgumentException("--heap must be a size such as 128m or 1g, not " + heap);
     }
-    String launcher =
-        program == null ? System.getProperty("balsa.launcher", "balsa") : program.toString();
+    return heap;
+  }
+
+  /** Returns the launcher, which starts members with a server's JVM options. */
+  private List<String> launcher() {
+    return List.of(
+        program == null ? System.getProperty("balsa.launcher", "balsa") : program.toString());
+  }
+
+  private List<String> programOf(Path build) {
+    Path file = (Files.isDirectory(build) ? build.resolve("balsa") : build).toAbsolutePath();
+    if (Files.isRegularFile(file) && file.toString().endsWith(".jar")) {
+      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+      return List.of(
+          java, "-Xmx" + heap(), "--enable-native-access=ALL-UNNAMED", "-jar", file.toString());
+    }
+    if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
+      throw new IllegalArgumentException(
+          "--other-build must be a release's directory, its 'balsa' executable or a balsa.jar,"
+              + " but there is no such program: "
+              + file);
+    }
+    return List.of(file.toString());
+  }
+
+  private MemberCommand memberCommand(List<String> words, String javaOptions) {
+    String options = "-Xmx" + heap() + javaOptions;
     return MemberCommand.etcd(
-        Launch.of(List.of(launcher)).with("etcd"),
+        Launch.of(words).with("etcd"),
         workload == Clients.BASIC ? List.of() : List.of("--quota-backend-bytes=" + QUOTA),
         (process, _) ->
             process
                 .environment()
-                .merge("BALSA_JAVA_OPTS", "-Xmx" + heap, (old, added) -> old + " " + added));
+                .merge("BALSA_JAVA_OPTS", options, (old, added) -> old + " " + added));
   }
 
   private List<CheckResult> runBasic(FaultRun run) throws IOException, InterruptedException {

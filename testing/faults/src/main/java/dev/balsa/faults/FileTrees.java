@@ -1,13 +1,20 @@
 package dev.balsa.faults;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Copies and deletes directories recursively. */
+/** Copies, compares and deletes directories recursively. */
 public final class FileTrees {
   private FileTrees() {}
 
@@ -19,6 +26,23 @@ public final class FileTrees {
             each, target.resolve(source.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
+  }
+
+  /** Returns a SHA-256 digest of each file in a directory, by relative path. */
+  public static Map<Path, String> digests(Path root) throws IOException {
+    Map<Path, String> digests = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      for (Path each : all.filter(Files::isRegularFile).toList()) {
+        try (var in = Files.newInputStream(each)) {
+          in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
+        }
+        digests.put(root.relativize(each), HexFormat.of().formatHex(sha256.digest()));
+      }
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM supports SHA-256", e);
+    }
+    return digests;
   }
 
   /** Deletes a file or directory if it exists. */

@@ -163,11 +163,7 @@ public final class LocalCluster implements AutoCloseable {
     return Optional.ofNullable(processes.get(id));
   }
 
-  /**
-   * Returns the live process of a member.
-   *
-   * @throws IOException if the member is not running
-   */
+  /** Returns the live process of a member, or throws an exception if it is not running. */
   public ChildProcess process(long id) throws IOException {
     return lastProcess(id)
         .filter(ChildProcess::isAlive)
@@ -234,16 +230,18 @@ public final class LocalCluster implements AutoCloseable {
     return children.getLast();
   }
 
-  /**
-   * Sends SIGKILL to the given members and waits until they have exited.
-   *
-   * @throws IOException if one of them is not running
-   */
+  /** Returns the {@link #process} of a member, whose exit is then no longer an error. */
+  public ChildProcess detach(long id) throws IOException {
+    ChildProcess process = process(id);
+    processes.remove(id);
+    return process;
+  }
+
+  /** Sends SIGKILL to the given members, which must be running, and waits until they exit. */
   public void kill(long... ids) throws IOException, InterruptedException {
     List<ChildProcess> killed = new ArrayList<>();
     for (long id : ids) {
-      killed.add(process(id));
-      processes.remove(id);
+      killed.add(detach(id));
     }
     killed.forEach(ChildProcess::kill);
     for (ChildProcess process : killed) {
@@ -352,7 +350,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Checks that no member has exited, except through {@link #kill}.
+   * Checks that no member has exited, except after {@link #kill} or {@link #detach}.
    *
    * @throws IOException with the exit code and the end of the member's log
    */

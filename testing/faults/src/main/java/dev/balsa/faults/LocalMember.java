@@ -1,11 +1,16 @@
 package dev.balsa.faults;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -48,6 +53,27 @@ public record LocalMember(
   /** Returns a copy that other members dial at the given port. */
   public LocalMember withAdvertisedPort(int port) {
     return new LocalMember(id, peerPort, port, clientPort, dataDirectory, output, errors);
+  }
+
+  /** Sends an HTTP request on a new connection, and returns the body of a successful response. */
+  public String httpGet(String path, Duration timeout) throws IOException {
+    URI uri = URI.create("http://" + endpoint() + path);
+    var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    connection.setRequestProperty("Connection", "close");
+    connection.setConnectTimeout((int) timeout.toMillis());
+    connection.setReadTimeout((int) timeout.toMillis());
+    try {
+      boolean isOk = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+      InputStream in = isOk ? connection.getInputStream() : connection.getErrorStream();
+      String body = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      if (!isOk) {
+        throw new IOException(
+            path + " returned " + connection.getResponseCode() + " " + body.strip());
+      }
+      return body;
+    } finally {
+      connection.disconnect();
+    }
   }
 
   /** Returns the path and the last lines of the member's log, for appending to an error message. */

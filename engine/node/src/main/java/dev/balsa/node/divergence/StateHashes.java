@@ -33,6 +33,11 @@ public final class StateHashes {
     return List.copyOf(newest);
   }
 
+  /** Returns the hash with the highest index, or null if there is none. */
+  public synchronized @Nullable StateHash latest() {
+    return newest.peekLast();
+  }
+
   /** Returns the hash at the given index, or null if it is not stored. */
   synchronized @Nullable Long at(long index) {
     for (StateHash each : newest) {

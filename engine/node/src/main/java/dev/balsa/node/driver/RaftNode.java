@@ -19,6 +19,7 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.ReadResult;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.Witness;
@@ -80,6 +81,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   private final RequestIntake requests;
   private final ChangeForwarder changes;
   private final List<AgentRunner> runners;
+  private final StateHashes hashes = new StateHashes();
   private final AtomicLong messagesDropped = new AtomicLong();
   private final Termination termination;
 
@@ -106,7 +108,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     this.requests = new RequestIntake(settings, stateMachine, this::level, context);
     LongSupplier ids = requestIds(settings);
     this.changes = new ChangeForwarder(this, requests, transport, ids);
-    StateHashes hashes = new StateHashes();
     this.consensus =
         new ConsensusLoop(
             settings,
@@ -448,6 +449,11 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   /** Returns the cluster level in force, at which commands must be encoded. Does not allocate. */
   public int level() {
     return applier.level().get();
+  }
+
+  /** Returns the latest of the hashes that members compare, or null if there is none yet. */
+  public @Nullable StateHash stateHash() {
+    return hashes.latest();
   }
 
   /** Returns the status of the state files. Takes time proportional to their number. */

@@ -13,6 +13,7 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.NodeStatus;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.UpgradeCheck;
 import dev.balsa.server.rpc.ServedMember;
 import java.util.List;
@@ -25,7 +26,12 @@ final class StatusMessages {
   static MemberStatus status(ServedMember member, long watchers) {
     Identity identity = member.identity();
     NodeStatus status = member.node().status();
-    return MemberStatus.newBuilder()
+    MemberStatus.Builder message = MemberStatus.newBuilder();
+    StateHash latest = member.node().stateHash();
+    if (latest != null) {
+      message.getStateHashBuilder().setIndex(latest.index()).setHash(hex(latest.hash()));
+    }
+    return message
         .setVersion(status.levels().build().version())
         .setHighestLevel(status.levels().build().highestLevel())
         .setVersions(versions(status.upgradeCheck()))

@@ -22,11 +22,6 @@ import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.hostile.Attack.Trait;
 import dev.balsa.faults.workload.Requests;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,31 +130,10 @@ final class Operator implements AutoCloseable {
   Map<String, Long> limitsReached() throws IOException {
     Map<String, Long> limits = new TreeMap<>();
     LIMIT_REACHED
-        .matcher(get(member, "/metrics"))
+        .matcher(member.httpGet("/metrics", TIMEOUT))
         .results()
         .forEach(each -> limits.put(each.group(1), Long.parseLong(each.group(2))));
     return limits;
-  }
-
-  /** Sends an HTTP request on a new connection, and returns the body of a successful response. */
-  static String get(LocalMember member, String path) throws IOException {
-    URI uri = URI.create("http://" + member.endpoint() + path);
-    var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    connection.setRequestProperty("Connection", "close");
-    connection.setConnectTimeout((int) TIMEOUT.toMillis());
-    connection.setReadTimeout((int) TIMEOUT.toMillis());
-    try {
-      boolean isOk = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-      InputStream in = isOk ? connection.getInputStream() : connection.getErrorStream();
-      String body = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      if (!isOk) {
-        throw new IOException(
-            path + " returned " + connection.getResponseCode() + " " + body.strip());
-      }
-      return body;
-    } finally {
-      connection.disconnect();
-    }
   }
 
   private void load(String prefix, int keys, int keysPerTxn, int valueBytes) {

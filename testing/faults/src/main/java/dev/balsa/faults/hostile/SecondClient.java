@@ -222,7 +222,7 @@ final class SecondClient implements AutoCloseable {
         throw e;
       }
     }
-    Operator.get(member, "/health");
+    member.httpGet("/health", Operator.TIMEOUT);
   }
 
   private static void require(boolean condition, String otherwise) throws IOException {
