@@ -1,5 +1,7 @@
 package dev.balsa.cli.backup;
 
+import dev.balsa.log.Disk;
+import dev.balsa.log.disk.FileDisk;
 import dev.balsa.server.migration.SnapshotDownload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,12 +39,13 @@ record SnapshotSeries(Path directory, int keep) {
    * @param saved the new snapshot, which is retained even if the clock has moved backward
    */
   List<Path> prune(Path saved) throws IOException {
+    Disk disk = FileDisk.at(directory);
     for (Path partial : matching(NAME + "\\..*\\Q" + SnapshotDownload.PARTIAL + "\\E")) {
-      Files.deleteIfExists(partial);
+      disk.delete(partial.getFileName().toString());
     }
     List<Path> others = matching(NAME).stream().filter(each -> !each.equals(saved)).toList();
     for (Path old : others.subList(0, Math.max(0, others.size() - (keep - 1)))) {
-      Files.deleteIfExists(old);
+      disk.delete(old.getFileName().toString());
     }
     return matching(NAME);
   }

@@ -5,14 +5,14 @@ import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.rpc.SnapshotRequest;
 import dev.balsa.etcd.rpc.SnapshotResponse;
+import dev.balsa.log.Disk;
 import dev.balsa.log.disk.FileDisk;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.UUID;
 
 /** Downloads a snapshot in etcd's format from a member of Balsa or etcd. */
 public final class SnapshotDownload {
@@ -33,36 +33,48 @@ public final class SnapshotDownload {
     if (directory == null || !Files.isDirectory(directory)) {
       throw new IllegalArgumentException("the directory of " + file + " does not exist");
     }
-    Path partial = Files.createTempFile(directory, file.getFileName() + ".", PARTIAL);
+    Disk disk = FileDisk.at(directory);
+    String name = file.getFileName().toString();
+    Path partial = directory.resolve(name + "." + UUID.randomUUID() + PARTIAL);
     try {
       long bytes = source.withMember(member -> download(member, partial));
-      try (FileChannel channel =
-          FileChannel.open(partial, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      try (FileChannel channel = FileChannel.open(partial)) {
         EtcdImport.checkDigest(file, channel);
-        channel.force(true);
       }
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-      FileDisk.at(directory).sync();
+      disk.rename(partial.getFileName().toString(), name);
+      disk.sync();
       return bytes;
     } finally {
-      Files.deleteIfExists(partial);
+      deleteIfExists(disk, partial);
     }
   }
 
+  /** Replaces a file with a snapshot, syncs its content, and returns its size in bytes. */
   static long download(EtcdClient member, Path file) throws IOException {
     // After this read, the member has applied every acknowledged write.
     EtcdMirror.revision(member);
-    try (OutputStream out = Files.newOutputStream(file);
+    Disk disk = FileDisk.at(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    deleteIfExists(disk, file);
+    long bytes = 0;
+    try (Disk.File out = disk.create(file.getFileName().toString());
         var stream = member.stream(Rpc.SNAPSHOT, SnapshotRequest.getDefaultInstance())) {
       for (SnapshotResponse chunk = stream.next(SourceCluster.TIMEOUT);
           chunk != null;
           chunk = stream.next(SourceCluster.TIMEOUT)) {
-        chunk.getBlob().writeTo(out);
+        out.write(bytes, chunk.getBlob().asReadOnlyByteBuffer());
+        bytes += chunk.getBlob().size();
       }
       if (!stream.hasEnded()) {
         throw ClientException.unavailable("the snapshot download has stalled");
       }
+      out.sync();
     }
-    return Files.size(file);
+    return bytes;
+  }
+
+  private static void deleteIfExists(Disk disk, Path file) throws IOException {
+    if (Files.exists(file)) {
+      disk.delete(file.getFileName().toString());
+    }
   }
 }
