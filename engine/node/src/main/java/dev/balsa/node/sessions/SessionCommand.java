@@ -4,6 +4,7 @@ import dev.balsa.core.ByteReader;
 import dev.balsa.core.ByteWriter;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.ClusterLevel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A log entry of a cluster that uses {@link Sessions} (dissertation §6.3).
@@ -139,6 +140,30 @@ public sealed interface SessionCommand {
   }
 
   /**
+   * Returns the state machine's command within a proposal, or null if it has none that this release
+   * can find. Unlike {@link #decode}, skips the other fields without validating them.
+   */
+  static @Nullable Bytes innerCommand(Bytes encoded) {
+    if (!isMarked(encoded)) {
+      return encoded;
+    }
+    int position = MARK.length() + 2;
+    if (encoded.length() < position || encoded.at(MARK.length()) != ClusterLevel.FIRST) {
+      return null;
+    }
+    int kind = encoded.at(position - 1);
+    if (kind != 5 && kind != 6) {
+      return null;
+    }
+    int varints = kind == 6 ? 4 : 0;
+    while (varints > 0 && position < encoded.length()) {
+      // The last byte of a varint has no sign bit.
+      varints -= encoded.at(position++) >= 0 ? 1 : 0;
+    }
+    return varints == 0 ? encoded.slice(position, encoded.length()) : null;
+  }
+
+  /**
    * Decodes a proposal, without copying the bytes.
    *
    * @throws IllegalArgumentException if it has the session marker but an unknown format
@@ -210,7 +235,12 @@ public sealed interface SessionCommand {
   }
 
   private static boolean isMarked(Bytes bytes) {
-    return bytes.length() >= MARK.length() && bytes.slice(0, MARK.length()).equals(MARK);
+    for (int i = 0; i < MARK.length(); i++) {
+      if (i == bytes.length() || bytes.at(i) != MARK.at(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static ByteWriter start(int kind, int sizeHint) {

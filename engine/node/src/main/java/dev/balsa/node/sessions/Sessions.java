@@ -121,15 +121,8 @@ public final class Sessions implements StateMachine {
   @Override
   public int level(Bytes command) {
     int own = SessionCommand.level(command);
-    try {
-      return switch (SessionCommand.decode(command)) {
-        case SessionCommand.Plain plain -> Math.max(own, machine.level(plain.command()));
-        case SessionCommand.Numbered numbered -> Math.max(own, machine.level(numbered.command()));
-        default -> own;
-      };
-    } catch (IllegalArgumentException unreadable) {
-      return own;
-    }
+    Bytes inner = SessionCommand.innerCommand(command);
+    return inner == null ? own : Math.max(own, machine.level(inner));
   }
 
   @Override

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.node.sessions.SessionCommand.Close;
 import dev.balsa.node.sessions.SessionCommand.KeepAlive;
 import dev.balsa.node.sessions.SessionCommand.Numbered;
 import dev.balsa.node.sessions.SessionCommand.Open;
 import dev.balsa.node.sessions.SessionCommand.Plain;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,42 @@ class SessionCommandTest {
     assertThat(ALL)
         .allSatisfy(
             command -> assertThat(SessionCommand.decode(command.encode())).isEqualTo(command));
+  }
+
+  @Test
+  void innerCommandIsTheOneThatDecodingFinds() {
+    List<SessionCommand> commands = new ArrayList<>(ALL);
+    commands.add(new Plain(new Close(7).encode()));
+    commands.add(new Numbered(1, 128, 0, 127, Bytes.utf8("é")));
+    for (SessionCommand command : commands) {
+      Bytes encoded = command.encode();
+      for (int i = 0; i < encoded.length(); i++) {
+        assertInnerCommand(encoded.slice(0, i + 1));
+        for (int octet : List.of(0, 5, 6, ClusterLevel.LATEST, ClusterLevel.TEST, 0x80)) {
+          byte[] changed = encoded.toArray();
+          changed[i] = (byte) octet;
+          assertInnerCommand(Bytes.wrap(changed));
+        }
+      }
+    }
+  }
+
+  private static void assertInnerCommand(Bytes encoded) {
+    Bytes inner = SessionCommand.innerCommand(encoded);
+    SessionCommand decoded;
+    try {
+      decoded = SessionCommand.decode(encoded);
+    } catch (IllegalArgumentException malformed) {
+      // Sessions.rejection keeps it out of the log, whatever its level.
+      return;
+    }
+    assertThat(inner)
+        .isEqualTo(
+            switch (decoded) {
+              case Plain plain -> plain.command();
+              case Numbered numbered -> numbered.command();
+              default -> null;
+            });
   }
 
   @Test
