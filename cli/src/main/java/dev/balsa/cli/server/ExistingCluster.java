@@ -48,11 +48,6 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
     for (int attempt = 1; ; attempt++) {
       Map<MemberUrl, Exception> errors = new ConcurrentHashMap<>();
       ClusterDescription cluster = newest(describe(JOIN_MILLIS, errors));
-      for (Exception error : errors.values()) {
-        if (error instanceof UnsupportedFormatException tooOld) {
-          throw Failure.of(tooOld);
-        }
-      }
       long id = cluster == null ? 0 : cluster.memberAt(own);
       if (cluster != null && id != 0 && !cluster.started().contains(id)) {
         return identity(cluster, id, !cluster.isInitialVoter(id));
@@ -60,6 +55,12 @@ record ExistingCluster(List<MemberUrl> others, List<MemberUrl> own, Security sec
       if (attempt < JOIN_ATTEMPTS) {
         Thread.sleep(RETRY_MILLIS);
       } else if (cluster == null) {
+        // Checked last, because a leftover of another cluster may be running at one of the URLs.
+        for (Exception error : errors.values()) {
+          if (error instanceof UnsupportedFormatException tooOld) {
+            throw Failure.of(tooOld);
+          }
+        }
         Map<MemberUrl, String> messages = new HashMap<>();
         errors.forEach((peer, error) -> messages.put(peer, String.valueOf(error.getMessage())));
         throw new Failure(

@@ -14,6 +14,7 @@ import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.net.Security;
 import dev.balsa.node.Build;
+import dev.balsa.server.Server;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
@@ -86,6 +87,27 @@ class OldBuildTest {
     Failure failure = Failure.of(catchThrowable(existing::join));
     assertThat(failure.code()).isEqualTo(ExitCode.UNSUPPORTED_FORMAT);
     assertThat(failure.text()).contains(first + " is at cluster level 127");
+  }
+
+  @Test
+  void joinIgnoresTheRejectionIfAnotherMemberDescribesTheCluster() {
+    String other = "127.0.0.1:" + Ports.reserve();
+    List<String> flags =
+        List.of(
+            "--id=1",
+            "--members=1=" + other,
+            "--client=127.0.0.1:" + Ports.reserve(),
+            "--data-dir=" + root.resolve("other"));
+    try (Server server = InProcessMember.start(flags, OLD)) {
+      Await.until("it is the leader", server.member()::isLeader);
+      ExistingCluster existing =
+          new ExistingCluster(
+              List.of(MemberUrl.parse("http://" + first), MemberUrl.parse("http://" + other)),
+              List.of(MemberUrl.parse("http://" + second)),
+              new Security.LoopbackOnly());
+      assertThat(Failure.of(catchThrowable(existing::join)).text())
+          .contains("The cluster has no member at");
+    }
   }
 
   @Test

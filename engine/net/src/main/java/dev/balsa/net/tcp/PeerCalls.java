@@ -67,7 +67,8 @@ public record PeerCalls(Security security, long caller, Build build) {
    *
    * @param timeoutMillis the timeout for connecting and for each read
    * @throws ConnectException if the request was not sent
-   * @throws UnsupportedFormatException if this build is below the level of the member's cluster
+   * @throws UnsupportedFormatException if this build is below the level of the member's cluster. If
+   *     {@link Security#identifiesMembers}, that rejection is an ordinary {@code IOException}
    * @throws IOException if no reply was received; the request may have been delivered
    */
   public Bytes call(String host, int port, Bytes request, int timeoutMillis) throws IOException {
@@ -94,7 +95,8 @@ public record PeerCalls(Security security, long caller, Build build) {
       Frame reply = Frame.readFrom(socket.getInputStream(), 1 + REPLY_BYTES_MAX);
       if (reply.type() != FrameType.REPLY) {
         RejectionFrame rejection = RejectionFrame.decode(reply.body());
-        if (rejection.reason() == RejectionReason.BUILD_TOO_OLD) {
+        // A call has only an address, so it cannot check which member the certificate names.
+        if (rejection.reason() == RejectionReason.BUILD_TOO_OLD && !security.identifiesMembers()) {
           UnsupportedFormatException.checkLevel(
               "the member at " + host + ":" + port, rejection.level(), build.highestLevel());
         }

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +211,30 @@ class MixedBuildsTest {
           .hasMessageContaining("is at cluster level 127, but this build supports levels up to 1");
       assertThat(call(NEW_BUILD, request)).isEqualTo(request);
       assertThat(call(OLD_BUILD, PeerCalls.BOOTSTRAP_ID).length()).isEqualTo(Long.BYTES);
+    }
+  }
+
+  @Test
+  void callDoesNotTrustTheLevelFromAnotherClustersCertificate(@TempDir Path files)
+      throws Exception {
+    TestCa ca = new TestCa(files);
+    var theirs =
+        ca.files(ca.selfSigned().issue("2", CertificateNames.member("other", 2), List.of()));
+    PeerCalls calls = new PeerCalls(new Security.Tls(ca.member(1)), 1, OLD_BUILD);
+    InetSocketAddress to = members.address(2);
+    try (ServerSocket server = RawPeer.listen(to)) {
+      FutureTask<Bytes> call =
+          new FutureTask<>(() ->
+              calls.call(to.getHostString(), to.getPort(), Bytes.EMPTY, Members.MINUTE_MILLIS));
+      Thread.startVirtualThread(call);
+      try (RawPeer two = RawPeer.acceptTls(server, theirs)) {
+        two.expect(FrameType.CALL);
+        two.send(FrameType.REFUSED, TOO_OLD::encode);
+        assertThatThrownBy(call::get)
+            .cause()
+            .isExactlyInstanceOf(IOException.class)
+            .hasMessage("old");
+      }
     }
   }
 
