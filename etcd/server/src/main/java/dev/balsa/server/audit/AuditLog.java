@@ -1,9 +1,11 @@
 package dev.balsa.server.audit;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.StoreView;
@@ -64,6 +66,9 @@ public final class AuditLog implements NodeObserver, CommandObserver {
 
   private volatile long recoveredIndex;
 
+  /** The cluster level as of the last applied entry. */
+  private volatile int level = ClusterLevel.FIRST;
+
   AuditLog(AuditFile file, InstantSource clock) {
     this.file = file;
     this.clock = clock;
@@ -97,16 +102,27 @@ public final class AuditLog implements NodeObserver, CommandObserver {
       // A position beyond the log belongs to data that was replaced.
       long stored = file.storedPosition();
       loggedIndex = stored <= recoveredIndex ? stored : 0;
+      SnapshotMeta snapshot = started.recovered().snapshot();
+      level = snapshot == null ? ClusterLevel.FIRST : snapshot.configuration().level();
     } else if (event instanceof NodeEvent.Applied(Entry entry, Bytes _)
-        && entry.kind() == EntryKind.CONFIGURATION
-        && entry.index() > loggedIndex) {
-      Configuration members = entry.configuration();
-      JsonWriter line = line(entry.index(), "membership");
+        && entry.kind() == EntryKind.CONFIGURATION) {
+      applied(entry.index(), entry.configuration());
+    } else if (event instanceof NodeEvent.Restored(SnapshotMeta meta)) {
+      level = meta.configuration().level();
+      if (meta.index() > loggedIndex) {
+        file.write(line(meta.index(), "snapshot").end(), meta.index());
+      }
+    }
+  }
+
+  private void applied(long index, Configuration members) {
+    boolean isRaised = members.level() > level;
+    level = members.level();
+    if (index > loggedIndex) {
+      JsonWriter line =
+          isRaised ? line(index, "upgrade").number("level", level) : line(index, "membership");
       line.array("voters", ids(members.voters())).array("learners", ids(members.learners()));
-      file.write(line.end(), entry.index());
-    } else if (event instanceof NodeEvent.Restored restored
-        && restored.meta().index() > loggedIndex) {
-      file.write(line(restored.meta().index(), "snapshot").end(), restored.meta().index());
+      file.write(line.end(), index);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.events;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import java.util.function.Function;
@@ -15,8 +16,15 @@ record EntryText(Function<Bytes, String> commandText) implements Function<Entry,
 
   @Override
   public String apply(Entry entry) {
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      // Only the previous configuration could tell a raise from a later membership change.
+      int level = entry.configuration().level();
+      return level == ClusterLevel.FIRST
+          ? "(membership change)"
+          : "(configuration at cluster level " + level + ")";
+    }
     if (entry.kind() != EntryKind.COMMAND) {
-      return entry.kind() == EntryKind.CONFIGURATION ? "(membership change)" : "";
+      return "";
     }
     return entry.payload().length() > COMMAND_BYTES_MAX
         ? "more than " + COMMAND_BYTES_MAX + " bytes"

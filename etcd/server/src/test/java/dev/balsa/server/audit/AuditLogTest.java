@@ -10,6 +10,7 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.Settings;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.TermRun;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.Store;
@@ -56,6 +57,17 @@ class AuditLogTest {
   void open() throws IOException {
     file = directory.resolve("audit.log");
     start(AuditFile.open(file.toString(), directory));
+  }
+
+  @Test
+  void raisedLevelIsNotAMembershipChange() throws IOException {
+    audit.on(new NodeEvent.Applied(Entry.of(1, 1, MEMBERS.withLevel(2)), Bytes.EMPTY));
+    audit.on(new NodeEvent.Applied(Entry.of(2, 1, MEMBERS.withLevel(2)), Bytes.EMPTY));
+    audit.on(new NodeEvent.Restored(new SnapshotMeta(5, 1, MEMBERS.withLevel(3))));
+    audit.on(new NodeEvent.Applied(Entry.of(6, 1, MEMBERS.withLevel(3)), Bytes.EMPTY));
+    assertThat(
+            lines().stream().map(line -> line.replaceAll(".*\"operation\":|\"|,\"voters.*|}", "")))
+        .containsExactly("upgrade,level:2", "membership", "snapshot", "membership");
   }
 
   @Test
