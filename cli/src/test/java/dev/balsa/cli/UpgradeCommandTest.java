@@ -107,6 +107,10 @@ class UpgradeCommandTest {
         () -> running.values().stream().allMatch(each -> level(each) == ClusterLevel.TEST));
     Path audit = directory.resolve(follower + ".audit");
     Await.until("the request is audited", () -> Files.readString(audit).contains("Admin/Upgrade"));
+    assertThat(audit)
+        .as("the request is limited to the confirmed level")
+        .content()
+        .contains("level_max: 127");
 
     Run again = run("upgrade");
     assertThat(again.code()).isZero();

@@ -84,11 +84,13 @@ public final class UpgradeCommand implements Callable<Integer> {
     if (available == level) {
       print(versions, false, "The cluster is already at its highest level, %d.".formatted(level));
     } else if (dryRun) {
-      String text = "The cluster is at level %d, and can be raised to level %d.";
-      print(versions, false, text.formatted(level, available));
+      print(
+          versions,
+          false,
+          "The cluster is at level %d, and can be raised to level %d.".formatted(level, available));
     } else {
       confirm(level, available);
-      int raised = raise(members);
+      int raised = raise(members, available);
       print(
           versions.toBuilder().setClusterLevel(raised).setAvailableLevel(raised).build(),
           true,
@@ -156,9 +158,10 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
   }
 
-  private int raise(List<Responded> members) {
+  private int raise(List<Responded> members, int confirmed) {
+    UpgradeRequest request = UpgradeRequest.newBuilder().setLevelMax(confirmed).build();
     try (EtcdClient client = endpoints.client(members.stream().map(Responded::address).toList())) {
-      return client.call(AdminRpc.UPGRADE, UpgradeRequest.getDefaultInstance()).getLevel();
+      return client.call(AdminRpc.UPGRADE, request).getLevel();
     }
   }
 

@@ -75,7 +75,8 @@ public final class RandomMessages {
               List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(5)),
               member(),
               "höst:" + size(),
-              count());
+              count(),
+              random.nextInt(128));
       case 18 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),

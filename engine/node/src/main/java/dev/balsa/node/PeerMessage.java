@@ -120,8 +120,10 @@ public sealed interface PeerMessage {
    * @param address the address of a member that is added, or else empty
    * @param knownIndex the index up to which the sender knew the configurations. The leader makes no
    *     change if it has a later one, so that a delayed request cannot undo a later change
+   * @param levelMax the highest level that an upgrade may reach, or 0 if there is no limit
    */
-  record ForwardedChange(long id, Kind kind, long member, String address, long knownIndex)
+  record ForwardedChange(
+      long id, Kind kind, long member, String address, long knownIndex, int levelMax)
       implements PeerMessage {
     /** The requested change. */
     public enum Kind {

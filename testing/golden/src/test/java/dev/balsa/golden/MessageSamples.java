@@ -62,7 +62,7 @@ final class MessageSamples {
         "ForwardedReadResponse NOT_LEADER",
         new ForwardedReadResponse(1, Rejection.NOT_LEADER, 0, 3, 4));
     for (ForwardedChange.Kind kind : ForwardedChange.Kind.values()) {
-      all.put("ForwardedChange " + kind, new ForwardedChange(1, kind, 2, "a:2380", 3));
+      all.put("ForwardedChange " + kind, new ForwardedChange(1, kind, 2, "a:2380", 3, 4));
     }
     for (ForwardedChangeResponse.Outcome outcome : ForwardedChangeResponse.Outcome.values()) {
       all.put("ForwardedChangeResponse " + outcome, new ForwardedChangeResponse(1, outcome, "é"));

@@ -22,7 +22,7 @@ final class ChangeCodec {
   private ChangeCodec() {}
 
   static long measure(ForwardedChange m) {
-    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address()) + 8;
+    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address()) + 8 + 1;
   }
 
   static long measure(ForwardedChangeResponse m) {
@@ -35,6 +35,7 @@ final class ChangeCodec {
     out.writeLong(m.member());
     encode(m.address(), out);
     out.writeLong(m.knownIndex());
+    out.writeByte(m.levelMax());
   }
 
   static void encode(ForwardedChangeResponse m, ByteBuf out) {
@@ -55,7 +56,8 @@ final class ChangeCodec {
         kind(in),
         in.member("member"),
         in.text("address", in.size("address")),
-        in.count("knownIndex"));
+        in.count("knownIndex"),
+        in.octet("levelMax"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {

@@ -54,7 +54,7 @@ public final class ChangeForwarder {
       ForwardedChange.Kind kind, long member, String address) {
     NodeStatus status = node.status();
     long knownIndex = Math.max(status.commitIndex(), status.members().index());
-    var request = new ForwardedChange(ids.getAsLong(), kind, member, address, knownIndex);
+    var request = new ForwardedChange(ids.getAsLong(), kind, member, address, knownIndex, 0);
     long leader = status.leader();
     if (status.role() == RoleName.LEADER || status.phase() != NodeStatus.Phase.RUNNING) {
       return execute(request);
@@ -98,7 +98,7 @@ public final class ChangeForwarder {
 
   private CompletableFuture<?> start(ForwardedChange request) {
     if (request.kind() == ForwardedChange.Kind.UPGRADE) {
-      return requests.raiseLevel(true);
+      return requests.raiseLevel(request.levelMax(), true);
     }
     NodeStatus status = node.status();
     boolean isSelf =

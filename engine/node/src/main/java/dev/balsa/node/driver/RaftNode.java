@@ -343,12 +343,16 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * members support, which cannot be undone. Works on any member. Idempotent.
    *
    * @return a future that completes with the level once it is in force on this member, within two
-   *     request timeouts. It fails with {@link dev.balsa.node.RequestException.NotDone} if members,
-   *     which the message names, are disconnected or run an older build than others, and with
-   *     {@link dev.balsa.node.RequestException.Unknown} if the level may have been raised
+   *     request timeouts. It fails with {@code NotDone}, naming members that are disconnected or
+   *     run an older build than others, or with {@code Unknown} if the level may have been raised
    */
   public CompletableFuture<Integer> upgrade() {
-    return requests.upgrade();
+    return upgrade(0);
+  }
+
+  /** Like {@link #upgrade()}, but not above {@code levelMax}: a level, or 0 for no limit. */
+  public CompletableFuture<Integer> upgrade(int levelMax) {
+    return requests.upgrade(levelMax);
   }
 
   /** Returns the entry point for changes and leadership transfers that any member accepts. */
@@ -423,21 +427,20 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return settings;
   }
 
-  /** Returns the status of this member. Its applied index never exceeds its commit index. */
+  /** Returns the status of this member. Builds several collections, so avoid it per request. */
   public NodeStatus status() {
     // Read this before the commit index, so that it cannot exceed it.
     long appliedIndex = applier.appliedIndex();
     CoreStatus now = consensus.status();
     boolean leads = now.role() == RoleName.LEADER;
-    Contacts contacts = consensus.contacts();
     long nowNanos = context.clock().nanos();
     return new NodeStatus(
         settings.member(),
         context.lifecycle().phase(),
         now,
         appliedIndex,
-        leads ? 0 : contacts.leaderMillis(nowNanos),
-        leads ? contacts.followersMillis(nowNanos) : Map.of(),
+        leads ? 0 : consensus.contacts().leaderMillis(nowNanos),
+        leads ? consensus.contacts().followersMillis(nowNanos) : Map.of(),
         consensus.voteRequests().pendingMillis(nowNanos),
         messagesDropped.get(),
         witness,
@@ -469,6 +472,22 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   /** Returns the core's status after its last turn. Unlike {@link #status}, does not allocate. */
   public CoreStatus coreStatus() {
     return consensus.status();
+  }
+
+  /** Returns {@link NodeStatus#witness}, without allocating. */
+  public boolean isWitness() {
+    return witness;
+  }
+
+  /** Returns {@link NodeStatus#appliedIndex}, without allocating. */
+  public long appliedIndex() {
+    return applier.appliedIndex();
+  }
+
+  /** Returns {@link NodeStatus#lastContactMillis}, without allocating. */
+  public long lastContactMillis() {
+    boolean leads = consensus.status().role() == RoleName.LEADER;
+    return leads ? 0 : consensus.contacts().leaderMillis(context.clock().nanos());
   }
 
   /** Returns the durations of syncs and applies. */

@@ -147,14 +147,16 @@ final class OpenUpgrades {
       return;
     }
     UpgradeCheck check = check(members.configuration());
-    if (!check.blockers().isEmpty()) {
+    int levelMax = open.request.levelMax() == 0 ? Integer.MAX_VALUE : open.request.levelMax();
+    int level = Math.max(check.level(), Math.min(check.available(), levelMax));
+    if (levelMax > check.level() && !check.blockers().isEmpty()) {
       fail(open, RequestErrors.rejected(check.rejection()));
-    } else if (members.configuration().isStaging() && check.available() > check.level()) {
+    } else if (members.configuration().isStaging() && level > check.level()) {
       fail(open, inProgress);
     } else {
       open.sentTo = self;
       open.id = ids.getAsLong();
-      open.level = check.available();
+      open.level = level;
       events.add(new Event.RaiseLevel(open.id, open.level));
     }
   }
@@ -178,7 +180,9 @@ final class OpenUpgrades {
       open.sentTo = leader;
       open.id = ids.getAsLong();
       transport.send(
-          leader, new ForwardedChange(open.id, ForwardedChange.Kind.UPGRADE, self, "", 0));
+          leader,
+          new ForwardedChange(
+              open.id, ForwardedChange.Kind.UPGRADE, self, "", 0, open.request.levelMax()));
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.balsa.node.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
@@ -181,10 +183,11 @@ public final class RequestIntake {
   }
 
   /** Implements {@link RaftNode#upgrade}. */
-  public CompletableFuture<Integer> upgrade() {
+  public CompletableFuture<Integer> upgrade(int levelMax) {
+    Check.range("levelMax", levelMax, 0, ClusterLevel.TEST);
     CompletableFuture<Integer> result = new CompletableFuture<>();
     var unused =
-        raiseLevel(false)
+        raiseLevel(levelMax, false)
             .whenComplete((committed, failure) -> {
               if (failure == null) {
                 readLevel(result);
@@ -198,13 +201,15 @@ public final class RequestIntake {
   /**
    * Raises the cluster level without waiting for this member to apply the entry.
    *
+   * @param levelMax see {@link Request.Upgrade#levelMax}
    * @param isForwarded see {@link Request.Upgrade#isForwarded}
    */
-  public CompletableFuture<?> raiseLevel(boolean isForwarded) {
+  public CompletableFuture<?> raiseLevel(int levelMax, boolean isForwarded) {
     if (!readsOpen.tryAcquire(1)) {
       return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
     }
-    Request.Upgrade request = new Request.Upgrade(isForwarded, deadlineNanos(), readsOpen);
+    Request.Upgrade request =
+        new Request.Upgrade(levelMax, isForwarded, deadlineNanos(), readsOpen);
     submit(mailboxes.consensus(), request);
     return request;
   }

@@ -187,11 +187,18 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
 
   /** A request to raise the cluster level; completes when the highest possible one is committed. */
   public static final class Upgrade extends Request<Boolean> {
+    private final int levelMax;
     private final boolean isForwarded;
 
-    public Upgrade(boolean isForwarded, long deadlineNanos, Quota quota) {
+    public Upgrade(int levelMax, boolean isForwarded, long deadlineNanos, Quota quota) {
       super(deadlineNanos, quota, 1);
+      this.levelMax = levelMax;
       this.isForwarded = isForwarded;
+    }
+
+    /** Returns the highest level to raise the cluster to, or 0 if there is no limit. */
+    public int levelMax() {
+      return levelMax;
     }
 
     /** Returns whether another member sent the request, which is then not forwarded again. */

@@ -1,6 +1,7 @@
 package dev.balsa.server.admin;
 
 import dev.balsa.Member;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.admin.AddMemberRequest;
 import dev.balsa.etcd.admin.EventsRequest;
 import dev.balsa.etcd.admin.ExplainRequest;
@@ -76,7 +77,7 @@ public final class AdminService {
     methods.add("Admin/MoveMember", MoveMemberRequest.getDefaultInstance(), this::move);
     methods.add(
         "Admin/TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), this::transfer);
-    methods.add("Admin/Upgrade", UpgradeRequest.getDefaultInstance(), (call, _) -> upgrade(call));
+    methods.add("Admin/Upgrade", UpgradeRequest.getDefaultInstance(), this::upgrade);
     methods.add(
         "Admin/TakeSnapshot",
         TakeSnapshotRequest.getDefaultInstance(),
@@ -134,10 +135,12 @@ public final class AdminService {
     }
   }
 
-  private void upgrade(Call call) {
+  private void upgrade(Call call, UpgradeRequest request) {
+    // No level is above the test level, so a higher limit has the same effect.
+    int levelMax = (int) Math.min(Integer.toUnsignedLong(request.getLevelMax()), ClusterLevel.TEST);
     if (call.propose()) {
       call.when(
-          member.node().upgrade(),
+          member.node().upgrade(levelMax),
           level -> call.respond(UpgradeResponse.newBuilder().setLevel(level).build()));
     }
   }
