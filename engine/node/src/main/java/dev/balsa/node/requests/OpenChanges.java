@@ -5,6 +5,7 @@ import dev.balsa.core.Configuration.Address;
 import dev.balsa.core.Effect;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.Build;
 import dev.balsa.node.MembershipView;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestException.Unknown;
@@ -86,7 +87,26 @@ final class OpenChanges {
       throw RequestErrors.rejected(String.valueOf(wrong.getMessage()));
     }
     checkCopies(change);
+    checkBuilds(before, change);
     return new RequestedChange(request, before, change);
+  }
+
+  /**
+   * An added member that is too old stops as soon as the entry is appended, and so do all other
+   * groups that share its connections. The build of a member that is not connected is unknown.
+   */
+  private void checkBuilds(MembershipTarget before, MembershipTarget change) {
+    int level = members.configuration().level();
+    for (long id : Stream.concat(change.voters().stream(), change.learners().stream()).toList()) {
+      boolean isAdded = !before.voters().contains(id) && !before.learners().contains(id);
+      Build build = isAdded ? transport.build(id) : null;
+      if (build != null && !build.supports(level)) {
+        throw RequestErrors.rejected(
+            ("cannot add member %s, because it runs version %s, whose highest level is %d, and the"
+                    + " cluster is at level %d; restart it with a newer version first")
+                .formatted(MemberId.text(id), build.version(), build.highestLevel(), level));
+      }
+    }
   }
 
   /**

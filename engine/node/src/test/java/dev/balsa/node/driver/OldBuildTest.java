@@ -116,10 +116,9 @@ class OldBuildTest {
     try (MixedCluster cluster = new MixedCluster(directory, NEW, NEW, NEW)) {
       cluster.assertLevel(2);
       Member leader = cluster.stepped.leader();
-      Member old = cluster.restart(4, OLD);
       assertThat(cluster.await(leader.node().changeMembers(all -> all.withLearner(4, ""))))
           .isCompleted();
-      cluster.assertStopsAsTooOld(old);
+      cluster.assertStopsAsTooOld(cluster.restart(4, OLD));
       cluster.assertLevel(2);
     }
   }
@@ -129,8 +128,10 @@ class OldBuildTest {
     try (MixedCluster cluster = new MixedCluster(directory, TEST, TEST, TEST)) {
       cluster.write(30);
       Member leader = cluster.stepped.leader();
-      Member old = cluster.restart(4, OLD);
       CompletableFuture<?> added = leader.node().changeMembers(all -> all.withVoter(4, ""));
+      cluster.stepped.until(
+          "it is being added", () -> leader.node().status().members().isChanging());
+      Member old = cluster.restart(4, OLD);
       cluster.assertStopsAsTooOld(old);
       assertThat(old.log().snapshots().newest()).isNull();
 

@@ -114,6 +114,25 @@ class UpgradeTest {
   }
 
   @Test
+  void levelDoesNotRiseAboveTheLimitOfTheRequest() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      List.of(1L, 2L, 3L).forEach(id -> cluster.restart(id, NEWER));
+      cluster.write(1);
+      RaftNode leader = cluster.stepped.leader().node();
+      Member follower = cluster.stepped.follower();
+      assertThat(cluster.await(follower.node().upgrade(2))).isCompletedWithValue(2);
+      assertThat(cluster.await(leader.upgrade(1))).isCompletedWithValue(2);
+      cluster.assertLevel(2);
+      cluster.restart(follower.id(), NEW);
+      assertThat(cluster.await(leader.upgrade(2)))
+          .as("a repeated request succeeds, although a member blocks the next level")
+          .isCompletedWithValue(2);
+      cluster.restart(follower.id(), NEWER);
+      assertThat(cluster.await(leader.upgrade(100))).isCompletedWithValue(3);
+    }
+  }
+
+  @Test
   void witnessCountsAndCanUpgrade() {
     try (MixedCluster cluster = MixedCluster.updated(directory)) {
       Member leader = cluster.stepped.leader();
@@ -125,6 +144,33 @@ class UpgradeTest {
           .isCompletedWithValue(2);
       cluster.write(30);
       cluster.assertLevel(2);
+    }
+  }
+
+  @Test
+  void connectedMemberWithAnOldBuildIsNotAdded() {
+    try (MixedCluster cluster = MixedCluster.updated(directory)) {
+      RaftNode leader = cluster.stepped.leader().node();
+      assertThat(cluster.await(leader.upgrade())).isCompletedWithValue(2);
+      cluster.restart(4, OLD);
+      long lastIndex = leader.status().lastIndex();
+      for (CompletableFuture<?> added :
+          List.of(
+              leader.changeMembers(members -> members.withLearner(4, "")),
+              leader.changeMembers(members -> members.withVoter(4, "")))) {
+        assertNotDone(cluster.await(added), NotDone.Reason.REFUSED);
+        assertThat(Await.failure(added))
+            .hasMessageContainingAll("cannot add member 4", "version 1.0.0", "is at level 2");
+      }
+      assertThat(leader.status().lastIndex()).isEqualTo(lastIndex);
+
+      assertThat(cluster.await(leader.changeMembers(all -> all.withLearner(5, "")))).isCompleted();
+      cluster.restart(5, OLD);
+      cluster.stepped.stalled.add(5L);
+      cluster.restart(4, NEW);
+      assertThat(cluster.await(leader.changeMembers(all -> all.withLearner(4, ""))))
+          .as("an old member that was added before blocks no change")
+          .isCompleted();
     }
   }
 
