@@ -100,7 +100,7 @@ public final class HealthService {
       return failure(Probe.SERIALIZABLE_READ)
           .thenApply(reason -> reason.isEmpty() ? reason : "RANGE ERROR:" + reason);
     }
-    return member.node().status().leader() == HardState.NONE
+    return member.node().coreStatus().leader() == HardState.NONE
         ? CompletableFuture.completedFuture("RAFT NO LEADER")
         : linearizableRead("RANGE ERROR:");
   }

@@ -9,7 +9,7 @@ import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.TxnRequest;
 import dev.balsa.kv.responses.ResponseOp;
 import dev.balsa.kv.responses.RevisionResponse;
-import dev.balsa.node.NodeStatus;
+import dev.balsa.node.driver.RaftNode;
 import dev.balsa.server.encoding.LazyMessage;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
@@ -121,15 +121,17 @@ public final class KvService {
       throw new KvException(error);
     }
     if (serializable && call.usesExtensions()) {
-      NodeStatus status = member.node().status();
+      RaftNode node = member.node();
+      // Read this before the commit index, so that the lag cannot be negative.
+      long appliedIndex = node.appliedIndex();
       call.responseMetadata(
           Map.of(
               "X-Balsa-Applied-Index",
-              Long.toString(status.appliedIndex()),
+              Long.toString(appliedIndex),
               "X-Balsa-Commit-Lag",
-              Long.toString(status.commitIndex() - status.appliedIndex()),
+              Long.toString(node.coreStatus().commitIndex() - appliedIndex),
               "X-Balsa-Age-Millis",
-              Long.toString(status.lastContactMillis())));
+              Long.toString(node.lastContactMillis())));
     }
   }
 }

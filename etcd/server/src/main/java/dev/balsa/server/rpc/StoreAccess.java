@@ -66,7 +66,7 @@ public final class StoreAccess {
     this.tracker = tracker;
     this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
     this.reserve = new DiskReserveGate(member, tracker);
-    this.witness = member.node().status().witness();
+    this.witness = member.node().isWitness();
     this.terminated = member.node().terminated();
   }
 

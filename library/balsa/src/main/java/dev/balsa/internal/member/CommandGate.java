@@ -174,7 +174,7 @@ final class CommandGate {
   private @Nullable Obstacle obstacle(MachineType<?, ?, ?> type, Bytes command) {
     Obstacle found = null;
     long self = self();
-    for (long id : member.node().status().members().configuration().members()) {
+    for (long id : member.node().coreStatus().configuration().configuration().members()) {
       long other = MemberId.number(id);
       Obstacle next = other == self ? null : obstacle(type, command, other);
       if (next != null && (found == null || !next.isTemporary())) {

@@ -1,6 +1,7 @@
 package dev.balsa.internal.member;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.CoreStatus;
 import dev.balsa.core.RoleName;
 import dev.balsa.kv.Commands;
 import dev.balsa.kv.StoreLimits;
@@ -11,7 +12,6 @@ import dev.balsa.kv.requests.ControlRequest;
 import dev.balsa.kv.requests.QuotaRequest;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.MemberId;
-import dev.balsa.node.NodeStatus;
 import dev.balsa.node.sessions.SessionTicker;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,10 +84,10 @@ public final class DutyProposer {
   }
 
   private List<ControlRequest> due() {
-    NodeStatus status = member.node().status();
+    CoreStatus status = member.node().coreStatus();
     boolean isLeader = status.role() == RoleName.LEADER;
     List<Long> members =
-        status.members().configuration().members().stream().map(MemberId::number).toList();
+        status.configuration().configuration().members().stream().map(MemberId::number).toList();
     synchronized (this) {
       StoreView view = member.store().view();
       long nowNanos = member.threads().nanos();

@@ -245,7 +245,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
     for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
-      if (member.node().status().witness()) {
+      if (member.node().isWitness()) {
         if (leader().isPresent()) {
           return true;
         }
@@ -271,7 +271,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Optional<Member> leader() {
-    long leader = MemberId.number(member.node().status().leader());
+    long leader = MemberId.number(member.node().coreStatus().leader());
     return members().stream().filter(member -> member.id() == leader).findAny();
   }
 
@@ -282,7 +282,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public List<Member> members() {
-    Configuration now = member.node().status().members().configuration();
+    Configuration now = member.node().coreStatus().configuration().configuration();
     if (now.isNone()) {
       return cluster.members();
     }

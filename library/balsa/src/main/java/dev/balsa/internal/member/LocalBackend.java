@@ -147,7 +147,7 @@ public final class LocalBackend implements Backend {
     StoreView local = store.view();
     if (mode instanceof ReadMode.AtLeast(long revision)
         && local.revision() >= revision
-        && !node.status().witness()
+        && !node.isWitness()
         && !stopped.isDone()) {
       return reads.execute(local, ranges);
     }

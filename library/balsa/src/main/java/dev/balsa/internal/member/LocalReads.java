@@ -51,7 +51,7 @@ final class LocalReads implements Replica {
     long nowNanos = threads.nanos();
     boolean isFresh =
         staleMillisMax == ANY_AGE
-            ? !node.status().witness()
+            ? !node.isWitness()
             : freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax);
     if (isFresh && !watches.isClosed()) {
       return readers.read(store.view(), view -> view.range(range));

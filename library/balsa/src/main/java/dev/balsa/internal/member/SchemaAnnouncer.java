@@ -58,7 +58,7 @@ final class SchemaAnnouncer {
   /** The first write does not depend on a read, so a member announces before it has caught up. */
   private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
     Subject subject = new Subject(type.name(), MemberId.number(member.identity().memberId()));
-    boolean isWitness = member.node().status().witness();
+    boolean isWitness = member.node().isWitness();
     Bytes schema = isWitness ? EVERYTHING : type.schema().encoded();
     if (announced.contains(type.name())
         && (isWitness || Objects.equals(schema, member.machines().schema(subject)))) {
