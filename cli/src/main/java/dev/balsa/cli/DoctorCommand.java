@@ -52,7 +52,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
+      paramLabel = "DIRECTORY",
       description = "Working directory for the nodes (default: the current directory).")
   private Path directory = Path.of("");
 
@@ -178,7 +178,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private Check directory() {
-    return new Check("folder", Result.OK, directory.toAbsolutePath().normalize().toString());
+    return new Check("directory", Result.OK, directory.toAbsolutePath().normalize().toString());
   }
 
   private Check diskSync() {

@@ -136,7 +136,7 @@ class LogCommandsTest {
           .contains("is corrupt: " + segment.getFileName() + " at byte ", ", starting at entry ")
           .endsWith("More: balsa faq a-log-is-corrupt\n");
     }
-    assertThat(Run.of("log", "verify", directory.toString()).out()).contains("DAMAGED at byte ");
+    assertThat(Run.of("log", "verify", directory.toString()).out()).contains("CORRUPT at byte ");
     assertThat(Run.of("log", "verify", "--json", directory.toString()).out())
         .startsWith("{\"sound\":false,");
     Run start =

@@ -197,7 +197,7 @@ class MemberCommandsTest {
       Files.delete(group.directory(3).resolve(slot));
     }
     Throwable rejected = catchThrowable(() -> group.start(3, SIZE - 1));
-    assertThat(Failure.of(rejected).code()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(Failure.of(rejected).code()).isEqualTo(ExitCode.CORRUPT);
 
     RaftNode third = group.start(3, SIZE - 1, "--rejoin").member().raftNode();
     assertThat(group.run("explain").out()).contains("rejoining as 3~");

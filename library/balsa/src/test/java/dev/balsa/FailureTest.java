@@ -255,7 +255,7 @@ class FailureTest {
         .isInstanceOfSatisfying(
             BalsaStartException.class,
             e -> assertThat(e.kind()).isEqualTo(Kind.DIRECTORY_UNUSABLE));
-    Path directory = root.resolve("damaged");
+    Path directory = root.resolve("corrupt");
     try (EmbeddedMember balsa = cluster.directory(directory).start(1)) {
       for (int i = 0; i < 50; i++) {
         balsa.value("x", Integer.class).set(i);

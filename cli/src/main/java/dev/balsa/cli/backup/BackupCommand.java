@@ -3,7 +3,7 @@ package dev.balsa.cli.backup;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.internal.backup.Backups;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
 public final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FOLDER", description = "Backup directory; must be empty or not exist.")
-  private Path folder;
+  @Parameters(paramLabel = "DIRECTORY", description = "Backup directory; must be empty or not exist.")
+  private Path destination;
 
   @Option(
       names = "--data-dir",
@@ -58,10 +58,10 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     LogBackup backup;
     try {
-      backup = Backups.create(directory, folder);
-    } catch (DamagedLogException e) {
+      backup = Backups.create(directory, destination);
+    } catch (CorruptLogException e) {
       throw new Failure(
-          ExitCode.DAMAGED,
+          ExitCode.CORRUPT,
           "Backup failed: %s is corrupt at byte %s: %s. Back up another member."
               .formatted(directory.resolve(e.file()), e.offset(), e.why()));
     }
@@ -78,13 +78,13 @@ public final class BackupCommand implements Callable<Integer> {
       out.printf(
           "%s %s. It can restore the state at any entry from %s to %s.%n",
           backup.stateFileBytes() == 0 ? "Saved and verified" : "Saved",
-          folder,
+          destination,
           backup.snapshotIndex(),
           backup.lastIndex());
       if (backup.stateFileBytes() > 0) {
         out.printf(
             "To verify its %s bytes of state files, run 'balsa log verify %s'.%n",
-            backup.stateFileBytes(), folder);
+            backup.stateFileBytes(), destination);
       }
     }
     return ExitCode.DONE.number();

@@ -53,7 +53,7 @@ final class LogCatCommand implements Callable<Integer> {
   @Option(names = "--json", description = "With --all, print one JSON object per entry.")
   private boolean json;
 
-  private LogItem.@Nullable Damage damage;
+  private LogItem.@Nullable Corruption corruption;
 
   @Override
   public Integer call() throws IOException {
@@ -68,14 +68,14 @@ final class LogCatCommand implements Callable<Integer> {
         if (truncationFilter.keepsNext(appended.entry().index())) {
           print(appended.entry(), out);
         }
-      } else if (item instanceof LogItem.Damage found && damage == null) {
-        damage = found;
+      } else if (item instanceof LogItem.Corruption found && corruption == null) {
+        corruption = found;
       }
     });
     out.flush();
-    LogItem.Damage found = damage;
+    LogItem.Corruption found = corruption;
     if (found != null) {
-      throw directory.damaged(found);
+      throw directory.corrupt(found);
     }
     return ExitCode.DONE.number();
   }

@@ -26,7 +26,7 @@ final class LogDirectory {
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
+      paramLabel = "DIRECTORY",
       description = "With --node, the lab's working directory (default: same as 'balsa node').")
   private @Nullable Path directory;
 
@@ -84,19 +84,19 @@ final class LogDirectory {
     return scanner;
   }
 
-  Failure damaged(LogItem.Damage damage) {
+  Failure corrupt(LogItem.Corruption corruption) {
     return new Failure(
-        ExitCode.DAMAGED,
+        ExitCode.CORRUPT,
         "The log in "
             + directory()
             + " is corrupt: "
-            + damage.file()
+            + corruption.file()
             + " at byte "
-            + damage.offset()
+            + corruption.offset()
             + ", starting at entry "
-            + damage.index()
+            + corruption.index()
             + ": "
-            + damage.reason()
+            + corruption.reason()
             + ". Do not modify the directory. If other members are healthy, move it "
             + "aside and rejoin as a new member; if this is the only member, restore a "
             + "backup.");

@@ -72,11 +72,11 @@ final class LogVerifyCommand implements Callable<Integer> {
     List<Segment> segments = new ArrayList<>();
     scanner.cat(item -> add(item, segments));
     LogScanner.Verdict verdict = scanner.verify();
-    List<LogItem.Damage> damagedFiles =
+    List<LogItem.Corruption> corruptFiles =
         scanner.verifyFiles(verdict.files(), /* readsContents= */ true);
-    damagedFiles.forEach(damage -> add(damage, segments));
+    corruptFiles.forEach(corruption -> add(corruption, segments));
     PrintWriter out = spec.commandLine().getOut();
-    boolean isIntact = verdict.isIntact() && damagedFiles.isEmpty();
+    boolean isIntact = verdict.isIntact() && corruptFiles.isEmpty();
     if (json) {
       out.println(json(verdict, isIntact, segments));
     } else {
@@ -84,14 +84,14 @@ final class LogVerifyCommand implements Callable<Integer> {
     }
     out.flush();
     for (LogItem finding : verdict.findings()) {
-      if (finding instanceof LogItem.Damage damage) {
-        throw directory.damaged(damage);
+      if (finding instanceof LogItem.Corruption corruption) {
+        throw directory.corrupt(corruption);
       }
     }
-    if (!damagedFiles.isEmpty()) {
-      LogItem.Damage first = damagedFiles.getFirst();
+    if (!corruptFiles.isEmpty()) {
+      LogItem.Corruption first = corruptFiles.getFirst();
       throw new Failure(
-          ExitCode.DAMAGED,
+          ExitCode.CORRUPT,
           ("The state file %s is corrupt: %s. A member repairs it from another member; if this"
                   + " is a backup or the only member, restore another backup.")
               .formatted(directory.directory().resolve(first.file()), first.reason()));
@@ -107,10 +107,10 @@ final class LogVerifyCommand implements Callable<Integer> {
       case LogItem.TornTail torn ->
           segment(torn, segments).verdict =
               "torn tail at byte " + torn.offset() + "; will be truncated at the next start";
-      case LogItem.Damage damage -> {
-        Segment segment = segment(damage, segments);
+      case LogItem.Corruption corruption -> {
+        Segment segment = segment(corruption, segments);
         if (segment.verdict.equals("whole")) {
-          segment.verdict = "DAMAGED at byte " + damage.offset() + ": " + damage.reason();
+          segment.verdict = "CORRUPT at byte " + corruption.offset() + ": " + corruption.reason();
         }
       }
       case LogItem.HardStateChanged changed -> {}
@@ -123,7 +123,7 @@ final class LogVerifyCommand implements Callable<Integer> {
       }
       case LogItem.UnusableSnapshot useless ->
           segment(useless, segments).verdict =
-              "damaged at byte "
+              "corrupt at byte "
                   + useless.offset()
                   + ": "
                   + useless.reason()

@@ -181,7 +181,7 @@ public final class RecoverCommand implements Callable<Integer> {
         .number("term", look.hardState().term())
         .text("lastWrite", look.lastWrite().toString())
         .array("voters", look.members().electorate().stream().map(String::valueOf).toList())
-        .array("answering", listening.stream().map(String::valueOf).toList())
+        .array("responding", listening.stream().map(String::valueOf).toList())
         .end();
   }
 

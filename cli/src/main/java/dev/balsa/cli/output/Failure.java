@@ -4,7 +4,7 @@ import dev.balsa.etcd.client.ClientException;
 import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.RequestException;
@@ -77,7 +77,7 @@ public final class Failure extends RuntimeException {
       case ClientException.Rejected rejected ->
           new Failure(
               ExitCode.FAILED,
-              Faq.REFUSED,
+              Faq.REJECTED,
               "Rejected: "
                   + sentence(rejected)
                   + " No changes were made."
@@ -136,7 +136,7 @@ public final class Failure extends RuntimeException {
 
   private static Failure io(IOException io) {
     return switch (io) {
-      case DamagedBackupException damaged -> make(ExitCode.DAMAGED, damaged, sentence(damaged));
+      case CorruptBackupException corrupt -> make(ExitCode.CORRUPT, corrupt, sentence(corrupt));
       case UnsupportedFormatException format ->
           make(ExitCode.UNSUPPORTED_FORMAT, format, sentence(format));
       case BindException busy -> make(ExitCode.ADDRESS_BUSY, busy, sentence(busy));

@@ -209,9 +209,9 @@ class BackupCommandsTest {
   void badInputHasAClearErrorAndLeavesNoDirectory() throws IOException {
     String text = Files.writeString(directory.resolve("text"), "no snapshot").toString();
     String target = "--data-dir=" + path("new");
-    rejected(ExitCode.DAMAGED, "not an etcd snapshot", "import", text, target);
-    rejected(ExitCode.DAMAGED, "not an etcd snapshot", "restore", text, target);
-    rejected(ExitCode.DAMAGED, "not a backup", "restore", path(""), target);
+    rejected(ExitCode.CORRUPT, "not an etcd snapshot", "import", text, target);
+    rejected(ExitCode.CORRUPT, "not an etcd snapshot", "restore", text, target);
+    rejected(ExitCode.CORRUPT, "not a backup", "restore", path(""), target);
     rejected(
         ExitCode.USAGE,
         "No such file or directory: " + path("absent"),

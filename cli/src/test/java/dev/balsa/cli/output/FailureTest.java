@@ -3,7 +3,7 @@ package dev.balsa.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.segments.SegmentedLog;
@@ -54,12 +54,12 @@ class FailureTest {
     byte[] bytes = Files.readAllBytes(segment);
     bytes[20] ^= 1;
     Files.write(segment, bytes);
-    DamagedLogException damage =
+    CorruptLogException corruption =
         catchThrowableOfType(
-            DamagedLogException.class, () -> SegmentedLog.open(FileDisk.at(directory), settings));
+            CorruptLogException.class, () -> SegmentedLog.open(FileDisk.at(directory), settings));
     Failure failure =
-        Failure.stopped(2, new UncheckedIOException("scrub found corruption", damage));
-    assertThat(failure.code()).isEqualTo(ExitCode.DAMAGED);
+        Failure.stopped(2, new UncheckedIOException("scrub found corruption", corruption));
+    assertThat(failure.code()).isEqualTo(ExitCode.CORRUPT);
     assertThat(failure.text()).isEqualTo("Member 2 failed and has stopped: scrub found corruption");
   }
 

@@ -80,7 +80,7 @@ class EtcdDirectoryTest {
     ListedFile table = LogScanner.of(root.resolve("plain")).files().files().getFirst();
     Files.write(root.resolve("plain").resolve(table.fileName()), new byte[(int) table.sizeBytes()]);
     Run verify = Run.of("log", "verify", "--json", directory);
-    assertThat(verify.code()).isEqualTo(ExitCode.DAMAGED.number());
+    assertThat(verify.code()).isEqualTo(ExitCode.CORRUPT.number());
     assertThat(verify.out()).contains("\"sound\":false", table.fileName());
     assertThat(verify.err()).contains(table.fileName(), "does not match its checksum");
     assertThatThrownBy(() -> config("plain", "--force-new-cluster"))

@@ -114,7 +114,7 @@ public sealed interface Effect {
    * @param id the ID of the request
    * @param leader the member to redirect to, or {@link HardState#NONE} if unknown
    */
-  record Refused(long id, Rejection reason, long leader) implements ToClient {}
+  record Rejected(long id, Rejection reason, long leader) implements ToClient {}
 
   /**
    * Reports the outcome of a leadership transfer.

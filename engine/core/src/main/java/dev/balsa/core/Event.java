@@ -26,7 +26,7 @@ public sealed interface Event {
    * A request to append commands as consecutive entries, in the given order.
    *
    * @param id assigned by the driver and unique until the server restarts; returned in {@link
-   *     Effect.Proposed} or {@link Effect.Refused}
+   *     Effect.Proposed} or {@link Effect.Rejected}
    * @param commands one or more commands
    * @param forwarder the member that forwarded the commands and whose client is waiting for the
    *     commit, or {@link HardState#NONE} for a local client
@@ -63,7 +63,7 @@ public sealed interface Event {
    * may replace one whose future voters are still catching up.
    *
    * @param id as in {@link Propose}; returned in {@link Effect.Proposed} for the first
-   *     configuration entry of the change, or in {@link Effect.Refused}. The change is complete
+   *     configuration entry of the change, or in {@link Effect.Rejected}. The change is complete
    *     when {@link Effect.ConfigurationChanged} reports a committed, stable configuration with the
    *     target members
    */
@@ -74,7 +74,7 @@ public sealed interface Event {
    * while no membership change is in progress. The driver must check the members' builds first.
    *
    * @param id as in {@link Propose}; returned in {@link Effect.Proposed} for the configuration
-   *     entry, or in {@link Effect.Refused}
+   *     entry, or in {@link Effect.Rejected}
    * @param level the new level; {@link Rejection#NO_CHANGE} if the committed level is not lower
    */
   record RaiseLevel(long id, int level) implements FromClient {
@@ -91,7 +91,7 @@ public sealed interface Event {
   /**
    * A request for a linearizable read.
    *
-   * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link Effect.Refused}
+   * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link Effect.Rejected}
    * @param byLease whether a valid lease may replace the heartbeat round (dissertation §6.4.1)
    * @param forwarder the member that forwarded the read, or {@link HardState#NONE} for a local
    *     client
@@ -114,7 +114,7 @@ public sealed interface Event {
    * A request for a leadership transfer (dissertation §3.10).
    *
    * @param id as in {@link Propose}; returned in {@link Effect.Transferred} or {@link
-   *     Effect.Refused}
+   *     Effect.Rejected}
    * @param to the target, or {@link HardState#NONE} to select the most suitable voter
    */
   record TransferLeadership(long id, long to) implements FromClient {}

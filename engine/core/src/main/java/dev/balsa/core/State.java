@@ -268,7 +268,7 @@ final class State {
   }
 
   void reject(long request, Rejection reason) {
-    effects.respond(new Effect.Refused(request, reason, leader));
+    effects.respond(new Effect.Rejected(request, reason, leader));
   }
 
   /** Returns whether a candidate's log is at least as up-to-date as this server's (§5.4.1). */

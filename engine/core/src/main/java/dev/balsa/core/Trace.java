@@ -80,7 +80,7 @@ public final class Trace {
               + "/"
               + proposed.term()
               + (proposed.count() == 1 ? "" : " count=" + proposed.count());
-      case Effect.Refused rejected ->
+      case Effect.Rejected rejected ->
           "refused #" + rejected.id() + " " + word(rejected.reason()) + leader(rejected.leader());
       case Effect.Transferred transferred ->
           "transferred #"

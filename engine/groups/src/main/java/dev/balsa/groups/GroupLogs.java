@@ -1,7 +1,7 @@
 package dev.balsa.groups;
 
 import dev.balsa.groups.journal.Journal;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.DataDirectory;
@@ -27,13 +27,13 @@ public final class GroupLogs implements AutoCloseable {
   private static final String CREATED = ".made";
 
   /** The suffix of a marker file that records that a log has lost writes. */
-  private static final String REJECTED = ".refused";
+  private static final String REJECTED = ".rejected";
 
   private final DataDirectory directory;
   private final LogSettings journalSettings;
   private final CachedFreeSpace volume;
   private final Map<Integer, SegmentedLog> logs = new HashMap<>();
-  private final Map<Integer, DamagedLogException> rejections = new HashMap<>();
+  private final Map<Integer, CorruptLogException> rejections = new HashMap<>();
   private @Nullable Journal journal;
   private boolean closed;
 
@@ -54,7 +54,7 @@ public final class GroupLogs implements AutoCloseable {
    * @param group 0 to 2,147,483,646
    * @param settings the group and the directory's ID replace the values in these settings
    * @throws DataDirectoryException if this log or the journal once existed and is missing
-   * @throws DamagedLogException if this log or the journal is corrupted
+   * @throws CorruptLogException if this log or the journal is corrupted
    * @throws IOException if the disk fails
    * @throws IllegalArgumentException if the group is out of range
    * @throws IllegalStateException if this log is already open, or this object is closed
@@ -89,13 +89,13 @@ public final class GroupLogs implements AutoCloseable {
     return logs.values().stream().allMatch(SegmentedLog::isClosed);
   }
 
-  private void checkNotRejected(int group) throws DamagedLogException {
-    DamagedLogException cause = rejections.get(group);
+  private void checkNotRejected(int group) throws CorruptLogException {
+    CorruptLogException cause = rejections.get(group);
     if (cause != null) {
       throw cause;
     }
     if (isMarked(marker(group, REJECTED))) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           FileFormats.GROUPS + "/" + group,
           0,
           1,
@@ -123,7 +123,7 @@ public final class GroupLogs implements AutoCloseable {
     }
 
     @Override
-    public void markRejected(int group, DamagedLogException reason) throws IOException {
+    public void markRejected(int group, CorruptLogException reason) throws IOException {
       rejections.put(group, reason);
       mark(marker(group, REJECTED));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
@@ -162,7 +162,7 @@ class GroupLogsTest {
     Files.move(temporary.resolve("aside"), directory(1));
     for (int start = 0; start < 2; start++) {
       assertThatThrownBy(() -> term(1))
-          .isInstanceOf(DamagedLogException.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining("groups/1")
           .hasMessageContaining("its writes in the journal were lost");
     }
@@ -186,7 +186,7 @@ class GroupLogsTest {
     Files.move(directory(1), temporary.resolve("aside"));
     Files.move(directory(2), directory(1));
     assertThatThrownBy(() -> term(1))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("it belongs to group 2, not 1");
   }
 

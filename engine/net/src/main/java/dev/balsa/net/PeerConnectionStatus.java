@@ -51,7 +51,7 @@ public record PeerConnectionStatus(
     /** Messages can be sent. */
     CONNECTED,
     /** The last handshake was rejected and will be retried. */
-    REFUSED,
+    REJECTED,
     /** The transport is closed. */
     CLOSED
   }

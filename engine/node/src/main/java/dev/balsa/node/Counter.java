@@ -11,7 +11,7 @@ public enum Counter {
   /** Commands that this member appended as a leader. */
   PROPOSALS,
   /** Proposals, reads and membership changes that the core rejected. */
-  REFUSALS,
+  REJECTIONS,
   /** Linearizable reads that were confirmed on this member. */
   READS,
   /** Synced writes to the log; one write may hold many entries. */
@@ -46,7 +46,7 @@ public enum Counter {
       case LEADER_CHANGES -> "Number of leader changes seen, including the loss of a leader.";
       case LEADERS_SEEN -> "Number of new leaders seen.";
       case PROPOSALS -> "Number of commands appended as leader.";
-      case REFUSALS -> "Number of proposals, reads and membership changes rejected.";
+      case REJECTIONS -> "Number of proposals, reads and membership changes rejected.";
       case READS -> "Number of linearizable reads confirmed on this member.";
       case LOG_WRITES -> "Number of synced log writes.";
       case LOG_ENTRIES -> "Number of entries synced to the log.";

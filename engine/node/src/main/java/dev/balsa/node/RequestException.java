@@ -38,7 +38,7 @@ public abstract sealed class RequestException extends RuntimeException {
        */
       NOT_LEADER,
       /** The leader rejected the operation for now. The message gives the reason. */
-      REFUSED,
+      REJECTED,
       /**
        * The command is above the cluster's level, or another member runs an older version that does
        * not support it. The message identifies the level or the member.
@@ -69,7 +69,7 @@ public abstract sealed class RequestException extends RuntimeException {
     /** Creates an exception for an unsafe membership change. */
     public NotDone(Risk risk, String message) {
       super(message);
-      this.reason = Reason.REFUSED;
+      this.reason = Reason.REJECTED;
       this.risk = risk;
     }
 

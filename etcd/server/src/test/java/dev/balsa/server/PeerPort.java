@@ -125,7 +125,7 @@ final class PeerPort implements AutoCloseable {
         return magic.length > 0 && magic[0] != TLS_ALERT;
       }
       InputStream whole = new SequenceInputStream(new ByteArrayInputStream(magic), in);
-      return Frame.readFrom(whole, 64 << 10).type() != FrameType.REFUSED;
+      return Frame.readFrom(whole, 64 << 10).type() != FrameType.REJECTED;
     } catch (SSLException | SocketException rejected) {
       return false;
     }

@@ -113,7 +113,7 @@ public final class TestServer implements AutoCloseable {
         new PeerConnectionStatus(
             2,
             InetSocketAddress.createUnresolved("localhost", 8001),
-            PeerConnectionStatus.State.REFUSED,
+            PeerConnectionStatus.State.REJECTED,
             null,
             false,
             "the \"other\" cluster",

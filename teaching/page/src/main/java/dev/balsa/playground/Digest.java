@@ -148,7 +148,7 @@ final class Digest {
         add(35, proposed.id(), proposed.firstIndex());
         add(proposed.count(), proposed.term(), 0);
       }
-      case Effect.Refused rejected -> {
+      case Effect.Rejected rejected -> {
         add(36, rejected.id(), rejected.leader());
         add(rejected.reason().name());
       }

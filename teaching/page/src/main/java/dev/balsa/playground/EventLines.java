@@ -188,7 +188,7 @@ public final class EventLines {
       case Effect.RoleChanged shown -> true;
       case Effect.Commit shown -> true;
       case Effect.Proposed shown -> true;
-      case Effect.Refused shown -> true;
+      case Effect.Rejected shown -> true;
       case Effect.ReadReady shown -> true;
       case Effect.ConfigurationChanged shown -> true;
       case Effect.Transferred shown -> true;

@@ -170,7 +170,7 @@ final class WireTest {
       samples.add(
           frame(
               " " + reason,
-              FrameType.REFUSED,
+              FrameType.REJECTED,
               rejection,
               rejection::encode,
               body -> RejectionFrame.decode(body.toArray())));

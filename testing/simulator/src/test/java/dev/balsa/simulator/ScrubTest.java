@@ -2,7 +2,7 @@ package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.OpenedLog;
 import dev.balsa.simulator.marks.SimMarks;
@@ -49,7 +49,7 @@ class ScrubTest {
     machine.kill();
     try {
       OpenedLog.of(machine.disk(), machine.logSettings(), corrupted);
-    } catch (DamagedLogException corruption) {
+    } catch (CorruptLogException corruption) {
       assertThat(corruption.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
     }
     return false;

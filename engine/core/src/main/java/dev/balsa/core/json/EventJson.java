@@ -62,7 +62,7 @@ public final class EventJson {
       case Effect.Commit commit -> "commit";
       case Effect.ReadReady ready -> "read-ready";
       case Effect.Proposed proposed -> "proposed";
-      case Effect.Refused rejected -> "refused";
+      case Effect.Rejected rejected -> "refused";
       case Effect.Transferred transferred -> "transferred";
       case Effect.RoleChanged changed -> "role";
       case Effect.LeaderChanged changed -> "leader";
@@ -119,7 +119,7 @@ public final class EventJson {
               .number("index", proposed.firstIndex())
               .number("commands", proposed.count())
               .number("term", proposed.term());
-      case Effect.Refused rejected ->
+      case Effect.Rejected rejected ->
           line.number("id", rejected.id())
               .text("reason", Trace.word(rejected.reason()))
               .number("leader", rejected.leader());

@@ -74,7 +74,7 @@ public final class Invariants {
         case Effect.Commit commit -> commit(server, commit.index());
         case Effect.Send send -> released(server, send.message());
         case Effect.ReadReady ready -> readReady(ready);
-        case Effect.Refused rejected -> {
+        case Effect.Rejected rejected -> {
           readsIssuedAt.remove(rejected.id());
           transfersOpen.remove(rejected.id());
         }

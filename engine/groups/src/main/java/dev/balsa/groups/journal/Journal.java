@@ -4,7 +4,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
@@ -72,7 +72,7 @@ public final class Journal implements AutoCloseable {
      *
      * @throws IOException if the record may not be durable
      */
-    void markRejected(int group, DamagedLogException cause) throws IOException;
+    void markRejected(int group, CorruptLogException cause) throws IOException;
   }
 
   private final SegmentedLog log;
@@ -106,7 +106,7 @@ public final class Journal implements AutoCloseable {
    *
    * @param settings the settings of the logs
    * @param disks the files of the groups, whose logs must not be open yet
-   * @throws DamagedLogException if the journal is corrupt, in which case nothing is replayed
+   * @throws CorruptLogException if the journal is corrupt, in which case nothing is replayed
    * @throws DiskFullException see {@link SegmentedLog#open}
    * @throws IOException if the disk fails
    */
@@ -130,7 +130,7 @@ public final class Journal implements AutoCloseable {
    * Opens the log of a group and routes its syncs through this journal.
    *
    * @param group 0 to 2,147,483,646
-   * @throws DamagedLogException see {@link SegmentedLog#open}
+   * @throws CorruptLogException see {@link SegmentedLog#open}
    * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(int group, Disk disk, LogSettings settings) throws IOException {

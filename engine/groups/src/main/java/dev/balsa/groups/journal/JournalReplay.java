@@ -1,7 +1,7 @@
 package dev.balsa.groups.journal;
 
 import dev.balsa.core.Entry;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.segments.SegmentHeader;
@@ -33,7 +33,7 @@ final class JournalReplay {
   private final Journal.Disks disks;
   private final Map<Integer, @Nullable Disk> found = new HashMap<>();
   private final Map<SegmentKey, Disk.File> files = new LinkedHashMap<>();
-  private final Map<Integer, DamagedLogException> rejected = new LinkedHashMap<>();
+  private final Map<Integer, CorruptLogException> rejected = new LinkedHashMap<>();
 
   private int replayedWrites;
   private long bytes;
@@ -51,7 +51,7 @@ final class JournalReplay {
       for (Disk.File file : files.values()) {
         file.sync();
       }
-      for (Map.Entry<Integer, DamagedLogException> each : rejected.entrySet()) {
+      for (Map.Entry<Integer, CorruptLogException> each : rejected.entrySet()) {
         disks.markRejected(each.getKey(), each.getValue());
       }
     } finally {
@@ -79,7 +79,7 @@ final class JournalReplay {
       for (Entry entry : log.read(next, READ_BYTES)) {
         JournalRecord record = JournalRecord.decode(entry.payload());
         if (record == null) {
-          throw new DamagedLogException(
+          throw new CorruptLogException(
               FileFormats.JOURNAL, 0, entry.index(), "the entry does not describe a write");
         }
         if (record.part() == 0) {
@@ -154,7 +154,7 @@ final class JournalReplay {
   private void reject(JournalRecord record, String name, String reason) {
     rejected.putIfAbsent(
         record.group(),
-        new DamagedLogException(
+        new CorruptLogException(
             name,
             record.position(),
             1,

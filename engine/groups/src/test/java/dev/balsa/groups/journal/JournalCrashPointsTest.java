@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
@@ -145,7 +145,7 @@ class JournalCrashPointsTest {
         log.sync();
         states.add(state);
       }
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       throw new AssertionError(when, e);
     }
     MemoryDisk cut = disk.afterPowerFailure(CrashOutcome.ALL_LOST);

@@ -1,6 +1,6 @@
 package dev.balsa.groups.journal;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.PrefixDisk;
 import dev.balsa.log.segments.SegmentHeader;
@@ -56,7 +56,7 @@ public final class Journaled implements AutoCloseable {
       }
 
       @Override
-      public void markRejected(int group, DamagedLogException reason) {
+      public void markRejected(int group, CorruptLogException reason) {
         throw new AssertionError("group " + group + " must not be rejected", reason);
       }
     };

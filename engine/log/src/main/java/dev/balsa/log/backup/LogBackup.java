@@ -7,7 +7,7 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
@@ -84,14 +84,14 @@ public record LogBackup(
    * contains every entry that was durable on the member before the call. Of state files, only the
    * sizes are verified.
    *
-   * @param folder the target directory, which must be empty or not exist
+   * @param destination the target directory, which must be empty or not exist
    * @param highestLevel the highest cluster level that the build supports
    * @throws UnsupportedFormatException if the build cannot read the data directory
    * @throws IllegalArgumentException if the target is not empty or the data directory has no log
-   * @throws DamagedLogException if the member's data is corrupt
+   * @throws CorruptLogException if the member's data is corrupt
    * @throws IOException if an I/O error occurs; no partial backup is left behind
    */
-  public static LogBackup create(Path directory, Path folder, Instant now, int highestLevel)
+  public static LogBackup create(Path directory, Path destination, Instant now, int highestLevel)
       throws IOException {
     DataDirectory.requireFinished(directory);
     FileFormats.check(directory, highestLevel);
@@ -99,13 +99,13 @@ public record LogBackup(
       throw new IllegalArgumentException(
           "no log found in " + directory + "; specify the data directory of a single-group member");
     }
-    try (StagedDirectory staged = new StagedDirectory(folder)) {
+    try (StagedDirectory staged = new StagedDirectory(destination)) {
       LogScanner.Verdict copied = copy(directory, staged.path());
       List<String> voters = DirectorySummary.voterAddresses(directory, staged.path(), highestLevel);
       int level = level(LogScanner.of(staged.path()), copied);
       // The level may have been raised during the copy.
       UnsupportedFormatException.checkLevel("the log in " + directory, level, highestLevel);
-      LogBackup backup = of(copied, folder, new SecureRandom().nextLong(), now, level, voters);
+      LogBackup backup = of(copied, destination, new SecureRandom().nextLong(), now, level, voters);
       Files.writeString(staged.path().resolve(MANIFEST), backup.manifest());
       sync(staged.path(), FileDisk.at(staged.path()).list());
       staged.publish();
@@ -131,7 +131,7 @@ public record LogBackup(
                   + " member's volume, and copy that backup",
               deleted);
         }
-      } catch (DamagedLogException changedMeanwhile) {
+      } catch (CorruptLogException changedMeanwhile) {
         if (attempt == ATTEMPTS_MAX) {
           throw changedMeanwhile;
         }
@@ -143,13 +143,13 @@ public record LogBackup(
    * Opens a backup and verifies its entire contents.
    *
    * @param highestLevel the highest cluster level that the build supports
-   * @throws DamagedBackupException if the directory is not a complete, intact backup
+   * @throws CorruptBackupException if the directory is not a complete, intact backup
    * @throws UnsupportedFormatException if the build cannot read its level or format
    */
   public static LogBackup open(Path directory, int highestLevel) throws IOException {
     if (!FileDisk.at(directory).list().contains(MANIFEST)
         || Files.exists(directory.resolve(DataDirectory.UNFINISHED))) {
-      throw new DamagedBackupException(directory, "not a backup, or the backup is incomplete");
+      throw new CorruptBackupException(directory, "not a backup, or the backup is incomplete");
     }
     try (InputStream in = Files.newInputStream(directory.resolve(MANIFEST))) {
       Properties manifest = new Properties();
@@ -171,19 +171,19 @@ public record LogBackup(
       LogBackup found = of(verdict, directory, id, time, level(scanner, verdict), voters);
       // Without the manifest, a truncated log is indistinguishable from a torn write.
       if (found.lastIndex != lastIndex) {
-        throw new DamagedBackupException(
+        throw new CorruptBackupException(
             directory, "the last entry is " + found.lastIndex + " instead of " + lastIndex);
       }
       if (found.level != level) {
-        throw new DamagedBackupException(
+        throw new CorruptBackupException(
             directory, "the cluster level is " + found.level + " instead of " + level);
       }
       return found;
-    } catch (DamagedLogException e) {
-      throw new DamagedBackupException(
+    } catch (CorruptLogException e) {
+      throw new CorruptBackupException(
           directory, e.file() + " is corrupt at byte " + e.offset() + ": " + e.why());
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new DamagedBackupException(directory, MANIFEST + " is corrupt: " + e.getMessage());
+      throw new CorruptBackupException(directory, MANIFEST + " is corrupt: " + e.getMessage());
     }
   }
 
@@ -214,10 +214,10 @@ public record LogBackup(
     return verdict;
   }
 
-  private static void requireIntact(List<? extends LogItem> findings) throws DamagedLogException {
+  private static void requireIntact(List<? extends LogItem> findings) throws CorruptLogException {
     for (LogItem finding : findings) {
-      if (finding instanceof LogItem.Damage damage) {
-        throw damage.toException();
+      if (finding instanceof LogItem.Corruption corruption) {
+        throw corruption.toException();
       }
     }
   }

@@ -3,7 +3,7 @@ package dev.balsa.log.directory;
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.RecordedLevel;
@@ -283,7 +283,7 @@ public final class DataDirectory implements RecordedLevel, AutoCloseable {
    * time in milliseconds, and a single voter generates the ID of its cluster.
    *
    * @param settings the log settings; the owner is replaced by this directory's ID
-   * @throws DamagedLogException see {@link SegmentedLog#open}
+   * @throws CorruptLogException see {@link SegmentedLog#open}
    * @throws IOException see {@link SegmentedLog#open}
    */
   public SegmentedLog openLog(LogSettings settings) throws IOException {

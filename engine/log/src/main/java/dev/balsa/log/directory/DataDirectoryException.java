@@ -31,7 +31,7 @@ public final class DataDirectoryException extends IOException {
     record Unfinished() implements Problem {}
 
     /** The identity cannot be read. */
-    record Damaged(String file, String reason) implements Problem {}
+    record Corrupt(String file, String reason) implements Problem {}
 
     /** The directory was written by a release with a different format. */
     record OtherVersion(String reason) implements Problem {}
@@ -99,11 +99,11 @@ public final class DataDirectoryException extends IOException {
           "contains an incomplete restore or import. Run the interrupted command again.";
       case Problem.Empty() ->
           "contains no member data. Check the path and that the volume is mounted.";
-      case Problem.Damaged damaged ->
+      case Problem.Corrupt corrupt ->
           "has a corrupt identity: "
-              + damaged.file()
+              + corrupt.file()
               + " "
-              + damaged.reason()
+              + corrupt.reason()
               + ". Move the directory aside and rejoin as a new member.";
       case Problem.OtherVersion other -> "was not changed: " + other.reason() + ".";
       case Problem.IdentityMissing missing ->

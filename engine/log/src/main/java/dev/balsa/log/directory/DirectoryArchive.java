@@ -29,7 +29,7 @@ final class DirectoryArchive {
 
   /** The reserve, and the directories and marker files of a member with many groups. */
   private static final Pattern OTHER_DATA =
-      Pattern.compile("reserve(\\.new)?|groups|journal|(journal|group-\\d+)\\.(made|refused)");
+      Pattern.compile("reserve(\\.new)?|groups|journal|(journal|group-\\d+)\\.(made|rejected)");
 
   private DirectoryArchive() {}
 
@@ -48,8 +48,8 @@ final class DirectoryArchive {
     FileDisk disk = FileDisk.at(directory.toRealPath());
     disk.createEmpty(MARK);
     disk.sync();
-    Path folder = freeDirectory(directory);
-    Files.createDirectory(folder);
+    Path archive = freeDirectory(directory);
+    Files.createDirectory(archive);
     disk.sync();
     List<String> names = new ArrayList<>(disk.list());
     names.removeIf(name -> !isData(name));
@@ -57,11 +57,11 @@ final class DirectoryArchive {
         Comparator.comparing((String name) -> !IdentityFile.isSlot(name))
             .thenComparing(name -> SegmentHeader.idOf(name) > 0));
     for (String name : names) {
-      Files.move(directory.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      FileDisk.at(folder).sync();
+      Files.move(directory.resolve(name), archive.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      FileDisk.at(archive).sync();
       disk.sync();
     }
-    return folder;
+    return archive;
   }
 
   static boolean isData(String name) {

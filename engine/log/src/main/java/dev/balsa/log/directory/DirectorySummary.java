@@ -7,7 +7,7 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.listing.LogItem;
@@ -55,7 +55,7 @@ public record DirectorySummary(
    * @param highestLevel the highest cluster level that the build supports
    * @throws DataDirectoryException if the directory contains no member data, or for the same
    *     reasons as {@link DataDirectory#open}
-   * @throws DamagedLogException if the log or a state file is corrupt
+   * @throws CorruptLogException if the log or a state file is corrupt
    * @throws IOException if a file cannot be read
    */
   public static DirectorySummary at(Path directory, long clusterId, long memberId, int highestLevel)
@@ -74,9 +74,9 @@ public record DirectorySummary(
     DirectorySummary summary = read(directory, slot, segments.getLast());
     // A recovered member has no peer from which it could repair a file.
     LogScanner scanner = LogScanner.of(directory);
-    List<LogItem.Damage> damaged = scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
-    if (!damaged.isEmpty()) {
-      throw damaged.getFirst().toException();
+    List<LogItem.Corruption> corrupt = scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
+    if (!corrupt.isEmpty()) {
+      throw corrupt.getFirst().toException();
     }
     return summary;
   }
@@ -107,9 +107,9 @@ public record DirectorySummary(
       throws IOException {
     Listing log = new Listing(slot.initialVoters());
     LogScanner.of(directory).cat(log::add);
-    LogItem.Damage damage = log.damage;
-    if (damage != null) {
-      throw damage.toException();
+    LogItem.Corruption corruption = log.corruption;
+    if (corruption != null) {
+      throw corruption.toException();
     }
     Path newest = directory.resolve(SegmentHeader.fileName(lastSegment));
     return new DirectorySummary(
@@ -145,7 +145,7 @@ public record DirectorySummary(
     private LogId last = LogId.ORIGIN;
     private HardState hardState = HardState.INITIAL;
     private @Nullable SnapshotMeta snapshot;
-    private LogItem.@Nullable Damage damage;
+    private LogItem.@Nullable Corruption corruption;
 
     Listing(List<Long> initialVoters) {
       configurations.add(
@@ -176,7 +176,7 @@ public record DirectorySummary(
                 new ConfigurationAt(found.meta().index(), found.meta().configuration()));
           }
         }
-        case LogItem.Damage found -> damage = damage == null ? found : damage;
+        case LogItem.Corruption found -> corruption = corruption == null ? found : corruption;
         case LogItem.UnusableSnapshot useless -> {}
         case LogItem.SegmentEnd end -> {}
         case LogItem.TornTail torn -> {}

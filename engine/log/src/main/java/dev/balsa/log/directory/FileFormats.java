@@ -53,8 +53,8 @@ public final class FileFormats {
     Path groups = directory.resolve(GROUPS);
     if (Files.isDirectory(groups)) {
       try (Stream<Path> directories = Files.list(groups)) {
-        for (Path folder : directories.toList()) {
-          checkFiles(folder, highestLevel);
+        for (Path group : directories.toList()) {
+          checkFiles(group, highestLevel);
         }
       }
     }

@@ -306,7 +306,7 @@ final class IdentityFile {
       // A crash during the first start can corrupt only one slot, and leaves no log.
       throw new DataDirectoryException(
           directory,
-          new Problem.Damaged(
+          new Problem.Corrupt(
               String.join(" and ", present), "cannot be read (wrong length or checksum)"));
     }
   }

@@ -1,6 +1,6 @@
 package dev.balsa.log.files;
 
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.disk.SpaceClaim;
 import java.io.Closeable;
@@ -148,7 +148,7 @@ public final class FileDrafts implements NewFiles, Closeable {
         buffer.clear();
       }
       if (readBack.getValue() != written.getValue()) {
-        throw new DamagedSnapshotException(
+        throw new CorruptSnapshotException(
             ListedFile.fileName(name), syncedPosition, "it differs from what was written");
       }
       syncedPosition = position;

@@ -3,7 +3,7 @@ package dev.balsa.log.files;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.Checksum;
@@ -118,19 +118,19 @@ public record FileList(List<ListedFile> files) {
   /**
    * Decodes the buffer's remaining bytes, leaving the buffer unchanged.
    *
-   * @throws DamagedSnapshotException unless {@link #encode} returned them for the same arguments
+   * @throws CorruptSnapshotException unless {@link #encode} returned them for the same arguments
    */
   public static FileList decode(ByteBuffer bytes, SnapshotMeta meta, long owner)
-      throws DamagedSnapshotException {
+      throws CorruptSnapshotException {
     ByteBuffer in = bytes.slice();
     if (in.limit() < HEAD_BYTES || in.getLong() != MAGIC || in.getInt() != checksum(in, meta)) {
-      throw damaged(meta, "the list of files does not match its checksum");
+      throw corrupt(meta, "the list of files does not match its checksum");
     }
     if (in.getInt() != VERSION) {
-      throw damaged(meta, "the list of files has an unknown format version");
+      throw corrupt(meta, "the list of files has an unknown format version");
     }
     if (in.getLong() != owner) {
-      throw damaged(meta, "the list of files was written by another data directory");
+      throw corrupt(meta, "the list of files was written by another data directory");
     }
     try {
       List<ListedFile> files = new ArrayList<>();
@@ -141,11 +141,11 @@ public record FileList(List<ListedFile> files) {
         files.add(new ListedFile(new String(name, US_ASCII), in.getLong(), in.getInt()));
       }
       if (files.size() != count) {
-        throw damaged(meta, "the list has " + files.size() + " files instead of " + count);
+        throw corrupt(meta, "the list has " + files.size() + " files instead of " + count);
       }
       return new FileList(files);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw damaged(meta, "the list of files is invalid: " + e);
+      throw corrupt(meta, "the list of files is invalid: " + e);
     }
   }
 
@@ -153,13 +153,13 @@ public record FileList(List<ListedFile> files) {
    * Reads the list of a snapshot.
    *
    * @param owner the owner in the snapshot's header
-   * @throws DamagedSnapshotException if the list is missing or corrupt
+   * @throws CorruptSnapshotException if the list is missing or corrupt
    */
   public static FileList read(Disk disk, SnapshotMeta meta, long owner) throws IOException {
     try (Disk.File file = disk.open(fileName(meta))) {
       return read(file, meta, owner);
     } catch (NoSuchFileException missing) {
-      throw damaged(meta, "the list of files is missing");
+      throw corrupt(meta, "the list of files is missing");
     }
   }
 
@@ -197,7 +197,7 @@ public record FileList(List<ListedFile> files) {
     }
   }
 
-  private static DamagedSnapshotException damaged(SnapshotMeta meta, String reason) {
-    return new DamagedSnapshotException(fileName(meta), 0, reason);
+  private static CorruptSnapshotException corrupt(SnapshotMeta meta, String reason) {
+    return new CorruptSnapshotException(fileName(meta), 0, reason);
   }
 }

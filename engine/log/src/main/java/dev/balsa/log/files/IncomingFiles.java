@@ -2,7 +2,7 @@ package dev.balsa.log.files;
 
 import dev.balsa.core.Configuration;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.SpaceClaim;
@@ -114,7 +114,7 @@ public final class IncomingFiles {
       FileList list = FileList.decode(bytes, meta, owner);
       index = meta.index();
       return list;
-    } catch (DamagedSnapshotException | IllegalArgumentException corrupt) {
+    } catch (CorruptSnapshotException | IllegalArgumentException corrupt) {
       return FileList.EMPTY;
     }
   }
@@ -219,7 +219,7 @@ public final class IncomingFiles {
    * Appends bytes to a missing file. The complete file replaces any corrupt file of its name.
    *
    * @return whether the file is complete
-   * @throws DamagedSnapshotException if the file does not match its entry; it is then deleted
+   * @throws CorruptSnapshotException if the file does not match its entry; it is then deleted
    * @throws DiskFullException if the disk is full; the caller must then call {@link
    *     #deletePartials} or {@link #clear}
    */
@@ -236,12 +236,12 @@ public final class IncomingFiles {
         return false;
       }
       if (partial.drafts.finish().getFirst().checksum() != file.checksum()) {
-        throw new DamagedSnapshotException(file.fileName(), 0, "it does not match its checksum");
+        throw new CorruptSnapshotException(file.fileName(), 0, "it does not match its checksum");
       }
-    } catch (DamagedSnapshotException damaged) {
+    } catch (CorruptSnapshotException corrupt) {
       partials.remove(file.name());
       partial.drafts.close();
-      throw damaged;
+      throw corrupt;
     }
     disk.rename(ListedFile.fileName(partial.temporaryName), file.fileName());
     if (directory.isListed(file.name())) {

@@ -4,7 +4,7 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 
 /** An item found in the files of a log. Items are reported in file order. */
 public sealed interface LogItem {
@@ -68,10 +68,10 @@ public sealed interface LogItem {
    * @param index the first entry that may be lost
    * @param reason a short description of the corruption
    */
-  record Damage(String file, long offset, long index, String reason) implements LogItem {
+  record Corruption(String file, long offset, long index, String reason) implements LogItem {
     /** Returns the exception that reports this corruption. */
-    public DamagedLogException toException() {
-      return new DamagedLogException(file, offset, index, reason);
+    public CorruptLogException toException() {
+      return new CorruptLogException(file, offset, index, reason);
     }
   }
 }

@@ -3,8 +3,8 @@ package dev.balsa.log.listing;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.segments.BatchFrame;
@@ -30,7 +30,7 @@ final class LogListing {
   private final Replay replay = new Replay(0);
   private final LogWalk walk = new LogWalk(replay, null);
   private LogWalk.@Nullable Segment last;
-  private boolean damaged;
+  private boolean corrupt;
   private int segments;
   private long lastIndex;
 
@@ -74,23 +74,23 @@ final class LogListing {
       lastIndex = header.firstIndex() - 1;
     }
     int from = SegmentHeader.BYTES;
-    if (!damaged) {
+    if (!corrupt) {
       try {
         last = walk.next(id, lastId, file, (record, bytes) -> show(name, record, bytes));
         showEnd(name, last.end());
         return;
-      } catch (DamagedLogException e) {
+      } catch (CorruptLogException e) {
         if (e.getCause() instanceof UnsupportedFormatException unsupported) {
           throw unsupported;
         }
-        damaged(e);
+        corrupt(e);
         if (e.file().equals(name)) {
           from = Math.max(from, Sectors.next(Sectors.offset((int) e.offset()) + 1));
         }
       }
     } else if (!readable) {
       consumer.accept(
-          new LogItem.Damage(name, 0, lastIndex + 1, String.valueOf(file.headerError())));
+          new LogItem.Corruption(name, 0, lastIndex + 1, String.valueOf(file.headerError())));
     }
     if (readable) {
       addUnchecked(name, new SegmentScan(SegmentHeader.decode(file.content()), file), from);
@@ -99,16 +99,16 @@ final class LogListing {
 
   /** Lists the snapshots and missing files. */
   void finish(Snapshots.Found snapshots) {
-    if (!damaged && last != null) {
+    if (!corrupt && last != null) {
       try {
         walk.finish(last);
-      } catch (DamagedLogException e) {
-        damaged(e);
+      } catch (CorruptLogException e) {
+        corrupt(e);
       }
     }
-    DamagedLogException complaint =
-        damaged ? null : Recovery.validate(segments, replay.start(), snapshots);
-    for (DamagedSnapshotException e : snapshots.unusable()) {
+    CorruptLogException complaint =
+        corrupt ? null : Recovery.validate(segments, replay.start(), snapshots);
+    for (CorruptSnapshotException e : snapshots.unusable()) {
       if (complaint == null || !complaint.file().equals(e.file())) {
         consumer.accept(new LogItem.UnusableSnapshot(e.file(), e.offset(), e.why()));
       }
@@ -120,7 +120,7 @@ final class LogListing {
               SnapshotHeader.fileName(newest), 0, newest, snapshots.sizeBytes()));
     }
     if (complaint != null) {
-      damaged(complaint);
+      corrupt(complaint);
     }
   }
 
@@ -128,10 +128,10 @@ final class LogListing {
     BatchFrame frame = scan.next(from);
     while (frame != null) {
       SegmentScan.End end = scan.resume(frame, (record, bytes) -> show(name, record, bytes));
-      if (end instanceof SegmentScan.End.Damaged damage) {
+      if (end instanceof SegmentScan.End.Corrupt corruption) {
         consumer.accept(
-            new LogItem.Damage(
-                name, Sectors.position(damage.offset()), lastIndex + 1, damage.reason()));
+            new LogItem.Corruption(
+                name, Sectors.position(corruption.offset()), lastIndex + 1, corruption.reason()));
       } else {
         showEnd(name, end);
       }
@@ -139,9 +139,9 @@ final class LogListing {
     }
   }
 
-  private void damaged(DamagedLogException e) {
-    damaged = true;
-    consumer.accept(new LogItem.Damage(e.file(), e.offset(), e.index(), e.why()));
+  private void corrupt(CorruptLogException e) {
+    corrupt = true;
+    consumer.accept(new LogItem.Corruption(e.file(), e.offset(), e.index(), e.why()));
   }
 
   private @Nullable String show(String name, LogRecord record, ByteBuffer file) {

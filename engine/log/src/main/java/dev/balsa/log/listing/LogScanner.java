@@ -72,7 +72,7 @@ public final class LogScanner {
 
     /** Returns whether a member can start with this log. */
     public boolean isIntact() {
-      return findings.stream().noneMatch(LogItem.Damage.class::isInstance);
+      return findings.stream().noneMatch(LogItem.Corruption.class::isInstance);
     }
   }
 
@@ -112,7 +112,7 @@ public final class LogScanner {
         new LogListing(item -> {
           if (item instanceof LogItem.TornTail
               || item instanceof LogItem.UnusableSnapshot
-              || item instanceof LogItem.Damage) {
+              || item instanceof LogItem.Corruption) {
             findings.add(item);
           }
         });
@@ -147,18 +147,18 @@ public final class LogScanner {
    * @param readsContents whether to verify the checksums in addition to the sizes
    * @throws IOException if a file cannot be read
    */
-  public List<LogItem.Damage> verifyFiles(FileList files, boolean readsContents)
+  public List<LogItem.Corruption> verifyFiles(FileList files, boolean readsContents)
       throws IOException {
-    List<LogItem.Damage> found = new ArrayList<>();
+    List<LogItem.Corruption> found = new ArrayList<>();
     for (ListedFile file : files.files()) {
       String problem = problem(file, readsContents);
       if (problem != null) {
-        found.add(new LogItem.Damage(file.fileName(), 0, 1, problem));
+        found.add(new LogItem.Corruption(file.fileName(), 0, 1, problem));
       }
     }
     if (!found.isEmpty()) {
       Set<String> listed = files().files().stream().map(ListedFile::fileName).collect(toSet());
-      found.removeIf(damage -> !listed.contains(damage.file()));
+      found.removeIf(corruption -> !listed.contains(corruption.file()));
     }
     return found;
   }
@@ -258,26 +258,26 @@ public final class LogScanner {
 
   private SegmentImage readStable(long id) throws IOException {
     SegmentImage file = SegmentImage.of(disk, id);
-    int damage = damage(file);
-    for (int read = 1; damage >= 0 && read < READS_MAX; read++) {
+    int corruption = corruption(file);
+    for (int read = 1; corruption >= 0 && read < READS_MAX; read++) {
       SegmentImage again = SegmentImage.of(disk, id);
-      int damageAgain = damage(again);
-      if (damageAgain == damage) {
+      int corruptionAgain = corruption(again);
+      if (corruptionAgain == corruption) {
         return again;
       }
       file = again;
-      damage = damageAgain;
+      corruption = corruptionAgain;
     }
     return file;
   }
 
   /** Returns the offset of the first corruption, or -1. */
-  private static int damage(SegmentImage file) {
+  private static int corruption(SegmentImage file) {
     if (file.headerError() != null) {
       return 0;
     }
     SegmentScan scan = new SegmentScan(SegmentHeader.decode(file.content()), file);
-    return scan.run((record, bytes) -> null) instanceof SegmentScan.End.Damaged end
+    return scan.run((record, bytes) -> null) instanceof SegmentScan.End.Corrupt end
         ? end.offset()
         : -1;
   }

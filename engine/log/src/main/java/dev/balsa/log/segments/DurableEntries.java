@@ -2,7 +2,7 @@ package dev.balsa.log.segments;
 
 import dev.balsa.core.Entry;
 import dev.balsa.core.LogId;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -51,7 +51,7 @@ final class DurableEntries {
     }
     try {
       return reader.read(disk);
-    } catch (NoSuchFileException | DamagedLogException e) {
+    } catch (NoSuchFileException | CorruptLogException e) {
       // The file of an obsolete segment may have been deleted or recycled.
       synchronized (lock) {
         if (fromIndex <= index.startIndex()) {

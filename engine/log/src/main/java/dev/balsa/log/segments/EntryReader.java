@@ -1,7 +1,7 @@
 package dev.balsa.log.segments;
 
 import dev.balsa.core.Entry;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
@@ -63,7 +63,7 @@ final class EntryReader {
   /**
    * Reads as many entries as fit, but at least one.
    *
-   * @throws DamagedLogException if an entry is corrupt
+   * @throws CorruptLogException if an entry is corrupt
    */
   List<Entry> read(Disk disk) throws IOException {
     List<Entry> entries = new ArrayList<>();
@@ -89,7 +89,7 @@ final class EntryReader {
     }
     long index = firstIndex + i;
     if (record == null || record.kind() != LogRecord.ENTRY || record.index() != index) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           name,
           Sectors.position(offsets[i]),
           index,

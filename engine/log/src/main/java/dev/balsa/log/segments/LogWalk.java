@@ -1,6 +1,6 @@
 package dev.balsa.log.segments;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
@@ -26,7 +26,7 @@ public final class LogWalk {
    * A scanned segment.
    *
    * @param file the contents of the file
-   * @param end how the segment ends; never {@link SegmentScan.End.Damaged}
+   * @param end how the segment ends; never {@link SegmentScan.End.Corrupt}
    * @param sequence the sequence number of the next batch
    * @param chain the checksum of the last valid record
    */
@@ -102,15 +102,15 @@ public final class LogWalk {
    * @param lastId the highest segment number
    * @param file the contents of the file
    * @param visitor called with each record after it is replayed
-   * @throws DamagedLogException if a segment is missing, corrupt, or does not continue the previous
+   * @throws CorruptLogException if a segment is missing, corrupt, or does not continue the previous
    *     one. The cause is an {@link UnsupportedFormatException} if the segment is intact but
    *     contains an unknown record
    */
   public Segment next(long id, long lastId, SegmentImage file, SegmentScan.Visitor visitor)
-      throws DamagedLogException {
+      throws CorruptLogException {
     long expected = before == null ? id : before.header().id() + 1;
     if (id != expected) {
-      throw damaged(
+      throw corrupt(
           expected, 0, "the segment is missing, but " + SegmentHeader.fileName(id) + " exists");
     }
     SegmentHeader header = header(id, file);
@@ -118,21 +118,21 @@ public final class LogWalk {
     replay.begin(id, after <= 2 * replay.recentEntries().bytesMax());
     SegmentScan scan = new SegmentScan(header, file);
     SegmentScan.End end = scan.run((record, bytes) -> both(visitor, record, bytes));
-    if (end instanceof SegmentScan.End.Damaged damage) {
-      DamagedLogException unreadable = damaged(id, damage.offset(), damage.reason());
+    if (end instanceof SegmentScan.End.Corrupt corruption) {
+      CorruptLogException unreadable = corrupt(id, corruption.offset(), corruption.reason());
       if (foundUnsupported) {
         unreadable.initCause(
-            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + damage.reason()));
+            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + corruption.reason()));
       }
       throw unreadable;
     }
     if (end instanceof SegmentScan.End.Sealed seal && seal.nextId() != id + 1) {
-      throw damaged(id, seal.offset(), "the end mark refers to segment " + seal.nextId());
+      throw corrupt(id, seal.offset(), "the end mark refers to segment " + seal.nextId());
     }
     Segment segment = new Segment(header, file, end, scan.sequence(), scan.chain());
     before = segment;
     if (id + 1 < lastId && !sealed(segment)) {
-      throw damaged(id, 0, "the segment's end mark is missing");
+      throw corrupt(id, 0, "the segment's end mark is missing");
     }
     return segment;
   }
@@ -141,18 +141,18 @@ public final class LogWalk {
    * Checks that no segment is missing at either end. Segments before the first may be absent only
    * if the start of the log has moved past them.
    *
-   * @throws DamagedLogException if a segment is missing
+   * @throws CorruptLogException if a segment is missing
    */
-  public void finish(Segment last) throws DamagedLogException {
+  public void finish(Segment last) throws CorruptLogException {
     if (replay.hasGap()) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           SegmentHeader.fileName(firstId - 1),
           0,
           replay.start().index() + 1,
           "the segment is missing, but its entries have not been compacted");
     }
     if (last.end() instanceof SegmentScan.End.Sealed seal) {
-      throw damaged(
+      throw corrupt(
           seal.nextId(),
           0,
           "the segment or its header is missing, but " + last.name() + " refers to it");
@@ -165,10 +165,10 @@ public final class LogWalk {
     return error == null ? visitor.accept(record, bytes) : error;
   }
 
-  private SegmentHeader header(long id, SegmentImage file) throws DamagedLogException {
+  private SegmentHeader header(long id, SegmentImage file) throws CorruptLogException {
     String error = file.headerError();
     if (error != null) {
-      throw damaged(id, 0, error);
+      throw corrupt(id, 0, error);
     }
     SegmentHeader header = SegmentHeader.decode(file.content());
     long owner =
@@ -197,14 +197,14 @@ public final class LogWalk {
       error = replay.validate(header);
     }
     if (error != null) {
-      throw damaged(id, 0, error);
+      throw corrupt(id, 0, error);
     }
     firstId = before == null ? id : firstId;
     return header;
   }
 
-  private DamagedLogException damaged(long id, int offset, String reason) {
-    return new DamagedLogException(
+  private CorruptLogException corrupt(long id, int offset, String reason) {
+    return new CorruptLogException(
         SegmentHeader.fileName(id),
         Sectors.position(offset),
         replay.terms().lastIndex() + 1,

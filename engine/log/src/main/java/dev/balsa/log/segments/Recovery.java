@@ -4,7 +4,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
@@ -89,11 +89,11 @@ public final class Recovery {
    *
    * @param segments the number of segments in the log
    */
-  public static @Nullable DamagedLogException validate(
+  public static @Nullable CorruptLogException validate(
       int segments, LogId start, Snapshots.Found snapshots) {
     String some = snapshots.anyName();
     if (segments == 0 && some != null) {
-      return new DamagedLogException(
+      return new CorruptLogException(
           SegmentHeader.fileName(1), 0, 1, "the log is missing, but " + some + " exists");
     }
     return snapshots.validate(start);
@@ -102,7 +102,7 @@ public final class Recovery {
   /**
    * Recovers the log on a disk, or creates the first segment of a new log.
    *
-   * @throws DamagedLogException if durable data is corrupt; nothing is modified
+   * @throws CorruptLogException if durable data is corrupt; nothing is modified
    * @throws DiskFullException if there is no space for the first segment of a new log
    */
   public static Outcome run(Disk disk, LogSettings settings) throws IOException {
@@ -122,7 +122,7 @@ public final class Recovery {
       walk.finish(last);
     }
     Snapshots.Found snapshots = Snapshots.find(disk, names, settings);
-    DamagedLogException error = validate(ids.size(), recovery.replay.start(), snapshots);
+    CorruptLogException error = validate(ids.size(), recovery.replay.start(), snapshots);
     if (error != null) {
       throw error;
     }
@@ -214,7 +214,7 @@ public final class Recovery {
       case SegmentScan.End.Open open -> open.offset();
       case SegmentScan.End.Torn torn -> torn.offset();
       case SegmentScan.End.Sealed sealed -> sealed.offset();
-      case SegmentScan.End.Damaged damaged -> damaged.offset();
+      case SegmentScan.End.Corrupt corrupt -> corrupt.offset();
     };
   }
 

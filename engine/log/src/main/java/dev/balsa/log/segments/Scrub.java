@@ -1,7 +1,7 @@
 package dev.balsa.log.segments;
 
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
@@ -74,8 +74,8 @@ public final class Scrub implements AutoCloseable {
    * @param bytesMax the maximum number of bytes to read; at least 1, and capped at {@link
    *     #BUFFER_BYTES}
    * @return the number of bytes read; 0 at the end of a round
-   * @throws DamagedLogException if data that the log requires is corrupt
-   * @throws DamagedSnapshotException if the snapshot is corrupt but the log still has all of its
+   * @throws CorruptLogException if data that the log requires is corrupt
+   * @throws CorruptSnapshotException if the snapshot is corrupt but the log still has all of its
    *     entries
    * @throws IOException if an I/O error occurs
    */
@@ -100,7 +100,7 @@ public final class Scrub implements AutoCloseable {
         return true;
       } catch (NoSuchFileException gone) {
         if (segmentId >= durable.neededSegmentId()) {
-          throw damaged(0, "the segment is missing", durable.start().index() + 1);
+          throw corrupt(0, "the segment is missing", durable.start().index() + 1);
         }
         segmentId = durable.neededSegmentId();
       }
@@ -127,16 +127,16 @@ public final class Scrub implements AutoCloseable {
     return read;
   }
 
-  private void check(SegmentImage file) throws DamagedLogException {
+  private void check(SegmentImage file) throws CorruptLogException {
     String complaint = file.headerError();
     if (complaint != null) {
-      throw damaged(0, complaint, durable.start().index() + 1);
+      throw corrupt(0, complaint, durable.start().index() + 1);
     }
     SegmentHeader header = SegmentHeader.decode(file.content());
     if (header.id() != segmentId
         || header.owner() != settings.owner()
         || header.group() != settings.group()) {
-      throw damaged(0, "the file contains a different segment", header.firstIndex());
+      throw corrupt(0, "the file contains a different segment", header.firstIndex());
     }
     lastIndex = header.firstIndex() - 1;
     SegmentScan.End end =
@@ -148,21 +148,21 @@ public final class Scrub implements AutoCloseable {
     switch (end) {
       case SegmentScan.End.Sealed sealed -> {
         if (sealed.nextId() != segmentId + 1) {
-          throw damaged(
+          throw corrupt(
               sealed.offset(), "the end mark refers to segment " + sealed.nextId(), lastIndex + 1);
         }
       }
-      case SegmentScan.End.Damaged damage ->
-          throw damaged(damage.offset(), damage.reason(), lastIndex + 1);
+      case SegmentScan.End.Corrupt corruption ->
+          throw corrupt(corruption.offset(), corruption.reason(), lastIndex + 1);
       case SegmentScan.End.Torn torn ->
-          throw damaged(torn.offset(), "the segment's end mark is missing", lastIndex + 1);
+          throw corrupt(torn.offset(), "the segment's end mark is missing", lastIndex + 1);
       case SegmentScan.End.Open open ->
-          throw damaged(open.offset(), "the segment's end mark is missing", lastIndex + 1);
+          throw corrupt(open.offset(), "the segment's end mark is missing", lastIndex + 1);
     }
   }
 
-  private DamagedLogException damaged(int offset, String reason, long index) {
-    return new DamagedLogException(
+  private CorruptLogException corrupt(int offset, String reason, long index) {
+    return new CorruptLogException(
         SegmentHeader.fileName(segmentId), Sectors.position(offset), index, reason);
   }
 
@@ -175,9 +175,9 @@ public final class Scrub implements AutoCloseable {
       snapshot = opened;
       content = opened.content();
       return true;
-    } catch (DamagedSnapshotException damage) {
+    } catch (CorruptSnapshotException corruption) {
       segmentId = 0;
-      throw needed(damage);
+      throw needed(corruption);
     }
   }
 
@@ -192,10 +192,10 @@ public final class Scrub implements AutoCloseable {
         over = some < 0;
         total += Math.max(some, 0);
       }
-    } catch (DamagedSnapshotException damage) {
+    } catch (CorruptSnapshotException corruption) {
       over = true;
       if (reader.meta().equals(snapshots.newest())) {
-        throw needed(damage);
+        throw needed(corruption);
       }
     } finally {
       if (over) {
@@ -207,10 +207,10 @@ public final class Scrub implements AutoCloseable {
   }
 
   /** Determines, as at startup, whether the log requires the corrupt snapshot. */
-  private IOException needed(DamagedSnapshotException damage) {
-    DamagedLogException complaint =
-        new Snapshots.Found(null, 0, null, List.of(damage)).validate(durable.start());
-    return complaint == null ? damage : complaint;
+  private IOException needed(CorruptSnapshotException corruption) {
+    CorruptLogException complaint =
+        new Snapshots.Found(null, 0, null, List.of(corruption)).validate(durable.start());
+    return complaint == null ? corruption : complaint;
   }
 
   /**

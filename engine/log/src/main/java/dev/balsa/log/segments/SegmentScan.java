@@ -41,7 +41,7 @@ public final class SegmentScan {
     record Sealed(int offset, long nextId) implements End {}
 
     /** Durable data is corrupt at this offset. */
-    record Damaged(int offset, String reason) implements End {}
+    record Corrupt(int offset, String reason) implements End {}
   }
 
   private final SegmentHeader header;
@@ -84,7 +84,7 @@ public final class SegmentScan {
         return withoutFrame(offset);
       }
       if (frame.sequence() != sequence || frame.previous() != chain) {
-        return new End.Damaged(offset, "a batch does not continue the previous batch");
+        return new End.Corrupt(offset, "a batch does not continue the previous batch");
       }
       End end = batch(frame, visitor);
       if (end != null) {
@@ -124,7 +124,7 @@ public final class SegmentScan {
       boolean any = image.hasWritten(sectors, offset);
       return unlessSynced(offset, any ? new End.Torn(offset, offset) : new End.Open(offset));
     }
-    return new End.Damaged(offset, "a batch header does not match its checksum");
+    return new End.Corrupt(offset, "a batch header does not match its checksum");
   }
 
   private @Nullable End batch(BatchFrame frame, Visitor visitor) {
@@ -135,10 +135,10 @@ public final class SegmentScan {
         return tornOr(frame, recordsEnd, "a record does not match its checksum");
       }
       if (record.previous() != chain) {
-        return new End.Damaged(recordsEnd, "a record does not continue the previous record");
+        return new End.Corrupt(recordsEnd, "a record does not continue the previous record");
       }
       if (record.group() != header.group()) {
-        return new End.Damaged(
+        return new End.Corrupt(
             recordsEnd, "a record belongs to group " + record.group() + ", not " + header.group());
       }
       if (record.kind() == LogRecord.SEAL) {
@@ -146,7 +146,7 @@ public final class SegmentScan {
       }
       String complaint = visitor.accept(record, file);
       if (complaint != null) {
-        return new End.Damaged(recordsEnd, complaint);
+        return new End.Corrupt(recordsEnd, complaint);
       }
       chain = record.checksum();
       recordsEnd = record.end();
@@ -157,12 +157,12 @@ public final class SegmentScan {
   private End tornOr(BatchFrame frame, int at, String reason) {
     return image.hasUnwritten(sectors, frame.offset(), frame.end())
         ? unlessSynced(frame.offset(), new End.Torn(frame.offset(), at))
-        : new End.Damaged(at, reason);
+        : new End.Corrupt(at, reason);
   }
 
   private End unlessSynced(int offset, End end) {
     return image.isRecordedAsSynced(checksum, offset)
-        ? new End.Damaged(offset, "the batch is incomplete, but a later batch records it as synced")
+        ? new End.Corrupt(offset, "the batch is incomplete, but a later batch records it as synced")
         : end;
   }
 }

@@ -79,7 +79,7 @@ public final class SegmentedLog implements AutoCloseable {
    * the log starts after the snapshot. Use {@link DataDirectory#openLog} to also detect a deleted
    * log.
    *
-   * @throws dev.balsa.log.DamagedLogException if durable data is corrupt, or no snapshot covers the
+   * @throws dev.balsa.log.CorruptLogException if durable data is corrupt, or no snapshot covers the
    *     entries before the start of the log; nothing is modified
    * @throws DiskFullException if there is no space for the first segment of a new log
    * @throws IOException if an I/O error occurs
@@ -283,7 +283,7 @@ public final class SegmentedLog implements AutoCloseable {
    * @param bytesMax the limit on the total {@link Entry#sizeBytes()}; the first entry is always
    *     returned. Fewer entries may be returned, for example at the end of a segment
    * @return the entries, or an empty list if the first entry does not exist or was compacted
-   * @throws dev.balsa.log.DamagedLogException if the data on disk is corrupt
+   * @throws dev.balsa.log.CorruptLogException if the data on disk is corrupt
    * @throws FailedLogException if an earlier write failed
    * @throws IOException if an I/O error occurs
    */

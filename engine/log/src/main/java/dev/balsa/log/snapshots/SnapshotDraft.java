@@ -1,7 +1,7 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
@@ -98,10 +98,10 @@ public final class SnapshotDraft {
     file.sync();
     SnapshotScan scan = SnapshotScan.of(name, file, settings);
     if (!scan.header().meta().equals(meta)) {
-      throw new DamagedSnapshotException(name, 0, "its metadata does not match " + meta);
+      throw new CorruptSnapshotException(name, 0, "its metadata does not match " + meta);
     }
     if (scan.header().hasFiles() != (files != null)) {
-      throw new DamagedSnapshotException(name, 0, "its header does not match its list of files");
+      throw new CorruptSnapshotException(name, 0, "its header does not match its list of files");
     }
     scan.checkAll();
     closed = true;

@@ -1,7 +1,7 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.SpaceClaim;
@@ -153,7 +153,7 @@ public final class SnapshotFiles {
       try {
         FileList.read(disk, now.meta(), owner);
         return true;
-      } catch (DamagedSnapshotException corrupt) {
+      } catch (CorruptSnapshotException corrupt) {
         replace(now.list(), now.list());
         return false;
       }

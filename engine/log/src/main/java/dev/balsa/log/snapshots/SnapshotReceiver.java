@@ -1,7 +1,7 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.files.FileList;
@@ -59,7 +59,7 @@ public final class SnapshotReceiver implements Closeable {
    * @param at the offset of the buffer's first byte; must equal {@link #position}
    * @throws IllegalArgumentException if the offset is wrong or the bytes extend past the end of the
    *     file
-   * @throws DamagedSnapshotException if the bytes are the start of a different snapshot
+   * @throws CorruptSnapshotException if the bytes are the start of a different snapshot
    * @throws DiskFullException if the disk is full; the snapshot is aborted and its file deleted
    * @throws IOException if an I/O error occurs or the receiver is closed
    */
@@ -112,9 +112,9 @@ public final class SnapshotReceiver implements Closeable {
     draft.write(0, received.withOwner(settings.owner()).encode());
   }
 
-  private DamagedSnapshotException abort(String problem) throws IOException {
+  private CorruptSnapshotException abort(String problem) throws IOException {
     draft.close();
-    return new DamagedSnapshotException(SnapshotHeader.fileName(meta), 0, problem);
+    return new CorruptSnapshotException(SnapshotHeader.fileName(meta), 0, problem);
   }
 
   /**
@@ -122,7 +122,7 @@ public final class SnapshotReceiver implements Closeable {
    * this one is deleted instead.
    *
    * @throws IllegalStateException if bytes are missing
-   * @throws DamagedSnapshotException if the file is corrupt; the transfer must be restarted
+   * @throws CorruptSnapshotException if the file is corrupt; the transfer must be restarted
    * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
    *     restart
    */

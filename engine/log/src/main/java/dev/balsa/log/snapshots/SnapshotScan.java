@@ -1,6 +1,6 @@
 package dev.balsa.log.snapshots;
 
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.disk.Checksum;
@@ -48,7 +48,7 @@ public final class SnapshotScan {
     if (trailer == null
         || trailer.chunks() != chunks
         || trailer.contentBytes() != chunksBytes - chunks * CHUNK_HEAD_BYTES) {
-      throw damaged(chunksEnd, "the trailer is missing or invalid");
+      throw corrupt(chunksEnd, "the trailer is missing or invalid");
     }
     this.wholeChecksum = trailer.wholeChecksum();
     this.chunk = ByteBuffer.allocate((int) Math.min(header.chunkBytes(), chunksBytes));
@@ -58,7 +58,7 @@ public final class SnapshotScan {
    * Reads everything except the chunks.
    *
    * @param settings the required owner and group, or null to accept any
-   * @throws DamagedSnapshotException if a part is corrupt, or the owner or group does not match
+   * @throws CorruptSnapshotException if a part is corrupt, or the owner or group does not match
    */
   public static SnapshotScan of(String name, Disk.File file, @Nullable LogSettings settings)
       throws IOException {
@@ -69,7 +69,7 @@ public final class SnapshotScan {
     }
     String complaint = SnapshotHeader.validate(first);
     if (complaint != null) {
-      throw new DamagedSnapshotException(name, 0, complaint);
+      throw new CorruptSnapshotException(name, 0, complaint);
     }
     SnapshotHeader header = SnapshotHeader.decode(first);
     if (settings != null && header.owner() != settings.owner()) {
@@ -81,7 +81,7 @@ public final class SnapshotScan {
       complaint = "it belongs to group " + header.group() + ", not " + settings.group();
     }
     if (complaint != null) {
-      throw new DamagedSnapshotException(name, 0, complaint);
+      throw new CorruptSnapshotException(name, 0, complaint);
     }
     return new SnapshotScan(name, file, first, header);
   }
@@ -103,7 +103,7 @@ public final class SnapshotScan {
   /**
    * Verifies the whole file.
    *
-   * @throws DamagedSnapshotException at the first corruption
+   * @throws CorruptSnapshotException at the first corruption
    */
   public void checkAll() throws IOException {
     CRC32C whole = new CRC32C();
@@ -116,18 +116,18 @@ public final class SnapshotScan {
   /**
    * Verifies the checksum of the entire content.
    *
-   * @throws DamagedSnapshotException if it differs from the one in the trailer
+   * @throws CorruptSnapshotException if it differs from the one in the trailer
    */
-  void checkWhole(CRC32C whole) throws DamagedSnapshotException {
+  void checkWhole(CRC32C whole) throws CorruptSnapshotException {
     if ((int) whole.getValue() != wholeChecksum) {
-      throw damaged(sizeBytes() - SnapshotTrailer.BYTES, "the content does not match its checksum");
+      throw corrupt(sizeBytes() - SnapshotTrailer.BYTES, "the content does not match its checksum");
     }
   }
 
   /**
    * Returns the content of a chunk. The buffer is valid until the next call.
    *
-   * @throws DamagedSnapshotException if the chunk is corrupt
+   * @throws CorruptSnapshotException if the chunk is corrupt
    */
   ByteBuffer content(long number) throws IOException {
     ByteBuffer whole = chunk(number).duplicate();
@@ -139,7 +139,7 @@ public final class SnapshotScan {
    * until the next call.
    *
    * @param position less than the file size
-   * @throws DamagedSnapshotException if the bytes are corrupt
+   * @throws CorruptSnapshotException if the bytes are corrupt
    */
   ByteBuffer rawFrom(long position) throws IOException {
     if (position < first.limit()) {
@@ -173,7 +173,7 @@ public final class SnapshotScan {
               && chunk.getLong(8) == number
               && chunk.getInt(0) == checksum.of(chunk, Integer.BYTES, length);
       if (!whole) {
-        throw damaged(start, "chunk " + number + " does not match its checksum");
+        throw corrupt(start, "chunk " + number + " does not match its checksum");
       }
       chunk.flip();
       chunkNumber = number;
@@ -187,7 +187,7 @@ public final class SnapshotScan {
     return bytes.flip();
   }
 
-  private DamagedSnapshotException damaged(long offset, String reason) {
-    return new DamagedSnapshotException(name, offset, reason);
+  private CorruptSnapshotException corrupt(long offset, String reason) {
+    return new CorruptSnapshotException(name, offset, reason);
   }
 }

@@ -1,7 +1,7 @@
 package dev.balsa.log.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
@@ -89,7 +89,7 @@ public final class SnapshotWriter extends OutputStream {
    * exists, this one is deleted instead.
    *
    * @throws DiskFullException see {@link #write(byte[], int, int)}
-   * @throws DamagedSnapshotException if verification fails; the snapshot does not take effect
+   * @throws CorruptSnapshotException if verification fails; the snapshot does not take effect
    * @throws IOException if an I/O error occurs; the snapshot may or may not be present after a
    *     restart
    */

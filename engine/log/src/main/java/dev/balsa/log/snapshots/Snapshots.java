@@ -2,8 +2,8 @@ package dev.balsa.log.snapshots;
 
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
@@ -162,7 +162,7 @@ public final class Snapshots {
    *
    * @param meta a result of {@link #newest}
    * @throws NoSuchFileException if a newer snapshot has replaced it
-   * @throws DamagedSnapshotException if its header or trailer is corrupt
+   * @throws CorruptSnapshotException if its header or trailer is corrupt
    * @throws IOException if an I/O error occurs
    */
   public SnapshotReader open(SnapshotMeta meta) throws IOException {
@@ -316,7 +316,7 @@ public final class Snapshots {
       @Nullable SnapshotMeta newest,
       long sizeBytes,
       @Nullable FileList files,
-      List<DamagedSnapshotException> unusable) {
+      List<CorruptSnapshotException> unusable) {
     /** Returns the file name of any snapshot found, or null if there is none. */
     public @Nullable String anyName() {
       if (newest != null) {
@@ -329,7 +329,7 @@ public final class Snapshots {
      * Returns why a log with the given start cannot be used with these snapshots, or null if it
      * can. A snapshot must cover the entries before the start.
      */
-    public @Nullable DamagedLogException validate(LogId start) {
+    public @Nullable CorruptLogException validate(LogId start) {
       boolean covered =
           start.index() == 0
               || (newest != null
@@ -346,9 +346,9 @@ public final class Snapshots {
               + start.term()
               + ", so it requires a snapshot of that entry or a later one, but ";
       return unusable.isEmpty()
-          ? new DamagedLogException(
+          ? new CorruptLogException(
               SnapshotHeader.fileName(start.index(), start.term()), 0, 1, needs + "there is none")
-          : new DamagedLogException(
+          : new CorruptLogException(
               unusable.getFirst().file(),
               unusable.getFirst().offset(),
               1,
@@ -363,20 +363,20 @@ public final class Snapshots {
    */
   public static Found find(Disk disk, List<String> names, @Nullable LogSettings settings)
       throws IOException {
-    List<DamagedSnapshotException> unusable = new ArrayList<>();
+    List<CorruptSnapshotException> unusable = new ArrayList<>();
     List<String> snapshots = names.stream().filter(SnapshotHeader::isSnapshot).sorted().toList();
     for (String name : snapshots.reversed()) {
       try (Disk.File file = disk.open(name)) {
         SnapshotScan scan = SnapshotScan.of(name, file, settings);
         SnapshotMeta meta = scan.header().meta();
         if (!SnapshotHeader.fileName(meta).equals(name)) {
-          throw new DamagedSnapshotException(name, 0, "the file contains " + meta);
+          throw new CorruptSnapshotException(name, 0, "the file contains " + meta);
         }
         scan.checkAll();
         SnapshotHeader header = scan.header();
         FileList files = header.hasFiles() ? FileList.read(disk, meta, header.owner()) : null;
         return new Found(meta, scan.sizeBytes(), files, unusable);
-      } catch (DamagedSnapshotException e) {
+      } catch (CorruptSnapshotException e) {
         unusable.add(e);
       }
     }

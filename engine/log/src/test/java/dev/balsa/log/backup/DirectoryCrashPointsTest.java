@@ -184,7 +184,7 @@ class DirectoryCrashPointsTest {
             LogBackup backup = LogBackup.open(root.resolve("backups/monday"), ClusterLevel.LATEST);
             assertThat(List.of(backup.snapshotIndex(), backup.lastIndex())).containsExactly(1L, 4L);
             return Result.COMPLETE;
-          } catch (NoSuchFileException | DamagedBackupException e) {
+          } catch (NoSuchFileException | CorruptBackupException e) {
             assertThat(e.getMessage()).doesNotContain("corrupt", "last entry");
             return Result.ABSENT;
           }

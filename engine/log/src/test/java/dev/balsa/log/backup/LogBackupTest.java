@@ -12,7 +12,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
@@ -109,7 +109,7 @@ class LogBackupTest {
     assertThat(directory.isInPlace()).isTrue();
     Files.delete(directory.path().resolve("0000000001.segment"));
     assertThat(directory.isInPlace()).isFalse();
-    assertThatThrownBy(this::backup).isInstanceOf(DamagedLogException.class);
+    assertThatThrownBy(this::backup).isInstanceOf(CorruptLogException.class);
   }
 
   private static NewMember member(Path path) {
@@ -199,7 +199,7 @@ class LogBackupTest {
     Path target = newDirectory();
     assertThatThrownBy(
             () -> LogBackup.create(directory.path(), target, Instant.EPOCH, ClusterLevel.LATEST))
-        .isInstanceOf(DamagedLogException.class);
+        .isInstanceOf(CorruptLogException.class);
     assertThat(target).doesNotExist();
   }
 
@@ -263,10 +263,10 @@ class LogBackupTest {
       byte[] whole = Files.readAllBytes(file);
       Files.delete(file);
       assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
-          .isInstanceOf(DamagedBackupException.class);
+          .isInstanceOf(CorruptBackupException.class);
       Files.write(file, Arrays.copyOf(whole, whole.length / 2));
       assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
-          .isInstanceOf(DamagedBackupException.class);
+          .isInstanceOf(CorruptBackupException.class);
       Files.write(file, whole);
     }
   }
@@ -293,13 +293,13 @@ class LogBackupTest {
     Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
     Path backup = backup().directory();
     assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST))
-        .isInstanceOf(DamagedBackupException.class)
+        .isInstanceOf(CorruptBackupException.class)
         .hasMessageContainingAll("file.state", "does not match its checksum");
     Files.writeString(file, "fil");
     assertThatThrownBy(this::backup).hasMessageContaining("has 3 bytes instead of 4");
     Files.delete(file);
     assertThatThrownBy(this::backup)
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContainingAll("file.state", "missing");
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.directory.DataDirectoryException.Problem;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.SegmentedLog;
@@ -165,7 +165,7 @@ class DataDirectoryTest {
     try (DataDirectory data = open(ours)) {
       Files.copy(other.resolve("0000000001.segment"), ours.resolve("0000000001.segment"));
       assertThatThrownBy(() -> data.openLog(Workload.SETTINGS))
-          .isInstanceOf(DamagedLogException.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining("written by data directory 000000000000002b");
     }
   }

@@ -89,7 +89,7 @@ class IdentityFileTest {
       disk.bytes("identity.a")[at] ^= 1;
       disk.bytes("identity.b")[at] ^= 1;
       assertThat(((DataDirectoryException) catchThrowable(() -> open(disk))).problem())
-          .isInstanceOf(Problem.Damaged.class);
+          .isInstanceOf(Problem.Corrupt.class);
     }
   }
 
@@ -101,7 +101,7 @@ class IdentityFileTest {
     disk.delete("identity.b");
     disk.resize("identity.a", 63);
     assertThat(((DataDirectoryException) catchThrowable(() -> open(disk))).problem())
-        .isEqualTo(new Problem.Damaged("identity.a", "cannot be read (wrong length or checksum)"));
+        .isEqualTo(new Problem.Corrupt("identity.a", "cannot be read (wrong length or checksum)"));
   }
 
   @Test

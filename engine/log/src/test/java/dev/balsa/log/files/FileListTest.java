@@ -4,7 +4,7 @@ import static dev.balsa.log.segments.SnapshotsTest.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.disk.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +60,6 @@ class FileListTest {
 
   private static void assertRejected(ByteBuffer bytes) {
     assertThatThrownBy(() -> FileList.decode(bytes, meta(5, 1), 9))
-        .isInstanceOf(DamagedSnapshotException.class);
+        .isInstanceOf(CorruptSnapshotException.class);
   }
 }

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.CrashOutcome;
@@ -209,7 +209,7 @@ class FilesCrashPointsTest {
     assertThat(recover(disk)).isEqualTo("2 [a]");
     disk.bytes(FileList.fileName(meta(2, 1)))[30] ^= 1;
     assertThatThrownBy(() -> recover(disk))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining(FileList.fileName(meta(2, 1)));
     assertThat(disk.list()).contains("a.state");
   }

@@ -4,7 +4,7 @@ import static dev.balsa.log.segments.SnapshotsTest.content;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.faults.Operation;
@@ -71,7 +71,7 @@ class StateDirectoryTest {
       }
     });
     assertThatThrownBy(() -> write(directory, 10, "a"))
-        .isInstanceOf(DamagedSnapshotException.class);
+        .isInstanceOf(CorruptSnapshotException.class);
   }
 
   @Test

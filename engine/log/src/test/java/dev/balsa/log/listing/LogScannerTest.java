@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.files.FileList;
-import dev.balsa.log.segments.DamageTest;
+import dev.balsa.log.segments.CorruptionTest;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.segments.State;
 import dev.balsa.log.segments.Workload;
@@ -70,7 +70,7 @@ class LogScannerTest {
       }
     }
     assertThat(state).isEqualTo(workload.acked());
-    assertThat(ends).isEqualTo(DamageTest.segments(workload.disk).size() - 1).isPositive();
+    assertThat(ends).isEqualTo(CorruptionTest.segments(workload.disk).size() - 1).isPositive();
   }
 
   @Test
@@ -88,9 +88,9 @@ class LogScannerTest {
     MemoryDisk disk = workload.disk.copy();
     disk.bytes("0000000002.segment")[512 + 40] ^= 1;
     List<LogItem> items = items(disk);
-    assertThat(items).filteredOn(LogItem.Damage.class::isInstance).hasSize(1);
+    assertThat(items).filteredOn(LogItem.Corruption.class::isInstance).hasSize(1);
     assertThat(items.getLast()).isEqualTo(whole.getLast());
-    assertThat(items).filteredOn(item -> !(item instanceof LogItem.Damage)).isSubsetOf(whole);
+    assertThat(items).filteredOn(item -> !(item instanceof LogItem.Corruption)).isSubsetOf(whole);
     assertThat(LogScanner.of(disk).verify().isIntact()).isFalse();
   }
 
@@ -102,7 +102,7 @@ class LogScannerTest {
     assertThat(LogScanner.of(missing).verify().findings())
         .first()
         .isInstanceOfSatisfying(
-            LogItem.Damage.class, item -> assertThat(item.file()).isEqualTo("0000000002.segment"));
+            LogItem.Corruption.class, item -> assertThat(item.file()).isEqualTo("0000000002.segment"));
     MemoryDisk bad = workload.disk.copy();
     bad.bytes("0000000002.segment")[20] ^= 1;
     bad.bytes("0000000003.segment")[20] ^= 1;
@@ -115,7 +115,7 @@ class LogScannerTest {
   @Test
   void randomCorruptionIsRejectedCleanly() throws IOException {
     Workload workload = Workload.run(2, 30);
-    List<String> names = DamageTest.segments(workload.disk);
+    List<String> names = CorruptionTest.segments(workload.disk);
     Random random = new Random(1);
     for (int i = 0; i < 1500; i++) {
       MemoryDisk disk = workload.disk.copy();
@@ -137,7 +137,7 @@ class LogScannerTest {
           catchThrowable(() -> SegmentedLog.open(disk, Workload.SETTINGS).close());
       assertThat(verdict.isIntact()).as("round %d: %s", i, verdict).isEqualTo(rejection == null);
       if (rejection != null) {
-        assertThat(rejection).isInstanceOf(DamagedLogException.class);
+        assertThat(rejection).isInstanceOf(CorruptLogException.class);
       }
     }
   }

@@ -6,7 +6,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.faults.CrashOutcome;
 import dev.balsa.log.faults.MemoryDisk;
@@ -202,7 +202,7 @@ public class CrashPointsTest {
         state = state.with(more);
       }
       log.sync();
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       throw new AssertionError(when, e);
     }
     // Recovered records, and those acknowledged since, are durable (rule D6).

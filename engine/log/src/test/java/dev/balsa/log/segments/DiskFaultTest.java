@@ -7,7 +7,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
@@ -142,7 +142,7 @@ class DiskFaultTest {
       bytes[first + 20] ^= 4;
       assertThatThrownBy(() -> log.read(1, 100_000))
           .isInstanceOfSatisfying(
-              DamagedLogException.class,
+              CorruptLogException.class,
               e -> {
                 assertThat(e.file()).isEqualTo("0000000001.segment");
                 assertThat(e.index()).isEqualTo(1);

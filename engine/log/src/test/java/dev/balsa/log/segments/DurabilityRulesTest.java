@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
@@ -76,12 +76,12 @@ class DurabilityRulesTest {
     MemoryDisk record = twoBatches("now!");
     System.arraycopy(other, second, record.bytes(SEGMENT), second, LogRecord.HEAD_BYTES + 4);
     assertThatThrownBy(() -> SegmentedLog.open(record, SETTINGS))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("a record does not continue the previous record");
     MemoryDisk batch = twoBatches("now!");
     System.arraycopy(other, FIRST_BATCH + 512, batch.bytes(SEGMENT), FIRST_BATCH + 512, 512);
     assertThatThrownBy(() -> SegmentedLog.open(batch, SETTINGS))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("a batch does not continue the previous batch");
   }
 
@@ -176,7 +176,7 @@ class DurabilityRulesTest {
     MemoryDisk disk = threeBatches();
     disk.bytes(SEGMENT)[FIRST_BATCH + 2 * 512 + 60] ^= 1;
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("0000000001.segment at byte 1568, starting at entry 3:");
   }
 
@@ -184,16 +184,16 @@ class DurabilityRulesTest {
   void d2DoesNotTruncateBadRecordBeforeValidOne() throws IOException {
     MemoryDisk disk = threeBatches();
     // The second batch appears unwritten, but the third marks it as synced.
-    DamageTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 512, 512);
+    CorruptionTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 512, 512);
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("a later batch records it as synced");
   }
 
   @Test
   void d2LimitationLostLastBatchLooksUnwritten() throws IOException {
     MemoryDisk disk = threeBatches();
-    DamageTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 1024, 512);
+    CorruptionTest.unwrite(disk.bytes(SEGMENT), FIRST_BATCH + 1024, 512);
     try (SegmentedLog log = SegmentedLog.open(disk, SETTINGS)) {
       assertThat(log.lastIndex()).isEqualTo(2);
     }
@@ -205,7 +205,7 @@ class DurabilityRulesTest {
     disk.bytes(SEGMENT)[FIRST_BATCH + 512 + 60] ^= 1;
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
         .isInstanceOfSatisfying(
-            DamagedLogException.class,
+            CorruptLogException.class,
             e -> {
               assertThat(e.file()).isEqualTo(SEGMENT);
               assertThat(e.offset()).isEqualTo(FIRST_BATCH + 512 + BatchFrame.HEAD_BYTES);

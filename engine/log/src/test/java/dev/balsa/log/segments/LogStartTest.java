@@ -14,7 +14,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.core.TermRun;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
@@ -51,7 +51,7 @@ class LogStartTest {
   }
 
   private List<String> segments() throws IOException {
-    return DamageTest.segments(disk);
+    return CorruptionTest.segments(disk);
   }
 
   /**
@@ -167,9 +167,9 @@ class LogStartTest {
       start(log, 400, 1);
       killed = disk.copy();
     }
-    assertThat(DamageTest.segments(killed)).hasSizeGreaterThan(1);
+    assertThat(CorruptionTest.segments(killed)).hasSizeGreaterThan(1);
     try (SegmentedLog log = SegmentedLog.open(killed, SETTINGS)) {
-      assertThat(DamageTest.segments(killed)).hasSize(1);
+      assertThat(CorruptionTest.segments(killed)).hasSize(1);
       assertThat(log.recovered().start()).isEqualTo(new LogId(400, 1));
       assertThat(log.recovered().lastIndex()).isEqualTo(400);
     }
@@ -216,15 +216,15 @@ class LogStartTest {
   void rejectsMissingFirstSegmentUnlessCompacted() throws IOException {
     log(disk, SETTINGS, 100).close();
     disk.delete(SegmentHeader.fileName(1));
-    assertDamaged(disk, SegmentHeader.fileName(1), "its entries have not been compacted");
+    assertCorrupt(disk, SegmentHeader.fileName(1), "its entries have not been compacted");
     MemoryDisk other = new MemoryDisk();
     try (SegmentedLog log = log(other, SETTINGS, 100)) {
       take(log, meta(60, 1), content(60, LENGTH));
       start(log, 50, 1);
     }
-    String needed = DamageTest.segments(other).getFirst();
+    String needed = CorruptionTest.segments(other).getFirst();
     other.delete(needed);
-    assertDamaged(other, needed, "its entries have not been compacted");
+    assertCorrupt(other, needed, "its entries have not been compacted");
   }
 
   /** B40: a gap between the snapshot and the first entry. */
@@ -235,19 +235,19 @@ class LogStartTest {
     MemoryDisk missing = disk.copy();
     missing.delete(name);
     String wanted = SnapshotHeader.fileName(50, 1);
-    assertDamaged(missing, wanted, "the log starts after entry 50 of term 1", "there is none");
+    assertCorrupt(missing, wanted, "the log starts after entry 50 of term 1", "there is none");
     MemoryDisk corrupt = disk.copy();
     corrupt.bytes(name)[512 + 512 + 20] ^= 1;
-    assertDamaged(corrupt, name, "at byte 1024", "this one is corrupt: chunk 1");
+    assertCorrupt(corrupt, name, "at byte 1024", "this one is corrupt: chunk 1");
     MemoryDisk early = disk.copy();
     early.delete(name);
     early.put(SnapshotHeader.fileName(meta(49, 1)), snapshotFile(meta(49, 1)));
-    assertDamaged(early, wanted, "the log starts after entry 50 of term 1");
+    assertCorrupt(early, wanted, "the log starts after entry 50 of term 1");
     MemoryDisk without = disk.copy();
     for (String segment : segments()) {
       without.delete(segment);
     }
-    assertDamaged(without, SegmentHeader.fileName(1), "the log is missing, but " + name);
+    assertCorrupt(without, SegmentHeader.fileName(1), "the log is missing, but " + name);
   }
 
   @Test
@@ -371,7 +371,7 @@ class LogStartTest {
   void rejectsOtherFormatVersion(int version) throws IOException {
     log(disk, SETTINGS, 20).close();
     setVersion(disk, SegmentHeader.fileName(1), version);
-    assertDamaged(
+    assertCorrupt(
         disk,
         SegmentHeader.fileName(1),
         "format version " + version + ", but this release reads version 3");
@@ -403,7 +403,7 @@ class LogStartTest {
     return other.bytes(SnapshotHeader.fileName(meta)).clone();
   }
 
-  private static void assertDamaged(MemoryDisk disk, String file, String... texts)
+  private static void assertCorrupt(MemoryDisk disk, String file, String... texts)
       throws IOException {
     disk.listen(operation -> {
       if (operation.changes()) {
@@ -412,7 +412,7 @@ class LogStartTest {
     });
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
         .isInstanceOfSatisfying(
-            DamagedLogException.class, e -> assertThat(e.file()).isEqualTo(file))
+            CorruptLogException.class, e -> assertThat(e.file()).isEqualTo(file))
         .hasMessageContainingAll(texts);
     disk.listen(operation -> {});
     LogScanner.Verdict verdict = LogScanner.of(disk).verify();

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.MemoryDisk;
 import java.io.IOException;
@@ -97,11 +97,11 @@ class ScrubTest {
           assertThat(complaint == null).as("byte %d", at).isEqualTo(rejection == null);
           if (complaint != null) {
             found++;
-            assertThat(complaint).isInstanceOf(DamagedLogException.class);
-            DamagedLogException damage = (DamagedLogException) complaint;
-            assertThat(damage.file()).isEqualTo(second);
-            assertThat(damage.offset()).isLessThanOrEqualTo(at);
-            assertThat(damage.index()).isBetween(1L, (long) ENTRIES);
+            assertThat(complaint).isInstanceOf(CorruptLogException.class);
+            CorruptLogException corruption = (CorruptLogException) complaint;
+            assertThat(corruption.file()).isEqualTo(second);
+            assertThat(corruption.offset()).isLessThanOrEqualTo(at);
+            assertThat(corruption.index()).isBetween(1L, (long) ENTRIES);
           }
         }
         disk.bytes(second)[at] ^= 4;
@@ -121,12 +121,12 @@ class ScrubTest {
               .orElseThrow();
       disk.bytes(file)[1500] ^= 1;
       try (Scrub scrub = log.scrub()) {
-        assertThatThrownBy(() -> round(scrub, 1000)).isInstanceOf(DamagedSnapshotException.class);
+        assertThatThrownBy(() -> round(scrub, 1000)).isInstanceOf(CorruptSnapshotException.class);
         assertThat(scrub.isBetweenRounds()).isTrue();
         log.append(null, new LogId(50, 1), List.of());
         log.sync();
         assertThatThrownBy(() -> round(scrub, 1000))
-            .isInstanceOf(DamagedLogException.class)
+            .isInstanceOf(CorruptLogException.class)
             .hasMessageContaining(file)
             .hasMessageContaining("this one is corrupt");
       }
@@ -153,7 +153,7 @@ class ScrubTest {
       String second = segments().get(1);
       disk.delete(second);
       assertThatThrownBy(() -> round(scrub, 1 << 20))
-          .isInstanceOf(DamagedLogException.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining(second)
           .hasMessageContaining("the segment is missing");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
@@ -115,7 +115,7 @@ class SegmentRollTest {
     assertThat(LogScanner.of(left).verify().isIntact()).isFalse();
     assertThatThrownBy(() -> SegmentedLog.open(left, SETTINGS))
         .isInstanceOfSatisfying(
-            DamagedLogException.class, damage -> assertThat(damage.file()).isEqualTo(name));
+            CorruptLogException.class, corruption -> assertThat(corruption.file()).isEqualTo(name));
   }
 
   @ParameterizedTest
@@ -148,7 +148,7 @@ class SegmentRollTest {
     log.close();
     disk.delete(newest);
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
-        .isInstanceOf(DamagedLogException.class);
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
@@ -206,7 +206,7 @@ class SegmentRollTest {
     String name = fill(recycled);
     MemoryDisk left = beforeSync().afterPowerFailure(CrashOutcome.STRIPES);
     assertThat(recover(left)).isEqualTo(log.lastIndex() - 1);
-    assertThat(DamageTest.segments(left)).endsWith(name);
+    assertThat(CorruptionTest.segments(left)).endsWith(name);
   }
 
   @ParameterizedTest
@@ -229,7 +229,7 @@ class SegmentRollTest {
       write(1);
     }
     MemoryDisk left = disk.copy();
-    DamageTest.unwrite(left.bytes(name), 0, Sectors.SECTOR_BYTES);
+    CorruptionTest.unwrite(left.bytes(name), 0, Sectors.SECTOR_BYTES);
     assertRejected(left, name);
   }
 

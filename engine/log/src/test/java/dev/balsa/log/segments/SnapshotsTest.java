@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.HardState;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.MemoryDisk;
@@ -209,12 +209,12 @@ public class SnapshotsTest {
       SnapshotMeta voters = new SnapshotMeta(5, 1, new Configuration(List.of(1L)));
       for (SnapshotMeta wrong : List.of(meta(6, 1), meta(5, 2), voters)) {
         assertThatThrownBy(() -> receive(log, wrong, sent))
-            .isInstanceOf(DamagedSnapshotException.class);
+            .isInstanceOf(CorruptSnapshotException.class);
       }
       LogSettings elsewhere = SETTINGS.withGroup(4);
       byte[] group = file(elsewhere, meta(5, 1), 900);
       assertThatThrownBy(() -> receive(log, meta(5, 1), group))
-          .isInstanceOf(DamagedSnapshotException.class)
+          .isInstanceOf(CorruptSnapshotException.class)
           .hasMessageContaining("group 4, not 3");
       assertThatThrownBy(() -> log.snapshots().receive(meta(5, 1), 539))
           .isInstanceOf(IllegalArgumentException.class);
@@ -234,12 +234,12 @@ public class SnapshotsTest {
         corrupt[at] ^= 16;
         assertThat(catchThrowable(() -> receive(log, meta(5, 1), corrupt)))
             .as("byte %d", at)
-            .isInstanceOf(DamagedSnapshotException.class);
+            .isInstanceOf(CorruptSnapshotException.class);
         disk.put(SnapshotHeader.fileName(meta(5, 1)), corrupt);
         Snapshots snapshots = new Snapshots(disk, SETTINGS, reserve -> {}, meta(5, 1));
         assertThat(catchThrowable(() -> contentOf(snapshots)))
             .as("byte %d", at)
-            .isInstanceOf(DamagedSnapshotException.class);
+            .isInstanceOf(CorruptSnapshotException.class);
         assertThat(Snapshots.find(disk, disk.list(), SETTINGS).newest()).isNull();
       }
       disk.put(SnapshotHeader.fileName(meta(5, 1)), Arrays.copyOf(sound, sound.length + 1));
@@ -262,7 +262,7 @@ public class SnapshotsTest {
         assertThat(reader.read(0, before)).isEqualTo(3 * 512);
         assertThatThrownBy(() -> reader.read(3 * 512 + 511, ByteBuffer.allocate(1)))
             .isInstanceOfSatisfying(
-                DamagedSnapshotException.class,
+                CorruptSnapshotException.class,
                 e -> {
                   assertThat(e.file()).isEqualTo(SnapshotHeader.fileName(meta(5, 1)));
                   assertThat(e.offset()).isEqualTo(3 * 512);

@@ -306,7 +306,7 @@ final class Connection extends ByteToMessageDecoder {
     if (reason == null) {
       reason = rejection.text();
       if (channel().isActive()) {
-        sendNow(FrameType.REFUSED, groupId, rejection.from(directoryId)::encode)
+        sendNow(FrameType.REJECTED, groupId, rejection.from(directoryId)::encode)
             .addListener(ChannelFutureListener.CLOSE);
         // A peer that does not read must not keep the connection open.
         channel()

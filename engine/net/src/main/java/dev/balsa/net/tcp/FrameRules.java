@@ -19,7 +19,7 @@ final class FrameRules {
               + frame.type()
               + " frame of "
               + frame.body().length
-              + " bytes is unexpected; a dialed member sends only WELCOME, REFUSED, and "
+              + " bytes is unexpected; a dialed member sends only WELCOME, REJECTED, and "
               + "8-byte PING and PONG");
     }
   }

@@ -126,7 +126,7 @@ final class Inbound implements Connection.Owner {
         }
         connection.send(FrameType.PONG, out -> out.writeBytes(frame.body()));
       }
-      case REFUSED -> {
+      case REJECTED -> {
         RejectionFrame rejection = RejectionFrame.decode(frame.body());
         net.rejected(Direction.INBOUND, true, other.memberId(), connection, rejection);
         net.onRejection(rejection, /* isAuthenticated= */ true);

@@ -172,7 +172,7 @@ public final class Peer implements Connection.Owner {
   /** Skips the backoff because the member is known to be running. */
   void wake(boolean usesTls) {
     connector.peerUsesTls(usesTls);
-    if (state == State.WAITING || state == State.REFUSED) {
+    if (state == State.WAITING || state == State.REJECTED) {
       backoff.reset();
       dial();
     }
@@ -203,7 +203,7 @@ public final class Peer implements Connection.Owner {
       stale.close("member " + member + " has a new address");
       closed(stale, "member " + member + " has a new address");
     }
-    if (state == State.WAITING || state == State.REFUSED) {
+    if (state == State.WAITING || state == State.REJECTED) {
       dial();
     }
   }
@@ -236,7 +236,7 @@ public final class Peer implements Connection.Owner {
         FrameRules.expect(!connected, frame);
         welcome(from, frame);
       }
-      case REFUSED -> rejectedByPeer(from, RejectionFrame.decode(frame.body()));
+      case REJECTED -> rejectedByPeer(from, RejectionFrame.decode(frame.body()));
       case PONG -> {
         FrameRules.expect(connected && frame.body().length == 8, frame);
         counters.roundTrip((System.nanoTime() - ByteBuffer.wrap(frame.body()).getLong()) / 1000);
@@ -343,7 +343,7 @@ public final class Peer implements Connection.Owner {
       empty();
       return;
     }
-    state = rejected ? State.REFUSED : State.WAITING;
+    state = rejected ? State.REJECTED : State.WAITING;
     empty();
     if (wasConnected) {
       // Reset the backoff only after a stable connection, to avoid a tight reconnect loop.

@@ -7,7 +7,7 @@ public enum FrameType {
   /** Accepts a {@link #HELLO}. Also contains a {@link HelloFrame}. */
   WELCOME(2),
   /** The last frame on a connection, containing a {@link RejectionFrame} with the reason. */
-  REFUSED(3),
+  REJECTED(3),
   /** A liveness probe, containing 8 arbitrary bytes. */
   PING(4),
   /** The response to {@link #PING}, echoing its 8 bytes. */
@@ -29,7 +29,7 @@ public enum FrameType {
   REPLY(10);
 
   private static final FrameType[] BY_NUMBER = {
-    null, HELLO, WELCOME, REFUSED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP, CALL, REPLY
+    null, HELLO, WELCOME, REJECTED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP, CALL, REPLY
   };
 
   private final int number;

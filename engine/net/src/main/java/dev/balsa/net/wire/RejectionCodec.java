@@ -34,7 +34,7 @@ final class RejectionCodec {
    * unknown one is read as the reason that reports a difference in versions.
    */
   static @Nullable Rejection read(ByteReader in) {
-    int number = in.octet("refusal");
+    int number = in.octet("the rejection");
     if (number == 0) {
       return null;
     }

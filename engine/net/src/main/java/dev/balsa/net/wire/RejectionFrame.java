@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The body of a {@link FrameType#REFUSED} frame, which reports why the connection is being closed.
+ * The body of a {@link FrameType#REJECTED} frame, which reports why the connection is being closed.
  * It can precede the handshake, so its fields never change. A later level may add reasons and
  * append fields.
  *

@@ -55,7 +55,7 @@ class HandshakeTest {
           RejectionReason.WRONG_CLUSTER,
           "expected cluster id 00000000000ba15a, got 000000000000feed; member 2 belongs to another"
               + " cluster; check its peer addresses and its data directory");
-      one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REFUSED);
+      one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REJECTED);
       assertThat(one.link(2).lastError()).contains("expected cluster id");
     }
   }
@@ -257,7 +257,7 @@ class HandshakeTest {
         RawPeer two = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       one.awaitEvent("connected 2 INBOUND");
       two.send(
-          FrameType.REFUSED, new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
+          FrameType.REJECTED, new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
       assertThat(
               one.awaitRejection(Direction.INBOUND, true, RejectionReason.BOOT_COUNTER_BACK).text())
           .isEqualTo("a?b");

@@ -121,7 +121,7 @@ class MixedBuildsTest {
         RawPeer two = RawPeer.accept(server)) {
       two.expect(FrameType.HELLO);
       two.send(
-          FrameType.REFUSED,
+          FrameType.REJECTED,
           out -> {
             int start = out.writerIndex();
             TOO_OLD.encode(out);
@@ -174,7 +174,7 @@ class MixedBuildsTest {
   void rejectionBeforeAHandshakeIsIgnored() throws IOException {
     try (Node one = node(1, OLD_BUILD).start();
         RawPeer stranger = RawPeer.dial(members.address(1))) {
-      stranger.send(FrameType.REFUSED, TOO_OLD::encode);
+      stranger.send(FrameType.REJECTED, TOO_OLD::encode);
       one.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED);
       assertThat(one.count("level unsupported")).isZero();
     }
@@ -192,7 +192,7 @@ class MixedBuildsTest {
         Node one = new Node(members.settings(1, ca.member(1), TestCa.CLUSTER)).start();
         RawPeer two = RawPeer.acceptTls(server, theirs)) {
       two.expect(FrameType.HELLO);
-      two.send(FrameType.REFUSED, TOO_OLD::encode);
+      two.send(FrameType.REJECTED, TOO_OLD::encode);
       one.awaitRejection(Direction.OUTBOUND, true, BUILD_TOO_OLD);
       two.awaitEnd();
       assertThat(one.count("level unsupported 127")).isEqualTo(stops ? 1 : 0);

@@ -147,7 +147,7 @@ public final class RawPeer implements Closeable {
   /** Returns the rejection that closes the connection, skipping earlier frames. */
   public RejectionFrame rejection() throws IOException {
     for (Frame frame = read(); frame != null; frame = read()) {
-      if (frame.type() == FrameType.REFUSED) {
+      if (frame.type() == FrameType.REJECTED) {
         return RejectionFrame.decode(frame.body());
       }
     }

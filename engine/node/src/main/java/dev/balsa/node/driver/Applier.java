@@ -366,10 +366,10 @@ final class Applier implements Agent {
   private void snapshot(Request.TakeSnapshot request) {
     if (appliedIndex.get() == 0 || configuration.isNone()) {
       request.fail(
-          new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
+          new NotDone(NotDone.Reason.REJECTED, "this member has not applied any entries yet"));
     } else if (!snapshot(request.reclaimsSpace() ? List.of(request) : List.of())) {
       request.fail(
-          new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
+          new NotDone(NotDone.Reason.REJECTED, "the state machine does not support snapshots"));
     } else if (!request.reclaimsSpace()) {
       request.succeed(appliedIndex.get());
     }

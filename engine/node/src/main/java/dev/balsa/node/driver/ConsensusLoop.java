@@ -259,7 +259,7 @@ final class ConsensusLoop implements Agent {
       case Effect.ReadReady ready -> requests.ready(ready.id(), ready.readIndex(), status.term());
       case Effect.Proposed proposed ->
           requests.proposed(proposed.id(), proposed.firstIndex(), proposed.term());
-      case Effect.Refused rejected ->
+      case Effect.Rejected rejected ->
           requests.rejected(nowNanos, rejected.id(), rejected.reason(), rejected.leader());
       case Effect.Transferred transferred -> requests.transferred(transferred);
       case Effect.RoleChanged changed -> {

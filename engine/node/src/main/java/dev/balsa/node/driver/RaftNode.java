@@ -287,7 +287,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @param query see {@link #read(Supplier)}
    * @return a future that fails as described for {@link #read(Supplier)}. For {@link
    *     Consistency#LEASE}, it also fails with {@link
-   *     dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if leases are disabled on the
+   *     dev.balsa.node.RequestException.NotDone.Reason#REJECTED} if leases are disabled on the
    *     leader
    */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(

@@ -124,7 +124,7 @@ public final class RequestIntake {
     }
     String unreadable = stateMachine.rejection(command);
     if (unreadable != null) {
-      return reject(NotDone.Reason.REFUSED, unreadable);
+      return reject(NotDone.Reason.REJECTED, unreadable);
     }
     if (!proposalBytes.tryAcquire(Proposal.costBytes(command))) {
       return reject(
@@ -302,7 +302,7 @@ public final class RequestIntake {
   private NotDone witnessRejection(Request<?> request) {
     boolean snapshot = request instanceof Request.TakeSnapshot;
     return new NotDone(
-        snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
+        snapshot ? NotDone.Reason.REJECTED : NotDone.Reason.NOT_LEADER,
         "member " + settings.member() + " is a witness and has no state; try another member");
   }
 }

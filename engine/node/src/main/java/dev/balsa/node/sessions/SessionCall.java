@@ -116,7 +116,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   /** Returns whether the last rejection rules out a retry. */
   boolean isUnretryable() {
     return switch (rejected.reason()) {
-      case TOO_LARGE, REFUSED, OLDER_MEMBER, STOPPED, NOT_LEADER -> true;
+      case TOO_LARGE, REJECTED, OLDER_MEMBER, STOPPED, NOT_LEADER -> true;
       // The disk may stay full for a long time, so fail immediately if the outcome is known.
       case NO_SPACE -> !ambiguous;
       case NO_LEADER, LOST, OVERLOADED, SESSION_EXPIRED -> false;

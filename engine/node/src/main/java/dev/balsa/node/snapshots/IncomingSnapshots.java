@@ -2,7 +2,7 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.Snapshots;
@@ -173,11 +173,11 @@ final class IncomingSnapshots {
       into.commit();
       ended(current, into, true);
       return durable(current);
-    } catch (DamagedSnapshotException damaged) {
+    } catch (CorruptSnapshotException corrupt) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "discarded the snapshot of entry %d from member %d: %s: %s"
-              .formatted(index, current.from(), damaged.file(), damaged.why()));
+              .formatted(index, current.from(), corrupt.file(), corrupt.why()));
       ended(current, into, false);
       // This makes the sender start over.
       return new SnapshotChunkResponse(index, 0, 0, List.of(), false);

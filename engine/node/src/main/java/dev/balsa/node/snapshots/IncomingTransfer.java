@@ -2,7 +2,7 @@ package dev.balsa.node.snapshots;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.IncomingFiles;
@@ -106,7 +106,7 @@ final class IncomingTransfer {
   /**
    * Writes the bytes of a chunk for as long as they are the next ones that are wanted.
    *
-   * @throws DamagedSnapshotException if a part is corrupt; the transfer must then be closed
+   * @throws CorruptSnapshotException if a part is corrupt; the transfer must then be closed
    */
   void write(long position, Bytes chunk) throws IOException {
     byte[] bytes = chunk.toArray();
@@ -143,7 +143,7 @@ final class IncomingTransfer {
 
   private void select(FileList offered) throws IOException {
     if (offered.sizeBytes() != sizes.filesBytes()) {
-      throw new DamagedSnapshotException(
+      throw new CorruptSnapshotException(
           FileList.fileName(meta), 0, "its files do not have " + sizes.filesBytes() + " bytes");
     }
     PinnedFiles pinned = snapshots.files().pinListed();
@@ -180,7 +180,7 @@ final class IncomingTransfer {
   /**
    * Makes the complete snapshot this member's latest, unless it has a newer one.
    *
-   * @throws DamagedSnapshotException if the stream is corrupt
+   * @throws CorruptSnapshotException if the stream is corrupt
    */
   void commit() throws IOException {
     stream.commit(chosen);

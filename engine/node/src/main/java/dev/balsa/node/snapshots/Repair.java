@@ -5,7 +5,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.log.files.StateDirectory;
@@ -137,7 +137,7 @@ public final class Repair {
               + ". Its name in the data directory is "
               + file
               + ", and no other member has a copy. Restore a backup; see docs/server/backup.md.",
-          new DamagedLogException(file, 0, 1, String.valueOf(found.getMessage())));
+          new CorruptLogException(file, 0, 1, String.valueOf(found.getMessage())));
     }
     if (now.role() == RoleName.LEADER && transfers.tryAcquire(1)) {
       Request.TransferLeadership transfer =

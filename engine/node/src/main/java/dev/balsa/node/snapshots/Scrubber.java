@@ -1,8 +1,8 @@
 package dev.balsa.node.snapshots;
 
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.files.FileScrub;
 import dev.balsa.log.segments.Scrub;
@@ -86,10 +86,10 @@ public final class Scrubber {
     int read = 0;
     try {
       read = scrub.step(Scrub.BUFFER_BYTES);
-    } catch (DamagedLogException damage) {
+    } catch (CorruptLogException corruption) {
       throw new UncheckedIOException(
-          "scrubbing found corrupt data: " + damage.getMessage(), damage);
-    } catch (DamagedSnapshotException unneeded) {
+          "scrubbing found corrupt data: " + corruption.getMessage(), corruption);
+    } catch (CorruptSnapshotException unneeded) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "a snapshot is corrupt; the log still has all of its entries, and the next "

@@ -3,7 +3,7 @@ package dev.balsa.node.snapshots;
 import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
@@ -428,9 +428,9 @@ public final class Snapshotter implements Agent {
       rate.sent(next.send(nowNanos), turnNanos);
     } catch (CorruptFileException reportedForRepair) {
       end(next.to(), false);
-    } catch (DamagedSnapshotException damaged) {
+    } catch (CorruptSnapshotException corrupt) {
       if (next.meta().equals(snapshots.newest())) {
-        throw damaged;
+        throw corrupt;
       }
       // The corrupt snapshot is obsolete, so the node can continue. The next attempt sends the
       // latest one.
@@ -439,7 +439,7 @@ public final class Snapshotter implements Agent {
           "stopped sending an old snapshot of entry "
               + next.meta().index()
               + ": "
-              + damaged.getMessage());
+              + corrupt.getMessage());
       end(next.to(), false);
     }
     return true;

@@ -178,7 +178,7 @@ public final class RequestErrors {
 
   /** Returns the exception for a request that is not currently possible. */
   public static NotDone rejected(String reason) {
-    return new NotDone(Reason.REFUSED, reason);
+    return new NotDone(Reason.REJECTED, reason);
   }
 
   /** Returns the exception for an upgrade that may take effect. */

@@ -266,8 +266,8 @@ class ConsensusLoopTest {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"))));
     arrive(3, new ForwardedRead(78, 4, false));
     turn(
-        new Effect.Refused(1, Rejection.NOT_LEADER, 2),
-        new Effect.Refused(2, Rejection.NOT_LEADER, 2));
+        new Effect.Rejected(1, Rejection.NOT_LEADER, 2),
+        new Effect.Rejected(2, Rejection.NOT_LEADER, 2));
     assertThat(transport.taken())
         .containsExactly(
             new Sent(3, new ForwardedProposalResponse(77, Rejection.NOT_LEADER, 0, 0, 2)),

@@ -64,7 +64,7 @@ class LeadershipTest {
       assertNotDone(elsewhere, Reason.NOT_LEADER);
       assertThat(Await.failure(elsewhere))
           .hasMessageContaining("send the request to member " + leader.id());
-      assertNotDone(unknown, Reason.REFUSED);
+      assertNotDone(unknown, Reason.REJECTED);
       assertThat(Await.failure(unknown)).hasMessage("member 9 is not one of the other voters");
     }
   }
@@ -171,8 +171,8 @@ class LeadershipTest {
       CompletableFuture<?> atLeader = read(cluster.leader(), Consistency.LEASE);
       CompletableFuture<?> atFollower = read(cluster.follower(), Consistency.LEASE);
       cluster.settle();
-      assertNotDone(atLeader, Reason.REFUSED);
-      assertNotDone(atFollower, Reason.REFUSED);
+      assertNotDone(atLeader, Reason.REJECTED);
+      assertNotDone(atFollower, Reason.REJECTED);
       assertThat(Await.failure(atFollower)).hasMessageContaining("leaseDriftPermille is 0");
     }
   }

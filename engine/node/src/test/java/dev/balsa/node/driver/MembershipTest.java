@@ -186,7 +186,7 @@ class MembershipTest {
       SteppedCluster cluster, UnaryOperator<MembershipTarget> change, String reason) {
     CompletableFuture<MembershipView> done = cluster.leader().node().changeMembers(change);
     cluster.settle();
-    assertNotDone(done, Reason.REFUSED);
+    assertNotDone(done, Reason.REJECTED);
     assertThat(Await.failure(done)).hasMessageContaining(reason);
   }
 
@@ -209,7 +209,7 @@ class MembershipTest {
       assertThat(first).isNotDone();
       assertThat(changed(cluster, now -> now.without(4)).configuration().voters())
           .containsExactly(1L, 2L, 3L);
-      assertNotDone(first, Reason.REFUSED);
+      assertNotDone(first, Reason.REJECTED);
       assertThat(Await.failure(first))
           .hasMessageContaining("superseded by another membership change");
     }

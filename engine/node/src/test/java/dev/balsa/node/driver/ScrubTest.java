@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.driver.SteppedCluster.Member;
@@ -59,13 +59,13 @@ class ScrubTest {
           .hasMessageContaining(FIRST_SEGMENT)
           .cause()
           .isInstanceOfSatisfying(
-              DamagedLogException.class,
-              damage -> assertThat(damage.offset()).isBetween(15_000L, 20_000L));
+              CorruptLogException.class,
+              corruption -> assertThat(corruption.offset()).isBetween(15_000L, 20_000L));
       cluster.kill(corrupted.id());
       write(cluster, 5);
       assertThatThrownBy(() -> cluster.start(corrupted.id()))
           .hasMessageContaining(FIRST_SEGMENT)
-          .hasCauseInstanceOf(DamagedLogException.class);
+          .hasCauseInstanceOf(CorruptLogException.class);
     }
   }
 

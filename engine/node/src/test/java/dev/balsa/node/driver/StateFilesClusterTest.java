@@ -3,7 +3,7 @@ package dev.balsa.node.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.files.FileList;
 import dev.balsa.node.Counter;
 import dev.balsa.node.FileMachine;
@@ -310,6 +310,6 @@ class StateFilesClusterTest {
     assertThat(member.failure())
         .hasMessageContaining(firstFile(member).getFileName().toString())
         .hasMessageContaining("docs/server/backup.md")
-        .hasCauseInstanceOf(DamagedLogException.class);
+        .hasCauseInstanceOf(CorruptLogException.class);
   }
 }

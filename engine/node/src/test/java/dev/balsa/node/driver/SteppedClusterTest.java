@@ -46,7 +46,7 @@ class SteppedClusterTest {
   @Test
   void rejectsUndecodableCommandWithoutStoppingMembers() {
     try (SteppedCluster cluster = cluster(3)) {
-      assertNotDone(cluster.leader().node().propose(ListMachine.UNREADABLE), Reason.REFUSED);
+      assertNotDone(cluster.leader().node().propose(ListMachine.UNREADABLE), Reason.REJECTED);
       Member follower = cluster.follower();
       follower
           .node()

@@ -26,7 +26,7 @@ class UpgradeTest {
 
   private static void assertRejected(MixedCluster cluster, Member at, String... reasons) {
     CompletableFuture<Integer> upgrade = cluster.await(at.node().upgrade());
-    assertNotDone(upgrade, NotDone.Reason.REFUSED);
+    assertNotDone(upgrade, NotDone.Reason.REJECTED);
     assertThat(Await.failure(upgrade)).hasMessageContainingAll(reasons);
   }
 

@@ -127,7 +127,7 @@ class WitnessTest {
               witness.read(new Consistency.Bounded(1000), () -> "d"))) {
         assertThat(rejection(each)).isEqualTo(NotDone.Reason.NOT_LEADER);
       }
-      assertThat(rejection(witness.takeSnapshot())).isEqualTo(NotDone.Reason.REFUSED);
+      assertThat(rejection(witness.takeSnapshot())).isEqualTo(NotDone.Reason.REJECTED);
       assertThatThrownBy(witness.propose(Bytes.utf8("a"))::join)
           .hasMessageContaining("member 3 is a witness and has no state");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Event;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.disk.ByteRange;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.RecordingTransport;
@@ -131,7 +131,7 @@ class SnapshotWritingTest {
   }
 
   /** Corrupts the snapshot being sent, and then lets the follower request its end. */
-  private void continueWithDamage(SnapshotMeta sent, long sizeBytes) throws IOException {
+  private void continueWithCorruption(SnapshotMeta sent, long sizeBytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(file(sent), "rw")) {
       for (int at = FIRST_CHUNK; at < FIRST_CHUNK + CONTENT_BYTES; at += 50) {
         file.seek(at);
@@ -159,7 +159,7 @@ class SnapshotWritingTest {
     member.hand(new SnapshotterMessage.Send(2));
     member.take(meta(5), content(5));
     member.events();
-    continueWithDamage(meta(2), sizeBytes);
+    continueWithCorruption(meta(2), sizeBytes);
     assertThat(member.events()).containsExactly(new Event.SnapshotSent(2, 2, false));
     member.hand(new SnapshotterMessage.Send(2));
     assertThat(member.transport().taken().getLast().toString()).contains("index=5");
@@ -170,8 +170,8 @@ class SnapshotWritingTest {
     open(null);
     member.take(meta(2), content(2));
     member.hand(new SnapshotterMessage.Send(2));
-    assertThatThrownBy(() -> continueWithDamage(meta(2), member.sizeBytes()))
-        .hasCauseInstanceOf(DamagedSnapshotException.class);
+    assertThatThrownBy(() -> continueWithCorruption(meta(2), member.sizeBytes()))
+        .hasCauseInstanceOf(CorruptSnapshotException.class);
   }
 
   private static void carry(SnapshotMember from, long id, SnapshotMember to) {

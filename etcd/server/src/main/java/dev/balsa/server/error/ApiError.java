@@ -77,7 +77,7 @@ public record ApiError(
       case TOO_LARGE -> of(KvError.TOO_LARGE);
       case SESSION_EXPIRED -> of(UNAVAILABLE, "etcdserver: session expired");
       case NOT_LEADER -> of(UNAVAILABLE, "balsa: " + notDone.getMessage());
-      case REFUSED, OLDER_MEMBER -> of(FAILED_PRECONDITION, "balsa: " + notDone.getMessage());
+      case REJECTED, OLDER_MEMBER -> of(FAILED_PRECONDITION, "balsa: " + notDone.getMessage());
       case STOPPED -> STOPPED;
     };
   }

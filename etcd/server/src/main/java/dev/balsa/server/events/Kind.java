@@ -19,7 +19,7 @@ enum Kind {
     return switch (effect) {
       case Effect.Send send -> of(send.message());
       case Effect.ToObserver seen -> RARE;
-      case Effect.Refused rejected -> RARE;
+      case Effect.Rejected rejected -> RARE;
       case Effect.ReadLog read -> RARE;
       case Effect.SendSnapshot send -> RARE;
       case Effect.RestoreSnapshot restore -> RARE;

@@ -8,7 +8,7 @@ import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.requests.KeyValue;
 import dev.balsa.kv.requests.LeaseGrantRequest;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.server.migration.bbolt.BboltReader;
 import dev.balsa.server.rpc.Protos;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class EtcdImport {
    * Reads a snapshot into an empty builder.
    *
    * @param checksDigest false for a file from etcd's data directory, which has no SHA-256 checksum
-   * @throws DamagedBackupException if the file is corrupt, incomplete or not an etcd snapshot
+   * @throws CorruptBackupException if the file is corrupt, incomplete or not an etcd snapshot
    */
   public static EtcdImport read(Path path, boolean checksDigest, StoreBuilder store)
       throws IOException {
@@ -50,20 +50,20 @@ public final class EtcdImport {
         checkDigest(path, file);
       }
       if (!buckets.has(KeyBucket.NAME) || !buckets.has(EtcdSchema.META)) {
-        throw new DamagedBackupException(path, "it is a bbolt file, but lacks etcd's buckets");
+        throw new CorruptBackupException(path, "it is a bbolt file, but lacks etcd's buckets");
       }
       EtcdImport imported = new EtcdImport(store);
       imported.readBuckets(buckets);
       return imported;
     } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
-      throw new DamagedBackupException(
+      throw new CorruptBackupException(
           path, "it contains an invalid record (" + e.getMessage() + ")");
     }
   }
 
   static void checkDigest(Path path, FileChannel file) throws IOException {
     if (file.size() % SECTOR_BYTES != EtcdSchema.DIGEST_BYTES) {
-      throw new DamagedBackupException(
+      throw new CorruptBackupException(
           path,
           "it has no SHA-256 checksum, so it is either truncated or copied from a data "
               + "directory, which requires --skip-hash-check");
@@ -75,7 +75,7 @@ public final class EtcdImport {
       digest.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
     }
     if (!Arrays.equals(digest.digest(), in.readNBytes(EtcdSchema.DIGEST_BYTES))) {
-      throw new DamagedBackupException(path, "its content does not match its SHA-256 checksum");
+      throw new CorruptBackupException(path, "its content does not match its SHA-256 checksum");
     }
   }
 

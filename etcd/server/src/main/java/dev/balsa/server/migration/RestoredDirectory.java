@@ -3,7 +3,7 @@ package dev.balsa.server.migration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.core.Bytes;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.migration.bbolt.BboltReader;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public record RestoredDirectory(
    * @param database the file {@code member/snap/db}
    * @param wal the directory of the WAL
    * @return null if etcd has used the files or is using them, or if the restore did not complete
-   * @throws DamagedBackupException if the database is corrupt
+   * @throws CorruptBackupException if the database is corrupt
    */
   public static @Nullable RestoredDirectory read(Path database, Path wal) throws IOException {
     List<UnknownFieldSet> records = records(wal.resolve(FIRST_SEGMENT));
@@ -76,7 +76,7 @@ public record RestoredDirectory(
       }
       return read(new BboltReader(database, file), metadata.build(), entries);
     } catch (InvalidProtocolBufferException | JacksonException | IllegalArgumentException e) {
-      throw new DamagedBackupException(database, "its members are invalid (" + e + ")");
+      throw new CorruptBackupException(database, "its members are invalid (" + e + ")");
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.balsa.server.process;
 
 import dev.balsa.exception.BalsaStartException;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.RemovedException;
@@ -18,7 +18,7 @@ public enum ExitCode {
       "An argument or the environment is invalid: for example, an unknown flag or a heap that is too small."),
   SECOND_COPY(3, "Another process is using the data directory."),
   ADDRESS_BUSY(4, "The address is already in use."),
-  DAMAGED(5, "The data directory, backup or snapshot is corrupt."),
+  CORRUPT(5, "The data directory, backup or snapshot is corrupt."),
   WRONG_IDENTITY(6, "The data directory belongs to another cluster or member."),
   UNAVAILABLE(
       7,
@@ -67,7 +67,7 @@ public enum ExitCode {
     return switch (kind) {
       case DIRECTORY_LOCKED -> SECOND_COPY;
       case ADDRESS_IN_USE -> ADDRESS_BUSY;
-      case CORRUPT -> DAMAGED;
+      case CORRUPT -> CORRUPT;
       case UNSUPPORTED_FORMAT -> UNSUPPORTED_FORMAT;
       case IDENTITY_MISMATCH -> WRONG_IDENTITY;
       case FENCED -> RETIRED;
@@ -90,7 +90,7 @@ public enum ExitCode {
     return switch (cause) {
       case DivergedException other -> DIVERGED;
       case RemovedException removed -> REMOVED;
-      case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;
+      case UncheckedIOException io when io.getCause() instanceof CorruptLogException -> CORRUPT;
       default -> NODE_FAILED;
     };
   }

@@ -62,7 +62,7 @@ class EventHubTest {
             new Effect.Commit(7),
             new Effect.ReadReady(10, 7),
             new Effect.Proposed(9, 7, 1, 5),
-            new Effect.Refused(9, Rejection.NOT_LEADER, 1),
+            new Effect.Rejected(9, Rejection.NOT_LEADER, 1),
             new Effect.RoleChanged(RoleName.PRE_CANDIDATE, 5),
             new Effect.LeaderChanged(5, 1),
             new Effect.Noted(Mark.SNAPSHOT_KNOWN)));

@@ -16,7 +16,7 @@ import dev.balsa.kv.requests.CompactionRequest;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.table.TableSettings;
 import dev.balsa.log.Disk;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.FileList;
 import dev.balsa.log.files.ListedFile;
@@ -254,7 +254,7 @@ class EtcdSnapshotTest {
 
   private void rejected(byte[] file, boolean checksDigest, String reason) {
     assertThatThrownBy(() -> read(file, checksDigest))
-        .isInstanceOf(DamagedBackupException.class)
+        .isInstanceOf(CorruptBackupException.class)
         .hasMessageContainingAll("snap.db", reason);
   }
 }

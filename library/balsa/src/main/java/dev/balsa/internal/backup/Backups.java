@@ -18,10 +18,10 @@ public final class Backups {
   /**
    * Backs up the data directory of a member, which may be running; see {@link LogBackup#create}.
    */
-  public static LogBackup create(Path directory, Path folder) throws IOException {
+  public static LogBackup create(Path directory, Path destination) throws IOException {
     return LogBackup.create(
         directory,
-        folder,
+        destination,
         Instant.now().truncatedTo(ChronoUnit.SECONDS),
         Build.current().highestLevel());
   }

@@ -4,7 +4,7 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
@@ -24,7 +24,7 @@ public final class QuorumRecovery {
    * Looks at the data of a member, and changes nothing.
    *
    * @param cluster the name of the former cluster
-   * @throws BalsaStartException if the directory is in use, damaged, empty, or belongs to another
+   * @throws BalsaStartException if the directory is in use, corrupt, empty, or belongs to another
    *     member
    */
   public static DirectorySummary look(String cluster, Path directory, long member) {
@@ -35,7 +35,7 @@ public final class QuorumRecovery {
       throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
     } catch (UnsupportedFormatException e) {
       throw new BalsaStartException(Kind.UNSUPPORTED_FORMAT, String.valueOf(e.getMessage()), e);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + directory + ")", e);
     } catch (IOException e) {
       throw new BalsaStartException(

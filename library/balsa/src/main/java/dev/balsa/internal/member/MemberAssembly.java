@@ -10,7 +10,7 @@ import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
@@ -228,7 +228,7 @@ public record MemberAssembly(
       case Problem.WrongCluster wrong -> Kind.IDENTITY_MISMATCH;
       case Problem.WrongMember wrong -> Kind.IDENTITY_MISMATCH;
       case Problem.Fenced fenced -> Kind.FENCED;
-      case Problem.Damaged damaged -> Kind.CORRUPT;
+      case Problem.Corrupt corrupt -> Kind.CORRUPT;
       case Problem.IdentityMissing missing -> Kind.CORRUPT;
       case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
       case Problem.LogMissing missing -> Kind.CORRUPT;
@@ -242,7 +242,7 @@ public record MemberAssembly(
     Path path = cluster.directory();
     try {
       return directory.openLog(cluster.memberSettings().log());
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       if (e.getCause() instanceof UnsupportedFormatException format) {
         throw new BalsaStartException(
             Kind.UNSUPPORTED_FORMAT,

@@ -87,7 +87,7 @@ final class SessionWrites implements Writes {
         .propose(command)
         .exceptionally(thrown -> {
           RuntimeException failure = EventLoop.cause(thrown);
-          throw failure instanceof NotDone rejected && rejected.reason() == NotDone.Reason.REFUSED
+          throw failure instanceof NotDone rejected && rejected.reason() == NotDone.Reason.REJECTED
               ? new KvException(KvError.valueOf(String.valueOf(rejected.getMessage())))
               : failure;
         });
@@ -147,7 +147,7 @@ final class SessionWrites implements Writes {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
       // The session reports this only if no earlier attempt is ambiguous; see propose.
-      case KvException rejected -> new NotDone(NotDone.Reason.REFUSED, rejected.error().name());
+      case KvException rejected -> new NotDone(NotDone.Reason.REJECTED, rejected.error().name());
       case RejectedException closed -> new NotDone(NotDone.Reason.STOPPED, message);
       case TransportException failed ->
           switch (failed.kind()) {

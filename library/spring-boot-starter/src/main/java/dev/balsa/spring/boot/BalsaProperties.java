@@ -30,7 +30,7 @@ import org.springframework.util.unit.DataSize;
  * @param clusterName Name of the cluster, which is the same on all members.
  * @param listen Address (host:port) that this member binds to. Defaults to its own address.
  * @param join Whether this member waits to be added to an existing cluster.
- * @param rejoin Whether this member recovers from its peers if its data is lost or damaged.
+ * @param rejoin Whether this member recovers from its peers if its data is lost or corrupt.
  * @param insecurePlaintext Whether this member accepts connections from other machines without TLS.
  * @param electionTimeout Minimum time without a heartbeat before this member starts an election.
  * @param heartbeatInterval Time between the leader's heartbeats.

@@ -42,8 +42,8 @@ public final class FileFormats {
         files.term();
         files.stateFields();
         return null;
-      } catch (IllegalArgumentException damaged) {
-        return damaged.getMessage();
+      } catch (IllegalArgumentException corrupt) {
+        return corrupt.getMessage();
       }
     }
   }

@@ -47,10 +47,10 @@ public record DirectorySettings(int size, int basePort) {
               Integer.parseInt(properties.getProperty(BASE_PORT, "")));
       read.layout(directory);
       return read;
-    } catch (IllegalArgumentException damaged) {
+    } catch (IllegalArgumentException corrupt) {
       throw new IllegalArgumentException(
           file + " does not specify the cluster size and base port. Delete it, or pass --size.",
-          damaged);
+          corrupt);
     }
   }
 

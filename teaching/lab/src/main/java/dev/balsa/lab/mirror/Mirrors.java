@@ -362,7 +362,7 @@ public final class Mirrors implements NodeObserver, AutoCloseable {
         return true;
       }
       return false;
-    } catch (IllegalArgumentException | CharacterCodingException damaged) {
+    } catch (IllegalArgumentException | CharacterCodingException corrupt) {
       return false;
     }
   }

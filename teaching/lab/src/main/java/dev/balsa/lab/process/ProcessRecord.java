@@ -48,7 +48,7 @@ public record ProcessRecord(long pid, long startedMillis, long node) {
               fields.required("pid").longValue(),
               fields.required("started_millis").longValue(),
               fields.required("node").longValue()));
-    } catch (IllegalArgumentException | JacksonException damaged) {
+    } catch (IllegalArgumentException | JacksonException corrupt) {
       return Optional.empty();
     }
   }

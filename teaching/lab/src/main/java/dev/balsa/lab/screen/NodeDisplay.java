@@ -54,7 +54,7 @@ public record NodeDisplay(
     try {
       String vote = files.votedFor();
       return "term " + files.term() + (vote.isEmpty() ? ", no vote" : ", voted for " + vote);
-    } catch (IllegalArgumentException damaged) {
+    } catch (IllegalArgumentException corrupt) {
       return files.storage().strip();
     }
   }

@@ -45,7 +45,7 @@ final class FiveNodes {
   private static final int READS = 1_000;
   private static final long RECONNECT_MILLIS = 20;
   private static final long REQUEST_MILLIS = 5_000;
-  private static final int DAMAGED = 5;
+  private static final int CORRUPT = 5;
 
   private final LabCluster labCluster;
   private final Report report;
@@ -307,8 +307,8 @@ final class FiveNodes {
     report.check(
         new Fact(
             Requirement.LC_18,
-            code == DAMAGED && output.contains(segment.getFileName().toString()),
-            "exit code " + DAMAGED + " and the name " + segment.getFileName(),
+            code == CORRUPT && output.contains(segment.getFileName().toString()),
+            "exit code " + CORRUPT + " and the name " + segment.getFileName(),
             "exit code " + code + ", '" + output + "'"));
     labCluster.startAndAwait(node);
     everyStateIs(NEW);

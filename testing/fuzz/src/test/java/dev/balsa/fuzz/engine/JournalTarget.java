@@ -8,7 +8,7 @@ import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.groups.journal.Journal;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.CrashOutcome;
@@ -43,7 +43,7 @@ final class JournalTarget implements FuzzTarget {
     }
 
     @Override
-    public void markRejected(int group, DamagedLogException cause) {
+    public void markRejected(int group, CorruptLogException cause) {
       that(group >= 0, "a group that cannot exist is marked");
       rejected.add(group);
     }
@@ -97,7 +97,7 @@ final class JournalTarget implements FuzzTarget {
     Journal opened;
     try {
       opened = Journal.open(valid.diskChangedBy(input), SETTINGS, groups);
-    } catch (DamagedLogException declared) {
+    } catch (CorruptLogException declared) {
       that(writes[0] == 0, "a rejected journal was replayed");
       return false;
     }
@@ -116,7 +116,7 @@ final class JournalTarget implements FuzzTarget {
     SegmentedLog opened;
     try {
       opened = journal.openLog(group, disk, SETTINGS);
-    } catch (DamagedLogException declared) {
+    } catch (CorruptLogException declared) {
       return 0;
     }
     try (SegmentedLog log = opened) {

@@ -12,7 +12,7 @@ import dev.balsa.core.Raft;
 import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.fuzz.FuzzTarget;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.faults.MemoryDisk;
@@ -93,13 +93,13 @@ public final class LogTarget implements FuzzTarget {
     SegmentedLog opened;
     try {
       opened = SegmentedLog.open(disk, SETTINGS);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a rejected log changed");
       // The scanner accepts any owner and group.
-      that(!verdict.isIntact() || e.why().matches(".*(directory|group).*"), "no damage is listed");
+      that(!verdict.isIntact() || e.why().matches(".*(directory|group).*"), "no corruption is listed");
       return false;
     }
-    that(verdict.isIntact(), "a log with listed damage was opened");
+    that(verdict.isIntact(), "a log with listed corruption was opened");
     long lastIndex;
     try (SegmentedLog log = opened) {
       lastIndex = use(log);
@@ -114,7 +114,7 @@ public final class LogTarget implements FuzzTarget {
     try {
       SegmentedLog.open(disk, SETTINGS).close();
       that(false, "a log with an unsupported record was opened");
-    } catch (DamagedLogException expected) {
+    } catch (CorruptLogException expected) {
       that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a newer log was changed");
     }
   }

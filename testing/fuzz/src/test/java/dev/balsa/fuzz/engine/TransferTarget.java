@@ -6,7 +6,7 @@ import static dev.balsa.fuzz.engine.LogTarget.MEMBERS;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.fuzz.Changes;
 import dev.balsa.fuzz.FuzzTarget;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.snapshots.SnapshotReader;
@@ -79,7 +79,7 @@ final class TransferTarget implements FuzzTarget {
         receiver.write(at, ByteBuffer.wrap(sent, at, Math.min(messageBytes, sent.length - at)));
       }
       receiver.commit();
-    } catch (DamagedSnapshotException declared) {
+    } catch (CorruptSnapshotException declared) {
       that(disk.list().equals(receiverDisk.list()), "a rejected snapshot left a file");
       return false;
     }

@@ -13,7 +13,7 @@ import dev.balsa.fuzz.Changes;
 import dev.balsa.kv.StoreBuilder;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.disk.FileDisk;
 import dev.balsa.log.files.StateDirectory;
 import dev.balsa.server.migration.EtcdImport;
@@ -151,7 +151,7 @@ final class EtcdFiles {
     Files.write(segment, log.toArray());
     try {
       return RestoredDirectory.read(database, directory) != null;
-    } catch (DamagedBackupException rejected) {
+    } catch (CorruptBackupException rejected) {
       return false;
     }
   }

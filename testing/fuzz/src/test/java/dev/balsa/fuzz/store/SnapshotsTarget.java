@@ -19,7 +19,7 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.kv.requests.Request;
 import dev.balsa.kv.requests.RestoreRequest;
 import dev.balsa.kv.requests.TickRequest;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ final class SnapshotsTarget implements FuzzTarget {
           return etcd.isRestoreLog(content);
         }
       }
-    } catch (DamagedBackupException rejected) {
+    } catch (CorruptBackupException rejected) {
       return false;
     }
     use(replica.copy());

@@ -9,9 +9,9 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.fuzz.FuzzTarget;
 import dev.balsa.fuzz.engine.LogTarget;
 import dev.balsa.fuzz.engine.ValidFiles;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import dev.balsa.log.backup.LogBackup;
 import dev.balsa.log.backup.NewMember;
 import dev.balsa.log.segments.SegmentedLog;
@@ -105,7 +105,7 @@ final class DirectoryTarget implements FuzzTarget {
         bootCounter = data.identity().bootCounter();
       }
       DirectorySummary.at(root.resolve("data"), 1, 1, ClusterLevel.LATEST).address(2);
-    } catch (DataDirectoryException | DamagedLogException declared) {
+    } catch (DataDirectoryException | CorruptLogException declared) {
       return false;
     }
     try (DataDirectory data = open(root)) {
@@ -118,7 +118,7 @@ final class DirectoryTarget implements FuzzTarget {
     LogBackup backup;
     try {
       backup = LogBackup.open(root.resolve("backup"), ClusterLevel.LATEST);
-    } catch (DamagedBackupException | UnsupportedFormatException declared) {
+    } catch (CorruptBackupException | UnsupportedFormatException declared) {
       return false;
     }
     Path restored = root.resolve("restored");

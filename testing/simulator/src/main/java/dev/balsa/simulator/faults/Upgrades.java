@@ -150,7 +150,7 @@ public final class Upgrades {
         world.mark(SimMarks.UPGRADE_DONE);
       }
     } else if (cause instanceof RequestException.NotDone notDone) {
-      if (notDone.reason() == RequestException.NotDone.Reason.REFUSED) {
+      if (notDone.reason() == RequestException.NotDone.Reason.REJECTED) {
         world.mark(SimMarks.UPGRADE_REJECTED);
       }
     } else if (cause instanceof RequestException.Unknown) {

@@ -106,7 +106,7 @@ final class CommitsAreAnnounced implements Property {
             leader.followers.of(forwarder).awaitedIndex = proposed.firstIndex();
           }
         }
-        case Effect.Refused rejected -> leader.forwarders.remove(rejected.id());
+        case Effect.Rejected rejected -> leader.forwarders.remove(rejected.id());
         case Effect.SendSnapshot send -> {
           leader.followers.of(send.to()).isAsked = true;
           leader.followers.of(send.to()).installIndex = send.meta().index();

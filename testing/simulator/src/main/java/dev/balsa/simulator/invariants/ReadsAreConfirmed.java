@@ -69,7 +69,7 @@ final class ReadsAreConfirmed implements Property {
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
         case Effect.ReadReady ready -> check(member, leader, ready.id());
-        case Effect.Refused rejected -> leader.asked.remove(rejected.id());
+        case Effect.Rejected rejected -> leader.asked.remove(rejected.id());
         case Effect.Send send -> sent(leader, send.message());
         case Effect.Persist write -> write.thenSend().forEach(message -> sent(leader, message));
         default -> {}

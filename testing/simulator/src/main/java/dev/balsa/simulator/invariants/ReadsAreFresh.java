@@ -60,7 +60,7 @@ final class ReadsAreFresh implements Property {
                   + committed
                   + " was committed before the request");
         }
-      } else if (effects.get(i) instanceof Effect.Refused rejected) {
+      } else if (effects.get(i) instanceof Effect.Rejected rejected) {
         committedWhenAsked.remove(rejected.id());
       }
     }

@@ -75,7 +75,7 @@ public final class Digest {
         mix(proposed.firstIndex());
         mix(proposed.term());
       }
-      case Effect.Refused rejected -> {
+      case Effect.Rejected rejected -> {
         mix(7);
         mix(rejected.id());
         mix(rejected.reason().name().hashCode());

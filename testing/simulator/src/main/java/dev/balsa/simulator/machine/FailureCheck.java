@@ -1,7 +1,7 @@
 package dev.balsa.simulator.machine;
 
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.node.DivergedException;
@@ -38,12 +38,12 @@ final class FailureCheck {
       world.trace(machine.member(), "stops: " + root.getMessage());
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
-    } else if (root instanceof DamagedLogException corrupted
+    } else if (root instanceof CorruptLogException corrupted
         && ListedFile.isStateFile(corrupted.file())
         && machine.disk().wasCorrupted(corrupted.file())
         && process.raft().configuration().members().size() == 1) {
       world.trace(machine.member(), "has no other member to repair " + corrupted.file());
-    } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
+    } else if ((root instanceof CorruptLogException || root instanceof CorruptSnapshotException)
         && machine.disk().corruption() != null) {
       world.mark(SimMarks.CORRUPTION_FOUND_RUNNING);
       world.checker().rejected(machine.member());

@@ -1,7 +1,7 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Recovered;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.UnsupportedFormatException;
@@ -182,7 +182,7 @@ public final class Machine {
         world.mark(SimMarks.STARTED_FULL);
       }
       return opened;
-    } catch (DamagedLogException corrupted) {
+    } catch (CorruptLogException corrupted) {
       reject(corrupted);
       return rejects ? null : open();
     } catch (InjectedException | DiskFullException failed) {
@@ -203,7 +203,7 @@ public final class Machine {
    * Handles corruption found at startup. The member must not vote, acknowledge entries or start
    * until it is repaired. With automatic rejoining, the data is set aside.
    */
-  private void reject(DamagedLogException found) {
+  private void reject(CorruptLogException found) {
     CorruptionKind corruption = disk().corruption();
     if (corruption == null) {
       throw new InvariantViolation(

@@ -2,7 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Entry;
 import dev.balsa.groups.journal.Journal;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.PrefixDisk;
@@ -64,7 +64,7 @@ public record OpenedLog(SegmentedLog log, List<Entry> entries, List<String> mark
     }
 
     @Override
-    public void markRejected(int group, DamagedLogException reason) {
+    public void markRejected(int group, CorruptLogException reason) {
       throw new InvariantViolation(
           "a crash does not corrupt the log",
           "the journal of member " + member + ": " + reason.getMessage());

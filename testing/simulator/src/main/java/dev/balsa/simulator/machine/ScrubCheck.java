@@ -1,6 +1,6 @@
 package dev.balsa.simulator.machine;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.segments.Scrub;
 import dev.balsa.node.ScrubLimits;
 import dev.balsa.simulator.disk.Inode;
@@ -60,7 +60,7 @@ final class ScrubCheck {
   }
 
   /** Called when a process detects corruption at startup. */
-  void found(DamagedLogException corruption) {
+  void found(CorruptLogException corruption) {
     if (due && corruption.file().endsWith(SEGMENT) && corruption.file().compareTo(open) < 0) {
       throw new InvariantViolation(
           "corruption in unused data is detected",

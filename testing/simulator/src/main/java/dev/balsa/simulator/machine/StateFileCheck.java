@@ -2,7 +2,7 @@ package dev.balsa.simulator.machine;
 
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptSnapshotException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.FileList;
@@ -191,7 +191,7 @@ public final class StateFileCheck {
     ByteBuffer bytes = ByteBuffer.wrap(list.durable(0, list.durableBytes()));
     try {
       return FileList.decode(bytes, meta, machine.logSettings().owner()).files();
-    } catch (DamagedSnapshotException corrupted) {
+    } catch (CorruptSnapshotException corrupted) {
       if (machine.disk().corruption() == null) {
         throw violation(DURABLE, corrupted.toString());
       }

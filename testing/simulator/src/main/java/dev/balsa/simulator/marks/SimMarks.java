@@ -284,7 +284,7 @@ public final class SimMarks {
       case OVERLOADED -> Optional.of(PROPOSAL_OVERLOADED);
       case NO_SPACE -> Optional.of(PROPOSAL_WITHOUT_SPACE);
       case NOT_LEADER -> Optional.of(WITNESS_ASKED);
-      case TOO_LARGE, SESSION_EXPIRED, REFUSED, OLDER_MEMBER, STOPPED -> Optional.empty();
+      case TOO_LARGE, SESSION_EXPIRED, REJECTED, OLDER_MEMBER, STOPPED -> Optional.empty();
     };
   }
 }

@@ -7,7 +7,7 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.Disk;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.segments.SegmentedLog;
@@ -134,7 +134,7 @@ class DiskCorruptionTest {
         assertThat(log.recovered().hardState()).isEqualTo(new HardState(3, 2));
         assertThat(all(log)).as("attempt %d", attempt).isEqualTo(entries);
         whole++;
-      } catch (DamagedLogException e) {
+      } catch (CorruptLogException e) {
         rejected++;
       }
     }

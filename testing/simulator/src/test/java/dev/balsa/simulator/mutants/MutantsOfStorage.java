@@ -48,7 +48,7 @@ final class MutantsOfStorage {
               """
               return image.hasUnwritten(sectors, frame.offset(), frame.end())
                       ? unlessSynced(frame.offset(), new End.Torn(frame.offset(), at))
-                      : new End.Damaged(at, reason);\
+                      : new End.Corrupt(at, reason);\
               """,
               "return new End.Torn(frame.offset(), at);"),
           usual(

@@ -4,7 +4,7 @@ import static dev.balsa.server.migration.bbolt.BboltFormat.ELEMENT_BYTES;
 import static dev.balsa.server.migration.bbolt.BboltFormat.HEAD_BYTES;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -45,7 +45,7 @@ public final class BboltReader {
    *
    * @param path used only in error messages
    * @param file the open file, which the caller must close after use
-   * @throws DamagedBackupException if the file is corrupt, truncated or not a bbolt file
+   * @throws CorruptBackupException if the file is corrupt, truncated or not a bbolt file
    */
   public BboltReader(Path path, FileChannel file) throws IOException {
     this.path = path;
@@ -54,7 +54,7 @@ public final class BboltReader {
     pageBytes = meta.getInt(24);
     pageCount = meta.getLong(56);
     if (pageCount > file.size() / pageBytes) {
-      throw damaged(
+      throw corrupt(
           "it is truncated: it has " + file.size() + " of " + pageCount * pageBytes + " bytes");
     }
     new Walk((name, bucket) -> buckets.put(name.utf8(), bucket)).page(meta.getLong(32), 0);
@@ -68,7 +68,7 @@ public final class BboltReader {
   /**
    * Visits the pairs of a bucket in ascending key order. A missing bucket is treated as empty.
    *
-   * @throws DamagedBackupException if a node is corrupt
+   * @throws CorruptBackupException if a node is corrupt
    */
   public void forEach(String bucket, Visitor visitor) throws IOException {
     Bytes value = buckets.get(bucket);
@@ -76,7 +76,7 @@ public final class BboltReader {
       return;
     }
     if (value.length() < BboltFormat.BUCKET_BYTES) {
-      throw damaged("bucket " + bucket + " has no root");
+      throw corrupt("bucket " + bucket + " has no root");
     }
     long root = numbers(value).getLong(0);
     if (root == 0) {
@@ -100,7 +100,7 @@ public final class BboltReader {
       }
     }
     if (newest == null) {
-      throw damaged("it is not an etcd snapshot (a bbolt file, version 2)");
+      throw corrupt("it is not an etcd snapshot (a bbolt file, version 2)");
     }
     return newest;
   }
@@ -124,7 +124,7 @@ public final class BboltReader {
     ByteBuffer into = ByteBuffer.wrap(bytes);
     while (into.hasRemaining()) {
       if (file.read(into, position + into.position()) < 0) {
-        throw damaged("it is truncated at byte " + (position + into.position()));
+        throw corrupt("it is truncated at byte " + (position + into.position()));
       }
     }
     return Bytes.wrap(bytes);
@@ -136,8 +136,8 @@ public final class BboltReader {
         .order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private DamagedBackupException damaged(String reason) {
-    return new DamagedBackupException(path, reason);
+  private CorruptBackupException corrupt(String reason) {
+    return new CorruptBackupException(path, reason);
   }
 
   /** One traversal of a bucket's tree. */
@@ -153,10 +153,10 @@ public final class BboltReader {
     void page(long page, int depth) throws IOException {
       String where = "page " + page;
       if (page < 2 || page >= pageCount) {
-        throw damaged("it refers to " + where + " but has only " + pageCount + " pages");
+        throw corrupt("it refers to " + where + " but has only " + pageCount + " pages");
       }
       if (depth > DEPTH_MAX || ++nodes > pageCount) {
-        throw damaged(where + " is part of a cycle");
+        throw corrupt(where + " is part of a cycle");
       }
       Bytes first = read(page * pageBytes, pageBytes);
       ByteBuffer head = numbers(first);
@@ -164,7 +164,7 @@ public final class BboltReader {
       if (head.getLong(0) != page
           || page + pages > pageCount
           || pages * pageBytes > NODE_BYTES_MAX) {
-        throw damaged(where + " has an invalid header");
+        throw corrupt(where + " has an invalid header");
       }
       node(pages == 1 ? first : read(page * pageBytes, (int) pages * pageBytes), where, depth);
     }
@@ -173,7 +173,7 @@ public final class BboltReader {
       ByteBuffer head = numbers(part(node, 0, HEAD_BYTES, where));
       short flags = head.getShort(8);
       if (flags != BboltFormat.BRANCH && flags != BboltFormat.LEAF) {
-        throw damaged(where + " is neither a branch nor a leaf");
+        throw corrupt(where + " is neither a branch nor a leaf");
       }
       int end = HEAD_BYTES + Short.toUnsignedInt(head.getShort(10)) * ELEMENT_BYTES;
       ByteBuffer elements = numbers(part(node, 0, end, where));
@@ -185,7 +185,7 @@ public final class BboltReader {
         long from = at + Integer.toUnsignedLong(elements.getInt(at + 4));
         Bytes key = part(node, from, elements.getInt(at + 8), where);
         if (key.compareTo(lastKey) <= 0) {
-          throw damaged(where + " has keys out of order");
+          throw corrupt(where + " has keys out of order");
         }
         lastKey = key;
         visitor.accept(key, part(node, from + key.length(), elements.getInt(at + 12), where));
@@ -194,7 +194,7 @@ public final class BboltReader {
 
     private Bytes part(Bytes node, long from, int length, String where) throws IOException {
       if (length < 0 || from + length > node.length()) {
-        throw damaged(where + " refers to bytes beyond its end");
+        throw corrupt(where + " refers to bytes beyond its end");
       }
       return node.slice((int) from, (int) from + length);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.log.backup.DamagedBackupException;
+import dev.balsa.log.backup.CorruptBackupException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -122,12 +122,12 @@ class BboltTest {
   void rejectsTruncatedFile() {
     byte[] file = write(pairs(100, 8, 100));
     assertThatThrownBy(() -> read(Arrays.copyOf(file, file.length - 1)))
-        .isInstanceOf(DamagedBackupException.class)
+        .isInstanceOf(CorruptBackupException.class)
         .hasMessageContaining("truncated");
   }
 
   @Test
-  void corruptNodesThrowOnlyDamagedBackupException() throws IOException {
+  void corruptNodesThrowOnlyCorruptBackupException() throws IOException {
     byte[] whole = write(pairs(80, 8, 100));
     int rejected = 0;
     for (int page = 3 * 4096; page < whole.length; page += 4096) {
@@ -137,7 +137,7 @@ class BboltTest {
           file[at] = (byte) (file[at] ^ bits);
           try {
             read(file);
-          } catch (DamagedBackupException e) {
+          } catch (CorruptBackupException e) {
             rejected++;
           }
         }

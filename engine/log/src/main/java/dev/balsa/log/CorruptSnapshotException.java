@@ -6,14 +6,14 @@ import java.io.IOException;
  * Thrown if a snapshot was modified after it became durable. A corrupt snapshot is neither restored
  * nor sent; the data is recovered from the log, an older snapshot, or another member.
  */
-public final class DamagedSnapshotException extends IOException {
+public final class CorruptSnapshotException extends IOException {
   private static final long serialVersionUID = 1;
 
   private final String file;
   private final long offset;
   private final String reason;
 
-  public DamagedSnapshotException(String file, long offset, String reason) {
+  public CorruptSnapshotException(String file, long offset, String reason) {
     super(
         "The snapshot is corrupt: "
             + file

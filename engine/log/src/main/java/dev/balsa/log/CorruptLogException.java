@@ -7,7 +7,7 @@ import java.io.IOException;
  * than a crash. Acknowledged entries may be lost, so the log is neither truncated nor opened (rules
  * D2, D3).
  */
-public final class DamagedLogException extends IOException {
+public final class CorruptLogException extends IOException {
   private static final long serialVersionUID = 1;
 
   private final String file;
@@ -15,7 +15,7 @@ public final class DamagedLogException extends IOException {
   private final long index;
   private final String reason;
 
-  public DamagedLogException(String file, long offset, long index, String reason) {
+  public CorruptLogException(String file, long offset, long index, String reason) {
     super(
         "The log is corrupt: "
             + file

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Thrown if a backup is corrupt or incomplete, or if the directory is not a backup. */
-public final class DamagedBackupException extends IOException {
+public final class CorruptBackupException extends IOException {
   private static final long serialVersionUID = 1;
 
   /**
@@ -12,7 +12,7 @@ public final class DamagedBackupException extends IOException {
    *
    * @param reason the reason, such as "it is truncated"
    */
-  public DamagedBackupException(Path backup, String reason) {
+  public CorruptBackupException(Path backup, String reason) {
     super("cannot use " + backup + ": " + reason + ". Use another copy or create a new backup");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.Sectors;
 import dev.balsa.log.disk.Checksum;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tests corruption, as opposed to crashes. A log either opens with all acknowledged data or is
  * rejected with a file, offset, and index, and the scanner agrees with recovery.
  */
-public class DamageTest {
+public class CorruptionTest {
   private static final int SECTOR_BYTES = 512;
   private static final LogSettings SETTINGS = Workload.SETTINGS;
 
@@ -43,7 +43,7 @@ public class DamageTest {
       for (int at = 0; at < 4096; at++) {
         int bit = at % 8;
         int position = at;
-        Throwable rejection = openDamaged(disk -> disk.bytes(name)[position] ^= (byte) (1 << bit));
+        Throwable rejection = openCorrupt(disk -> disk.bytes(name)[position] ^= (byte) (1 << bit));
         boolean counts = counting.get(at);
         // The first sector after the end could be a batch with a corrupt header, so it may be
         // rejected too.
@@ -52,11 +52,11 @@ public class DamageTest {
               .as("%s: bit %d of byte %d flipped, %d bytes used", name, bit, at, used)
               .isEqualTo(counts);
         }
-        if (rejection instanceof DamagedLogException damage) {
-          assertThat(damage.file()).isIn(name, nextName(name));
-          assertThat(damage.offset())
-              .isBetween(damage.file().equals(name) ? at - 2048L : 0L, (long) at);
-          assertThat(damage.index()).isBetween(1L, highestIndex() + 1);
+        if (rejection instanceof CorruptLogException corruption) {
+          assertThat(corruption.file()).isIn(name, nextName(name));
+          assertThat(corruption.offset())
+              .isBetween(corruption.file().equals(name) ? at - 2048L : 0L, (long) at);
+          assertThat(corruption.index()).isBetween(1L, highestIndex() + 1);
         }
       }
     }
@@ -69,9 +69,9 @@ public class DamageTest {
         for (int at = 0; at < usedBytes(name); at += length) {
           int from = at;
           assertThat(
-                  openDamaged(disk -> Arrays.fill(disk.bytes(name), from, from + length, (byte) 0)))
+                  openCorrupt(disk -> Arrays.fill(disk.bytes(name), from, from + length, (byte) 0)))
               .as("%s: %d zeros at %d", name, length, at)
-              .isInstanceOf(DamagedLogException.class);
+              .isInstanceOf(CorruptLogException.class);
         }
       }
     }
@@ -89,7 +89,7 @@ public class DamageTest {
         boolean looksTorn = (last || secondLast) && at >= lastBatch(name);
         int from = at;
         Throwable rejection =
-            openDamaged(disk -> unwrite(disk.bytes(name), from, SECTOR_BYTES), last && looksTorn);
+            openCorrupt(disk -> unwrite(disk.bytes(name), from, SECTOR_BYTES), last && looksTorn);
         assertThat(rejection == null).as("%s: lost sector at %d", name, at).isEqualTo(looksTorn);
       }
     }
@@ -112,7 +112,7 @@ public class DamageTest {
             int place = target;
             boolean looksTorn =
                 to.equals(last) && !from.equals(last) && place == source && place >= lastBatch(to);
-            openDamaged(
+            openCorrupt(
                 disk -> System.arraycopy(sector, 0, disk.bytes(to), place, SECTOR_BYTES),
                 looksTorn);
           }
@@ -127,14 +127,14 @@ public class DamageTest {
       for (int at = SECTOR_BYTES; at + SECTOR_BYTES < usedBytes(name); at += SECTOR_BYTES) {
         int first = at;
         assertThat(
-                openDamaged(disk -> {
+                openCorrupt(disk -> {
                   byte[] bytes = disk.bytes(name);
                   byte[] moved = Arrays.copyOfRange(bytes, first, first + SECTOR_BYTES);
                   System.arraycopy(bytes, first + SECTOR_BYTES, bytes, first, SECTOR_BYTES);
                   System.arraycopy(moved, 0, bytes, first + SECTOR_BYTES, SECTOR_BYTES);
                 }))
             .as("%s: sectors exchanged at %d", name, at)
-            .isInstanceOf(DamagedLogException.class);
+            .isInstanceOf(CorruptLogException.class);
       }
     }
   }
@@ -143,9 +143,9 @@ public class DamageTest {
   void rejectsSegmentOfWrongSize() throws IOException {
     for (String name : segments(workload.disk)) {
       for (int length : List.of(0, 1, 511, 512, 4095, 4097, 8192)) {
-        assertThat(openDamaged(disk -> disk.resize(name, length)))
+        assertThat(openCorrupt(disk -> disk.resize(name, length)))
             .as("%s: %d bytes long", name, length)
-            .isInstanceOf(DamagedLogException.class)
+            .isInstanceOf(CorruptLogException.class)
             .hasMessageContaining(name);
       }
     }
@@ -155,9 +155,9 @@ public class DamageTest {
   @Test
   void rejectsMissingSegment() throws IOException {
     for (String name : segments(workload.disk)) {
-      assertThat(openDamaged(disk -> assertThatDeletes(disk, name)))
+      assertThat(openCorrupt(disk -> assertThatDeletes(disk, name)))
           .as("%s is missing", name)
-          .isInstanceOf(DamagedLogException.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining(name)
           .hasMessageContaining("missing");
     }
@@ -174,9 +174,9 @@ public class DamageTest {
     for (int at = SECTOR_BYTES; at < mark; at += SECTOR_BYTES) {
       int from = at;
       assertThat(
-              openDamaged(
+              openCorrupt(
                   disk -> unwrite(disk.bytes(secondLast), from, mark + SECTOR_BYTES - from)))
-          .isInstanceOf(DamagedLogException.class)
+          .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining("it does not continue where " + secondLast + " ends");
     }
   }
@@ -187,8 +187,8 @@ public class DamageTest {
     for (String from : names) {
       for (String to : names) {
         if (!from.equals(to)) {
-          assertThat(openDamaged(disk -> disk.put(to, workload.disk.bytes(from))))
-              .isInstanceOf(DamagedLogException.class);
+          assertThat(openCorrupt(disk -> disk.put(to, workload.disk.bytes(from))))
+              .isInstanceOf(CorruptLogException.class);
         }
       }
     }
@@ -198,7 +198,7 @@ public class DamageTest {
   void rejectsSegmentOfAnotherDirectory() throws IOException {
     MemoryDisk foreign = workload.disk.copy();
     assertThatThrownBy(() -> SegmentedLog.open(foreign, SETTINGS.withOwner(8)))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("written by data directory 0000000000000007")
         .hasMessageContaining("this is 0000000000000008");
   }
@@ -207,7 +207,7 @@ public class DamageTest {
   void rejectsLogOfAnotherGroup() {
     LogSettings other = new LogSettings(4096, 1800, 1024, 400, 4, 7);
     assertThatThrownBy(() -> SegmentedLog.open(workload.disk.copy(), other))
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContaining("group 3, not 4");
   }
 
@@ -223,18 +223,18 @@ public class DamageTest {
       }
     });
     assertThatThrownBy(() -> SegmentedLog.open(disk, SETTINGS))
-        .isInstanceOf(DamagedLogException.class);
+        .isInstanceOf(CorruptLogException.class);
   }
 
-  private static Throwable openDamaged(Consumer<MemoryDisk> damage) throws IOException {
-    return openDamaged(damage, false);
+  private static Throwable openCorrupt(Consumer<MemoryDisk> corruption) throws IOException {
+    return openCorrupt(corruption, false);
   }
 
   /** Returns why the log was rejected, or null if it opened with all acknowledged data. */
-  private static Throwable openDamaged(Consumer<MemoryDisk> damage, boolean mayLoseLastBatch)
+  private static Throwable openCorrupt(Consumer<MemoryDisk> corruption, boolean mayLoseLastBatch)
       throws IOException {
     MemoryDisk disk = workload.disk.copy();
-    damage.accept(disk);
+    corruption.accept(disk);
     LogScanner.Verdict verdict = LogScanner.of(disk).verify();
     Throwable rejection =
         catchThrowable(() -> {
@@ -247,7 +247,7 @@ public class DamageTest {
           }
         });
     if (rejection != null) {
-      assertThat(rejection).isInstanceOf(DamagedLogException.class);
+      assertThat(rejection).isInstanceOf(CorruptLogException.class);
     }
     assertThat(verdict.isIntact()).as("%s", verdict).isEqualTo(rejection == null);
     return rejection;
