@@ -41,7 +41,9 @@ import picocli.CommandLine.Spec;
 public final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIRECTORY", description = "Backup directory; must be empty or not exist.")
+  @Parameters(
+      paramLabel = "DIRECTORY",
+      description = "Backup directory; must be empty or not exist.")
   private Path destination;
 
   @Option(

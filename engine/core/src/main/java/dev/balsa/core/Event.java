@@ -91,7 +91,8 @@ public sealed interface Event {
   /**
    * A request for a linearizable read.
    *
-   * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link Effect.Rejected}
+   * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link
+   *     Effect.Rejected}
    * @param byLease whether a valid lease may replace the heartbeat round (dissertation §6.4.1)
    * @param forwarder the member that forwarded the read, or {@link HardState#NONE} for a local
    *     client

@@ -74,7 +74,8 @@ public record DirectorySummary(
     DirectorySummary summary = read(directory, slot, segments.getLast());
     // A recovered member has no peer from which it could repair a file.
     LogScanner scanner = LogScanner.of(directory);
-    List<LogItem.Corruption> corrupt = scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
+    List<LogItem.Corruption> corrupt =
+        scanner.verifyFiles(scanner.files(), /* readsContents= */ true);
     if (!corrupt.isEmpty()) {
       throw corrupt.getFirst().toException();
     }

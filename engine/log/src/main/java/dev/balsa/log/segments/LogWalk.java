@@ -122,7 +122,8 @@ public final class LogWalk {
       CorruptLogException unreadable = corrupt(id, corruption.offset(), corruption.reason());
       if (foundUnsupported) {
         unreadable.initCause(
-            new UnsupportedFormatException(SegmentHeader.fileName(id) + ": " + corruption.reason()));
+            new UnsupportedFormatException(
+                SegmentHeader.fileName(id) + ": " + corruption.reason()));
       }
       throw unreadable;
     }

@@ -102,7 +102,8 @@ class LogScannerTest {
     assertThat(LogScanner.of(missing).verify().findings())
         .first()
         .isInstanceOfSatisfying(
-            LogItem.Corruption.class, item -> assertThat(item.file()).isEqualTo("0000000002.segment"));
+            LogItem.Corruption.class,
+            item -> assertThat(item.file()).isEqualTo("0000000002.segment"));
     MemoryDisk bad = workload.disk.copy();
     bad.bytes("0000000002.segment")[20] ^= 1;
     bad.bytes("0000000003.segment")[20] ^= 1;

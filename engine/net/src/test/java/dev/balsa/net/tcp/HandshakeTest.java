@@ -257,7 +257,8 @@ class HandshakeTest {
         RawPeer two = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       one.awaitEvent("connected 2 INBOUND");
       two.send(
-          FrameType.REJECTED, new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
+          FrameType.REJECTED,
+          new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
       assertThat(
               one.awaitRejection(Direction.INBOUND, true, RejectionReason.BOOT_COUNTER_BACK).text())
           .isEqualTo("a?b");

@@ -229,7 +229,7 @@ class MixedBuildsTest {
       Thread.startVirtualThread(call);
       try (RawPeer two = RawPeer.acceptTls(server, theirs)) {
         two.expect(FrameType.CALL);
-        two.send(FrameType.REFUSED, TOO_OLD::encode);
+        two.send(FrameType.REJECTED, TOO_OLD::encode);
         assertThatThrownBy(call::get)
             .cause()
             .isExactlyInstanceOf(IOException.class)

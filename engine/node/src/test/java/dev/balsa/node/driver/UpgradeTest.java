@@ -158,7 +158,7 @@ class UpgradeTest {
           List.of(
               leader.changeMembers(members -> members.withLearner(4, "")),
               leader.changeMembers(members -> members.withVoter(4, "")))) {
-        assertNotDone(cluster.await(added), NotDone.Reason.REFUSED);
+        assertNotDone(cluster.await(added), NotDone.Reason.REJECTED);
         assertThat(Await.failure(added))
             .hasMessageContainingAll("cannot add member 4", "version 1.0.0", "is at level 2");
       }

@@ -96,7 +96,9 @@ public final class LogTarget implements FuzzTarget {
     } catch (CorruptLogException e) {
       that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a rejected log changed");
       // The scanner accepts any owner and group.
-      that(!verdict.isIntact() || e.why().matches(".*(directory|group).*"), "no corruption is listed");
+      that(
+          !verdict.isIntact() || e.why().matches(".*(directory|group).*"),
+          "no corruption is listed");
       return false;
     }
     that(verdict.isIntact(), "a log with listed corruption was opened");
