@@ -361,7 +361,8 @@ enum Flag {
   /** Returns the flag with a name such as {@code data-dir}, or null if there is none. */
   static @Nullable Flag named(String name) {
     // Many flags were experimental in earlier releases of etcd.
-    String key = name.equals("log-output") ? "log-outputs" : name.replaceFirst("^experimental-", "");
+    String key =
+        name.equals("log-output") ? "log-outputs" : name.replaceFirst("^experimental-", "");
     for (Flag flag : values()) {
       if (flag.key().equals(key)) {
         return flag;

@@ -60,8 +60,7 @@ public final class ConfigurationCodec {
     ByteReader in = new ByteReader("a configuration", bytes);
     int level = in.octet("its level");
     if (!ClusterLevel.isValid(level)) {
-      throw new MalformedBytesException(
-          "unsupported configuration format " + level);
+      throw new MalformedBytesException("unsupported configuration format " + level);
     }
     List<Long> voters = members(in);
     List<Long> outgoing = members(in);

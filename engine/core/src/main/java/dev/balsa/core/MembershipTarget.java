@@ -160,7 +160,8 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
 
   private Configuration step(
       Configuration now, List<Long> newVoters, List<Long> outgoing, List<Long> next) {
-    Configuration bare = new Configuration(newVoters, outgoing, learners, next, List.of(), now.level());
+    Configuration bare =
+        new Configuration(newVoters, outgoing, learners, next, List.of(), now.level());
     TreeMap<Long, Address> known = new TreeMap<>();
     now.addresses().forEach(each -> known.put(each.member(), each));
     addresses.forEach(each -> known.put(each.member(), each));
@@ -175,7 +176,12 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
   static Configuration joint(Configuration staging, List<Long> newVoters) {
     List<Long> next = newVoters.containsAll(staging.next()) ? List.of() : staging.next();
     return new Configuration(
-        newVoters, staging.voters(), staging.learners(), next, staging.addresses(), staging.level());
+        newVoters,
+        staging.voters(),
+        staging.learners(),
+        next,
+        staging.addresses(),
+        staging.level());
   }
 
   /**
@@ -184,7 +190,8 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
    */
   static Configuration afterJoint(Configuration joint) {
     Configuration bare =
-        new Configuration(joint.voters(), List.of(), joint.learners(), joint.next(), List.of(), joint.level());
+        new Configuration(
+            joint.voters(), List.of(), joint.learners(), joint.next(), List.of(), joint.level());
     return withAddresses(bare, joint.addresses());
   }
 
@@ -192,6 +199,7 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
   private static Configuration withAddresses(Configuration bare, List<Address> known) {
     List<Address> left = new ArrayList<>(known);
     left.removeIf(each -> !bare.isMember(each.member()));
-    return new Configuration(bare.voters(), bare.outgoing(), bare.learners(), bare.next(), left, bare.level());
+    return new Configuration(
+        bare.voters(), bare.outgoing(), bare.learners(), bare.next(), left, bare.level());
   }
 }

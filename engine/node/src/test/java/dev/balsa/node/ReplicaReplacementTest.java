@@ -109,7 +109,7 @@ class ReplicaReplacementTest {
             false,
             false,
             false,
- new NodeStatus.Levels(1, Build.current(), Map.of()));
+            new NodeStatus.Levels(1, Build.current(), Map.of()));
     replacement.joinRequested(
         status,
         successor,

@@ -134,7 +134,8 @@ public final class Replay implements SegmentScan.Visitor {
       return record.kind() > LogRecord.START;
     }
     if (record.entryKind() == EntryKind.CONFIGURATION.number()) {
-      return record.payloadBytes() > 0 && !ConfigurationCodec.isKnownFormat(record.payload(file).at(0));
+      return record.payloadBytes() > 0
+          && !ConfigurationCodec.isKnownFormat(record.payload(file).at(0));
     }
     return unreadable(record, file) != null;
   }
