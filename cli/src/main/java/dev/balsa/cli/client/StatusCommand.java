@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
     } else {
       table(all).print(out);
     }
-    var unused = EndpointStatus.withLeader(all);
+    var _ = EndpointStatus.withLeader(all);
     return ExitCode.DONE.number();
   }
 
