@@ -93,7 +93,7 @@ monitors_own_series() {
 
 check_installation() {
   check 'each member has a different node' prints '^node0 node1 node2$' eval "k get pods -o json | jq -r '.items[].spec.nodeName' | sort"
-  check 'balsa status works in a pod' within 120 prints leader k exec balsa-0 -- balsa status
+  check 'balsa status works in a pod' prints leader k exec balsa-0 -- balsa status
   download_secret balsa-client-tls && download_secret balsa-peer-tls && download_secret balsa-server-tls || return
   check 'etcdctl writes through the Service' within 60 client put greeting hello
   check 'the advertised URLs work' client endpoint health --cluster
