@@ -160,10 +160,11 @@ class MultiRaftTest {
     Bootstrap bootstrap = Bootstrap.of(Members.CLUSTER, List.of(1L, 2L));
     DataDirectory directory =
         DataDirectory.open(root.resolve("one"), Members.CLUSTER, 1, bootstrap, ClusterLevel.TEST);
-    MultiRaft member = start(directory);
-    NodeSettings settings =
-        NodeSettings.of(1, new Configuration(List.of(1L)), 7)
-            .withBuild(new Build("1.1.0", ClusterLevel.TEST));
+    Build build = new Build("1.1.0", ClusterLevel.TEST);
+    MultiRaft member =
+        MultiRaft.start(directory, members.settings(directory.identity()).withBuild(build));
+    started.add(member);
+    NodeSettings settings = NodeSettings.of(1, new Configuration(List.of(1L)), 7).withBuild(build);
     RaftNode first = member.startGroup(1, settings, LOG, new ListMachine());
     RaftNode second = member.startGroup(2, settings, LOG, new ListMachine());
     for (RaftNode node : List.of(first, second, first, second)) {
