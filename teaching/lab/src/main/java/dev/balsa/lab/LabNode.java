@@ -290,6 +290,10 @@ public final class LabNode implements Server.Lifecycle {
     EmbeddedMember member = balsa;
     if (member != null) {
       member.transport().partitionFrom(members);
+      if (!members.isEmpty()) {
+        // The parent process waits for this line when it needs the partition to be in effect.
+        System.err.println("Node " + node + " is partitioned from " + members + ".");
+      }
     }
   }
 }

@@ -251,7 +251,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Cuts a running member's links to the given members, in both directions, and restores the links
-   * that it cut before. Clients still reach it. The partition lasts until the member exits.
+   * that it cut before. Clients still reach it. The partition lasts until the member exits. A
+   * supervised member applies the change asynchronously.
    *
    * @throws IllegalStateException if the cluster has neither proxies nor supervised members
    */

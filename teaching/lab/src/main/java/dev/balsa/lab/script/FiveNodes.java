@@ -217,7 +217,13 @@ final class FiveNodes {
 
   private IsolatedLeader isolateLeader(String value) throws IOException, InterruptedException {
     long old = labCluster.leader().node();
+    int printed = labCluster.errors(old).length();
     labCluster.cluster().isolate(old);
+    // The node reads the command asynchronously, so an earlier write could still reach a follower.
+    Poll.millisUntil(
+        "node " + old + " is partitioned",
+        LabCluster.TIMEOUT_MILLIS,
+        () -> labCluster.errors(old).indexOf(" is partitioned from ", printed) >= 0);
     CompletableFuture<Optional<ClientException>> waiting =
         CompletableFuture.supplyAsync(
             () -> labCluster.tryPut(old, VARIABLE, value, LabCluster.TIMEOUT_MILLIS));
