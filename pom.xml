@@ -476,6 +476,8 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.lint>lint</tier.lint>
+        <!-- Set by .ci/run. -->
+        <errorprone.loader />
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:MissingSummary:OFF ${errorprone.module.args}</errorprone>
       </properties>
       <build>
@@ -504,6 +506,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.loader}</arg>
                       <arg>${errorprone} -Xep:NullAway:ERROR</arg>
                     </compilerArgs>
                   </configuration>
@@ -514,6 +517,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.loader}</arg>
                       <arg>${errorprone} -Xep:NullAway:OFF</arg>
                     </compilerArgs>
                   </configuration>
