@@ -2,7 +2,6 @@ package dev.balsa.cli.output;
 
 import dev.balsa.server.process.ExitCode;
 import java.io.Console;
-import org.jspecify.annotations.Nullable;
 
 /** Asks the user to confirm an action that cannot be undone. */
 public final class Confirmation {
@@ -14,9 +13,10 @@ public final class Confirmation {
    *
    * @throws Failure if there is no terminal
    */
+  @SuppressWarnings("SystemConsoleNull") // since JDK 25, it is null again without a terminal
   public static boolean ask(String warning, String prompt, String expected) {
     Console console = System.console();
-    if (!isTerminal(console)) {
+    if (console == null || !console.isTerminal()) {
       throw new Failure(
           ExitCode.USAGE,
           warning
@@ -24,9 +24,5 @@ public final class Confirmation {
               + " --yes.");
     }
     return expected.equals(console.readLine("%n%s%n%s: ", warning, prompt));
-  }
-
-  private static boolean isTerminal(@Nullable Console console) {
-    return console != null && console.isTerminal();
   }
 }
