@@ -4,11 +4,12 @@
 
   <groupId>dev.balsa</groupId>
   <artifactId>balsa-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-rc.1</version>
   <packaging>pom</packaging>
 
   <name>Balsa parent</name>
   <description>Raft consensus for Java that you can embed, run and watch.</description>
+  <!-- PLACEHOLDER: url, developers and scm. See docs/internals/releasing.md. -->
   <url>https://balsa.dev</url>
   <licenses>
     <license>
@@ -53,6 +54,7 @@
     <module>testing/contract</module>
     <module>testing/interleavings</module>
     <module>testing/fuzz</module>
+    <module>testing/golden</module>
     <module>testing/architecture</module>
     <module>testing/style</module>
     <module>teaching/lab</module>
@@ -100,6 +102,7 @@
     <version.jackson-annotations-spring-boot>2.21</version.jackson-annotations-spring-boot>
     <version.jackson-spring-boot-4>3.1.9</version.jackson-spring-boot-4>
     <version.jacoco>0.8.16</version.jacoco>
+    <version.japicmp>0.26.2</version.japicmp>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
@@ -275,6 +278,15 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -464,6 +476,8 @@
       <properties>
         <tier.quick>off</tier.quick>
         <tier.lint>lint</tier.lint>
+        <!-- Set by .ci/run. -->
+        <errorprone.loader />
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -XepOpt:NullAway:AnnotatedPackages=dev.balsa -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:MissingSummary:OFF ${errorprone.module.args}</errorprone>
       </properties>
       <build>
@@ -492,6 +506,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.loader}</arg>
                       <arg>${errorprone} -Xep:NullAway:ERROR</arg>
                     </compilerArgs>
                   </configuration>
@@ -502,6 +517,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>${errorprone.loader}</arg>
                       <arg>${errorprone} -Xep:NullAway:OFF</arg>
                     </compilerArgs>
                   </configuration>
@@ -736,7 +752,41 @@
       </build>
     </profile>
 
-    <!-- What Maven Central requires beside each jar: sources, Javadoc and a POM without a parent. See bin/release. -->
+    <!-- Fetches japicmp, and writes the class paths that it needs. See bin/check-api. -->
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>${version.maven-dependency-plugin}</version>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>compile</includeScope>
+                  <outputFile>${project.build.directory}/class-path</outputFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>japicmp</id>
+                <configuration>
+                  <artifact>com.github.siom79.japicmp:japicmp:${version.japicmp}:jar:jar-with-dependencies</artifact>
+                  <outputDirectory>${project.build.directory}/api</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- What Maven Central requires beside each jar: sources, Javadoc and a POM without a parent; and an SBOM. See bin/release. -->
     <profile>
       <id>libraries</id>
       <build>
@@ -768,6 +818,18 @@
               <execution>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
                 </goals>
               </execution>
             </executions>

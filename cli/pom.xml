@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>balsa-cli</artifactId>
@@ -203,7 +203,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -211,7 +210,6 @@
                   <goal>makeBom</goal>
                 </goals>
                 <configuration>
-                  <outputFormat>json</outputFormat>
                   <outputName>components</outputName>
                 </configuration>
               </execution>

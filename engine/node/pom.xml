@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -19,6 +19,16 @@
       <artifactId>balsa-log</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <!-- Writes the version into version.properties. -->
+        <filtering>true</filtering>
+      </resource>
+    </resources>
+  </build>
 
   <profiles>
     <!-- The tests of balsa-groups reuse this module's fixtures. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -17,8 +17,6 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Netty returns a future for each write, but also reports failures through its pipeline. -->
     <errorprone.module.args>-Xep:FutureReturnValueIgnored:OFF</errorprone.module.args>
-    <!-- Not published, but bin/release builds it because the tests of balsa-client depend on it. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -67,16 +65,6 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <!-- Writes the version into version.properties. -->
-        <filtering>true</filtering>
-      </resource>
-    </resources>
-  </build>
-
   <profiles>
     <!-- The fuzz targets reuse this module's fixtures. -->
     <profile>
@@ -97,6 +85,22 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The other public classes of this module are internal. -->
+    <profile>
+      <id>libraries</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourceFileIncludes>
+                <sourceFileInclude>dev/balsa/server/ClientPort.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
           </plugin>
         </plugins>
       </build>

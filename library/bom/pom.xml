@@ -7,11 +7,12 @@
 
   <groupId>dev.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-rc.1</version>
   <packaging>pom</packaging>
 
   <name>Balsa versions</name>
   <description>Bill of materials that aligns the versions of all Balsa libraries.</description>
+  <!-- PLACEHOLDER: url, developers and scm. See docs/internals/releasing.md. -->
   <url>https://balsa.dev</url>
   <licenses>
     <license>
@@ -30,6 +31,7 @@
     <url>https://balsa.dev</url>
   </scm>
 
+  <!-- bin/release publishes exactly these libraries. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -80,6 +82,11 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-etcd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.balsa</groupId>
+        <artifactId>balsa-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

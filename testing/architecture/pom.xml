@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -68,6 +68,13 @@
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-fuzz</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-golden</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -3,14 +3,15 @@ package dev.balsa.cli;
 import dev.balsa.cli.backup.BackupCommand;
 import dev.balsa.cli.backup.ImportCommand;
 import dev.balsa.cli.backup.RestoreCommand;
+import dev.balsa.cli.backup.SnapshotCommand;
 import dev.balsa.cli.client.DelCommand;
 import dev.balsa.cli.client.ExplainCommand;
 import dev.balsa.cli.client.GetCommand;
 import dev.balsa.cli.client.MemberCommand;
 import dev.balsa.cli.client.PutCommand;
-import dev.balsa.cli.client.SnapshotCommand;
 import dev.balsa.cli.client.StatusCommand;
 import dev.balsa.cli.client.TransferCommand;
+import dev.balsa.cli.client.UpgradeCommand;
 import dev.balsa.cli.files.CertCommand;
 import dev.balsa.cli.files.LogCommand;
 import dev.balsa.cli.files.RecoverCommand;
@@ -101,8 +102,13 @@ final class Commands {
               () -> new TransferCommand()),
           new Entry(
               Task.OPERATE,
+              "upgrade",
+              "Raise the cluster level after a rolling upgrade",
+              () -> new UpgradeCommand()),
+          new Entry(
+              Task.OPERATE,
               "snapshot",
-              "Make a member take a snapshot now",
+              "Make a member take a snapshot, or save one to a file",
               () -> new SnapshotCommand()),
           new Entry(
               Task.OPERATE,

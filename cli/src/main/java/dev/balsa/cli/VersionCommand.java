@@ -1,6 +1,7 @@
 package dev.balsa.cli;
 
 import dev.balsa.core.json.JsonWriter;
+import dev.balsa.node.Build;
 import dev.balsa.server.config.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -17,12 +18,15 @@ import picocli.CommandLine.Spec;
 final class VersionCommand implements Runnable, IVersionProvider {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--json", description = "Print JSON, including the etcd API and Java versions.")
+  @Option(
+      names = "--json",
+      description =
+          "Print JSON, including the highest cluster level and the etcd API and Java versions.")
   private boolean json;
 
   @Override
   public String[] getVersion() {
-    return new String[] {"balsa " + Version.TEXT};
+    return new String[] {"balsa " + Build.current().version()};
   }
 
   @Override
@@ -32,7 +36,8 @@ final class VersionCommand implements Runnable, IVersionProvider {
         .println(
             json
                 ? new JsonWriter()
-                    .text("version", Version.TEXT)
+                    .text("version", Build.current().version())
+                    .number("highestLevel", Build.current().highestLevel())
                     .text("etcdVersion", Version.ETCD)
                     .text("javaVersion", Runtime.version().toString())
                     .end()

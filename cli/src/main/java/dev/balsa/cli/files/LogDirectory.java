@@ -8,6 +8,7 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.log.directory.FileFormats;
 import dev.balsa.log.listing.LogItem;
 import dev.balsa.log.listing.LogScanner;
+import dev.balsa.node.Build;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ final class LogDirectory {
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
+      paramLabel = "DIRECTORY",
       description = "With --node, the lab's working directory (default: same as 'balsa node').")
   private @Nullable Path directory;
 
@@ -71,7 +72,7 @@ final class LogDirectory {
               + ". Specify a member's data directory, or --node K.",
           null);
     }
-    FileFormats.check(directory);
+    FileFormats.check(directory, Build.current().highestLevel());
     LogScanner scanner = LogScanner.of(directory);
     if (scanner.verify().segments() == 0) {
       throw new Failure(
@@ -83,19 +84,19 @@ final class LogDirectory {
     return scanner;
   }
 
-  Failure damaged(LogItem.Damage damage) {
+  Failure corrupt(LogItem.Corruption corruption) {
     return new Failure(
-        ExitCode.DAMAGED,
+        ExitCode.CORRUPT,
         "The log in "
             + directory()
             + " is corrupt: "
-            + damage.file()
+            + corruption.file()
             + " at byte "
-            + damage.offset()
+            + corruption.offset()
             + ", starting at entry "
-            + damage.index()
+            + corruption.index()
             + ": "
-            + damage.reason()
+            + corruption.reason()
             + ". Do not modify the directory. If other members are healthy, move it "
             + "aside and rejoin as a new member; if this is the only member, restore a "
             + "backup.");

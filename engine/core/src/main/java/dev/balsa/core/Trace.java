@@ -36,6 +36,7 @@ public final class Trace {
               + commands(propose.commands());
       case Event.ChangeMembership change ->
           "change #" + change.id() + " " + TraceMembers.line(change.change());
+      case Event.RaiseLevel raise -> "raise #" + raise.id() + " level=" + raise.level();
       case Event.Read read ->
           "read #"
               + read.id()
@@ -79,7 +80,7 @@ public final class Trace {
               + "/"
               + proposed.term()
               + (proposed.count() == 1 ? "" : " count=" + proposed.count());
-      case Effect.Refused rejected ->
+      case Effect.Rejected rejected ->
           "refused #" + rejected.id() + " " + word(rejected.reason()) + leader(rejected.leader());
       case Effect.Transferred transferred ->
           "transferred #"

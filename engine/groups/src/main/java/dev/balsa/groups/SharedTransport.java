@@ -6,6 +6,7 @@ import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.tcp.GroupSendQuota;
 import dev.balsa.net.tcp.TcpTransport;
+import dev.balsa.node.Build;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.Transport;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Multiplexes many Raft groups over one connection in each direction per pair of members. Groups
@@ -48,8 +50,17 @@ public final class SharedTransport implements AutoCloseable {
     return new SharedTransport(settings, limits, listener);
   }
 
-  /** Returns a group's settings with windows that fit in its share of the send queues. */
+  /**
+   * Returns a group's settings with windows that fit in its share of the send queues.
+   *
+   * @throws IllegalArgumentException if the group's build has another highest level than the one
+   *     that the handshakes name
+   */
   public NodeSettings fit(NodeSettings group) {
+    if (group.build().highestLevel() != settings.build().highestLevel()) {
+      throw new IllegalArgumentException(
+          "the group runs " + group.build() + ", but its transport runs " + settings.build());
+    }
     return limits.fit(group, settings.limits());
   }
 
@@ -128,6 +139,17 @@ public final class SharedTransport implements AutoCloseable {
     @Override
     public boolean isConnected(long member) {
       return connections.isConnected(member);
+    }
+
+    @Override
+    public @Nullable Build build(long member) {
+      return connections.build(member);
+    }
+
+    /** {@inheritDoc} Members that are not in this group may still connect. */
+    @Override
+    public void level(int level) {
+      connections.level(id, level);
     }
 
     /**

@@ -114,21 +114,25 @@ public sealed interface PeerMessage {
       implements PeerMessage {}
 
   /**
-   * Requests that the leader change one member or transfer leadership.
+   * Requests that the leader change one member, transfer leadership, or raise the cluster level.
    *
    * @param member the number of the member
    * @param address the address of a member that is added, or else empty
    * @param knownIndex the index up to which the sender knew the configurations. The leader makes no
    *     change if it has a later one, so that a delayed request cannot undo a later change
+   * @param levelMax the highest level that an upgrade may reach, or 0 if there is no limit
    */
-  record ForwardedChange(long id, Kind kind, long member, String address, long knownIndex)
+  record ForwardedChange(
+      long id, Kind kind, long member, String address, long knownIndex, int levelMax)
       implements PeerMessage {
     /** The requested change. */
     public enum Kind {
       ADD_VOTER,
       ADD_LEARNER,
       REMOVE,
-      TRANSFER_LEADERSHIP
+      TRANSFER_LEADERSHIP,
+      /** Raises the cluster level. The member is the sender, and is ignored. */
+      UPGRADE
     }
   }
 

@@ -38,10 +38,10 @@ public abstract sealed class RequestException extends RuntimeException {
        */
       NOT_LEADER,
       /** The leader rejected the operation for now. The message gives the reason. */
-      REFUSED,
+      REJECTED,
       /**
-       * Another member runs an older version that does not support the command. The message
-       * identifies the member.
+       * The command is above the cluster's level, or another member runs an older version that does
+       * not support it. The message identifies the level or the member.
        */
       OLDER_MEMBER,
       /** The node stopped before it forwarded the request. */
@@ -69,7 +69,7 @@ public abstract sealed class RequestException extends RuntimeException {
     /** Creates an exception for an unsafe membership change. */
     public NotDone(Risk risk, String message) {
       super(message);
-      this.reason = Reason.REFUSED;
+      this.reason = Reason.REJECTED;
       this.risk = risk;
     }
 

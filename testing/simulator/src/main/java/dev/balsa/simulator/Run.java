@@ -94,14 +94,14 @@ public final class Run {
         world.digest().value(),
         world.events(),
         world.nowNanos(),
-        clients.answered(),
+        clients.completed(),
         world.size(),
         world.marks());
   }
 
   /** Heals a majority, and checks that it recovers. */
   void checkLiveness() {
-    new LivenessPhase(world, clients, staleReads, storeClients, changes, nemesis.tables()).run();
+    new LivenessPhase(world, clients, staleReads, storeClients, changes, nemesis).run();
   }
 
   private void checkHistory() {

@@ -2,7 +2,7 @@ package dev.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.simulator.machine.Machine;
 import dev.balsa.simulator.machine.OpenedLog;
 import dev.balsa.simulator.marks.SimMarks;
@@ -42,15 +42,15 @@ class ScrubTest {
     s.run(TIMEOUTS);
     assertThat(s.isUp(s.leader())).isTrue();
     if (!s.isUp(corrupted)) {
-      assertThat(s.times(SimMarks.DAMAGE_FOUND_RUNNING)).isEqualTo(1);
+      assertThat(s.times(SimMarks.CORRUPTION_FOUND_RUNNING)).isEqualTo(1);
       return true;
     }
     // The corruption must then be in unused space or in the active segment.
     machine.kill();
     try {
       OpenedLog.of(machine.disk(), machine.logSettings(), corrupted);
-    } catch (DamagedLogException damage) {
-      assertThat(damage.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
+    } catch (CorruptLogException corruption) {
+      assertThat(corruption.file()).as("seed %d", seed).isGreaterThanOrEqualTo(open);
     }
     return false;
   }

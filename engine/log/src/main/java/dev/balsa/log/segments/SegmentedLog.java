@@ -8,6 +8,7 @@ import dev.balsa.log.Disk;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.FailedLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.RecordedLevel;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.snapshots.Snapshots;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class SegmentedLog implements AutoCloseable {
   private volatile long durableTerm;
   private volatile @Nullable IOException failure;
   private volatile boolean closed;
+  private volatile RecordedLevel recordedLevel = RecordedLevel.NONE;
 
   private SegmentedLog(Disk disk, LogSettings settings, Recovery.Outcome outcome) {
     Replay replay = outcome.replay();
@@ -77,7 +79,7 @@ public final class SegmentedLog implements AutoCloseable {
    * the log starts after the snapshot. Use {@link DataDirectory#openLog} to also detect a deleted
    * log.
    *
-   * @throws dev.balsa.log.DamagedLogException if durable data is corrupt, or no snapshot covers the
+   * @throws dev.balsa.log.CorruptLogException if durable data is corrupt, or no snapshot covers the
    *     entries before the start of the log; nothing is modified
    * @throws DiskFullException if there is no space for the first segment of a new log
    * @throws IOException if an I/O error occurs
@@ -130,6 +132,16 @@ public final class SegmentedLog implements AutoCloseable {
   public void delegate(Runnable wake) {
     writer.next().delegate(wake);
     old.delegate(wake);
+  }
+
+  /** Sets where the cluster level of this log is recorded. Must be called before a node starts. */
+  public void recordLevelIn(RecordedLevel newRecordedLevel) {
+    recordedLevel = newRecordedLevel;
+  }
+
+  /** Returns the record of the cluster level, which is {@link RecordedLevel#NONE} unless set. */
+  public RecordedLevel recordedLevel() {
+    return recordedLevel;
   }
 
   /** Returns the segments before the open one, for use by the background thread. */
@@ -271,7 +283,7 @@ public final class SegmentedLog implements AutoCloseable {
    * @param bytesMax the limit on the total {@link Entry#sizeBytes()}; the first entry is always
    *     returned. Fewer entries may be returned, for example at the end of a segment
    * @return the entries, or an empty list if the first entry does not exist or was compacted
-   * @throws dev.balsa.log.DamagedLogException if the data on disk is corrupt
+   * @throws dev.balsa.log.CorruptLogException if the data on disk is corrupt
    * @throws FailedLogException if an earlier write failed
    * @throws IOException if an I/O error occurs
    */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
@@ -11,7 +12,7 @@ import dev.balsa.core.HardState;
 import dev.balsa.core.LogId;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
 import dev.balsa.log.directory.Bootstrap;
 import dev.balsa.log.directory.DataDirectory;
@@ -82,7 +83,7 @@ class LogBackupTest {
   }
 
   private LogBackup backup() throws IOException {
-    return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH);
+    return LogBackup.create(directory.path(), newDirectory(), Instant.EPOCH, ClusterLevel.LATEST);
   }
 
   /** Fills a part of the first segment, and prepares the second as the background thread does. */
@@ -108,7 +109,7 @@ class LogBackupTest {
     assertThat(directory.isInPlace()).isTrue();
     Files.delete(directory.path().resolve("0000000001.segment"));
     assertThat(directory.isInPlace()).isFalse();
-    assertThatThrownBy(this::backup).isInstanceOf(DamagedLogException.class);
+    assertThatThrownBy(this::backup).isInstanceOf(CorruptLogException.class);
   }
 
   private static NewMember member(Path path) {
@@ -123,7 +124,11 @@ class LogBackupTest {
 
   private Restored restore(LogBackup backup, long toIndex) throws IOException {
     Path path = newDirectory();
-    member(path).restore(LogBackup.open(backup.directory()), toIndex, List.of(Bytes.utf8("end")));
+    member(path)
+        .restore(
+            LogBackup.open(backup.directory(), ClusterLevel.LATEST),
+            toIndex,
+            List.of(Bytes.utf8("end")));
     try (DataDirectory data = DataDirectory.open(path, 1, 1, Bootstrap.JOINING);
         SegmentedLog restored = data.openLog(SMALL)) {
       long id = data.bootstrap().id();
@@ -192,8 +197,9 @@ class LogBackupTest {
     String name = SnapshotHeader.fileName(new SnapshotMeta(1, 1, FORMER));
     Files.write(directory.path().resolve(name), new byte[100]);
     Path target = newDirectory();
-    assertThatThrownBy(() -> LogBackup.create(directory.path(), target, Instant.EPOCH))
-        .isInstanceOf(DamagedLogException.class);
+    assertThatThrownBy(
+            () -> LogBackup.create(directory.path(), target, Instant.EPOCH, ClusterLevel.LATEST))
+        .isInstanceOf(CorruptLogException.class);
     assertThat(target).doesNotExist();
   }
 
@@ -256,11 +262,11 @@ class LogBackupTest {
       Path file = backup.resolve(name);
       byte[] whole = Files.readAllBytes(file);
       Files.delete(file);
-      assertThatThrownBy(() -> LogBackup.open(backup), name)
-          .isInstanceOf(DamagedBackupException.class);
+      assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
+          .isInstanceOf(CorruptBackupException.class);
       Files.write(file, Arrays.copyOf(whole, whole.length / 2));
-      assertThatThrownBy(() -> LogBackup.open(backup), name)
-          .isInstanceOf(DamagedBackupException.class);
+      assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST), name)
+          .isInstanceOf(CorruptBackupException.class);
       Files.write(file, whole);
     }
   }
@@ -271,7 +277,7 @@ class LogBackupTest {
     snapshot(1, 1, "file");
     LogBackup backup = backup();
     Path restored = newDirectory();
-    member(restored).restore(LogBackup.open(backup.directory()), 1, List.of());
+    member(restored).restore(LogBackup.open(backup.directory(), ClusterLevel.LATEST), 1, List.of());
     assertThat(backup.stateFileBytes()).isEqualTo(4);
     for (Path other : List.of(backup.directory(), restored)) {
       assertThat(
@@ -286,14 +292,14 @@ class LogBackupTest {
     snapshot(1, 1, "file");
     Path file = Files.writeString(directory.path().resolve("file.state"), "fill");
     Path backup = backup().directory();
-    assertThatThrownBy(() -> LogBackup.open(backup))
-        .isInstanceOf(DamagedBackupException.class)
+    assertThatThrownBy(() -> LogBackup.open(backup, ClusterLevel.LATEST))
+        .isInstanceOf(CorruptBackupException.class)
         .hasMessageContainingAll("file.state", "does not match its checksum");
     Files.writeString(file, "fil");
     assertThatThrownBy(this::backup).hasMessageContaining("has 3 bytes instead of 4");
     Files.delete(file);
     assertThatThrownBy(this::backup)
-        .isInstanceOf(DamagedLogException.class)
+        .isInstanceOf(CorruptLogException.class)
         .hasMessageContainingAll("file.state", "missing");
   }
 

@@ -13,7 +13,8 @@ import java.util.List;
 final class ChangeCodec {
   /** The position in these lists is the wire number, so only append to them. */
   private static final List<Kind> KINDS =
-      List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP);
+      List.of(
+          Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP, Kind.UPGRADE);
 
   private static final List<Outcome> OUTCOMES =
       List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN, Outcome.NO_QUORUM);
@@ -21,7 +22,7 @@ final class ChangeCodec {
   private ChangeCodec() {}
 
   static long measure(ForwardedChange m) {
-    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address()) + 8;
+    return 8L + 1 + 8 + 4 + ByteBufUtil.utf8Bytes(m.address()) + 8 + 1;
   }
 
   static long measure(ForwardedChangeResponse m) {
@@ -34,6 +35,7 @@ final class ChangeCodec {
     out.writeLong(m.member());
     encode(m.address(), out);
     out.writeLong(m.knownIndex());
+    out.writeByte(m.levelMax());
   }
 
   static void encode(ForwardedChangeResponse m, ByteBuf out) {
@@ -51,22 +53,25 @@ final class ChangeCodec {
   static ForwardedChange request(ByteReader in) {
     return new ForwardedChange(
         in.anyLong("id"),
-        constant(in, "change", KINDS),
+        kind(in),
         in.member("member"),
         in.text("address", in.size("address")),
-        in.count("knownIndex"));
+        in.count("knownIndex"),
+        in.octet("levelMax"));
   }
 
   static ForwardedChangeResponse response(ByteReader in) {
-    return new ForwardedChangeResponse(
-        in.anyLong("id"), constant(in, "outcome", OUTCOMES), in.text("text", in.size("text")));
+    long id = in.anyLong("id");
+    int number = in.octet("outcome");
+    Outcome outcome = number < OUTCOMES.size() ? OUTCOMES.get(number) : Outcome.UNKNOWN;
+    return new ForwardedChangeResponse(id, outcome, in.text("text", in.size("text")));
   }
 
-  private static <T> T constant(ByteReader in, String name, List<T> constants) {
-    int number = in.octet(name);
-    if (number >= constants.size()) {
-      throw in.malformed(name + " " + number + " is unknown to this version");
+  private static Kind kind(ByteReader in) {
+    int number = in.octet("change");
+    if (number >= KINDS.size()) {
+      throw in.malformed("change " + number + " is unknown to this version");
     }
-    return constants.get(number);
+    return KINDS.get(number);
   }
 }

@@ -7,7 +7,7 @@ public enum FrameType {
   /** Accepts a {@link #HELLO}. Also contains a {@link HelloFrame}. */
   WELCOME(2),
   /** The last frame on a connection, containing a {@link RejectionFrame} with the reason. */
-  REFUSED(3),
+  REJECTED(3),
   /** A liveness probe, containing 8 arbitrary bytes. */
   PING(4),
   /** The response to {@link #PING}, echoing its 8 bytes. */
@@ -22,17 +22,14 @@ public enum FrameType {
    */
   NO_GROUP(8),
 
-  /**
-   * Sent instead of {@link #HELLO}. Contains the caller's number (8 bytes) and an application
-   * request.
-   */
+  /** Sent instead of {@link #HELLO}. Contains a {@link CallFrame}. */
   CALL(9),
 
   /** The response to {@link #CALL}. The caller then closes the connection. */
   REPLY(10);
 
   private static final FrameType[] BY_NUMBER = {
-    null, HELLO, WELCOME, REFUSED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP, CALL, REPLY
+    null, HELLO, WELCOME, REJECTED, PING, PONG, MESSAGE, FRAGMENT, NO_GROUP, CALL, REPLY
   };
 
   private final int number;

@@ -2,6 +2,7 @@ package dev.balsa.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
@@ -10,7 +11,6 @@ import dev.balsa.net.PeerConnectionStatus;
 import dev.balsa.net.Security;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
-import dev.balsa.net.wire.HelloFrame;
 import dev.balsa.net.wire.MessageCodec;
 import dev.balsa.net.wire.RejectionFrame;
 import dev.balsa.node.admission.RejectionReason;
@@ -55,7 +55,7 @@ class HandshakeTest {
           RejectionReason.WRONG_CLUSTER,
           "expected cluster id 00000000000ba15a, got 000000000000feed; member 2 belongs to another"
               + " cluster; check its peer addresses and its data directory");
-      one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REFUSED);
+      one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REJECTED);
       assertThat(one.link(2).lastError()).contains("expected cluster id");
     }
   }
@@ -72,7 +72,8 @@ class HandshakeTest {
             ours.limits(),
             new Security.LoopbackOnly(),
             "",
-            List.of());
+            List.of(),
+            ours.build());
     try (Node one = members.node(1).start();
         Node two = new Node(other).start()) {
       assertRejected(
@@ -194,21 +195,6 @@ class HandshakeTest {
   }
 
   @Test
-  void rejectsOtherProtocolVersion() throws IOException {
-    try (Node one = members.node(1).start();
-        RawPeer two = RawPeer.dial(members.address(1))) {
-      two.send(FrameType.HELLO, out -> out.writeShort(999).writeBytes(new byte[500]));
-      RejectionFrame rejection = two.rejection();
-      assertThat(rejection.reason()).isEqualTo(RejectionReason.PROTOCOL_VERSION);
-      assertThat(rejection.text())
-          .startsWith("protocol version expected " + HelloFrame.VERSION + ", got 999;");
-      assertThat(
-              one.awaitRejection(Direction.INBOUND, false, RejectionReason.PROTOCOL_VERSION).text())
-          .isEqualTo(rejection.text());
-    }
-  }
-
-  @Test
   void inboundHandshakeTimesOut() throws IOException {
     NetSettings hasty =
         members.settings(1).withLimits(Members.quick(Members.handshakeTimeout(100)));
@@ -271,7 +257,8 @@ class HandshakeTest {
         RawPeer two = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
       one.awaitEvent("connected 2 INBOUND");
       two.send(
-          FrameType.REFUSED, new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
+          FrameType.REJECTED,
+          new RejectionFrame(RejectionReason.BOOT_COUNTER_BACK, "a\nb")::encode);
       assertThat(
               one.awaitRejection(Direction.INBOUND, true, RejectionReason.BOOT_COUNTER_BACK).text())
           .isEqualTo("a?b");
@@ -284,7 +271,9 @@ class HandshakeTest {
   void newConnectionReplacesOldOne() throws IOException {
     try (Node one = members.node(1).start();
         RawPeer old = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
-      old.send(FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), out));
+      old.send(
+          FrameType.MESSAGE,
+          out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out));
       one.awaitMessages(1);
       try (RawPeer same = RawPeer.connect(members.address(1), Members.identity(2, 1), 1)) {
         one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected");
@@ -293,7 +282,8 @@ class HandshakeTest {
           one.awaitEvent("disconnected 2 INBOUND: member 2 has reconnected", 2);
           same.awaitEnd();
           restarted.send(
-              FrameType.MESSAGE, out -> MessageCodec.encode(Members.heartbeat(2, 1, 2), out));
+              FrameType.MESSAGE,
+              out -> MessageCodec.encode(Members.heartbeat(2, 1, 2), ClusterLevel.FIRST, out));
           one.awaitMessages(2);
           assertThat(one.messages())
               .containsExactly(Members.heartbeat(2, 1, 1), Members.heartbeat(2, 1, 2));

@@ -7,6 +7,7 @@ import dev.balsa.core.CoreStatus;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.SnapshotMeta;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotFiles;
@@ -80,6 +81,7 @@ final class Applier implements Agent {
   private final AppliedFiles files;
   private final Prefetcher prefetcher;
   private final Repair repair;
+  private final LevelInForce level;
 
   /** The requests for a snapshot that wait for the files of the previous one. */
   private final Queue<Request.TakeSnapshot> deferred = new ConcurrentLinkedQueue<>();
@@ -129,6 +131,7 @@ final class Applier implements Agent {
     this.files = new AppliedFiles(stateMachine, stored, settings.files(), context);
     this.prefetcher = new Prefetcher(stateMachine, stored.directory(), settings.files(), clock);
     this.repair = new Repair(settings, log.snapshots(), status, context);
+    this.level = new LevelInForce(settings, log.recordedLevel(), context);
     this.fetching =
         stateMachine instanceof Witness
             ? new SnapshotFetcher(settings, log.snapshots(), policy, snapshotter, clock.nanos())
@@ -268,6 +271,8 @@ final class Applier implements Agent {
       }
       case Request.MemberChange change ->
           throw new IllegalStateException("membership changes belong on the consensus thread");
+      case Request.Upgrade upgrade ->
+          throw new IllegalStateException("upgrades belong on the consensus thread");
       case Request.TransferLeadership transfer ->
           throw new IllegalStateException(
               "the applier accepts only completed leadership transfers");
@@ -305,6 +310,7 @@ final class Applier implements Agent {
       if (meta.index() < appliedIndex.get() + (repair.isActive() ? 0 : 1)) {
         return;
       }
+      level.enter(meta.configuration().level());
       files.restore(reader);
     } catch (CorruptFileException e) {
       commitIndex = Math.max(commitIndex, wanted.index());
@@ -342,7 +348,7 @@ final class Applier implements Agent {
   /** Starts a snapshot, and returns false if the state machine does not support snapshots. */
   private boolean snapshot(List<Request.TakeSnapshot> reclaiming) {
     policy.begin();
-    FrozenState state = stateMachine.freeze();
+    FrozenState state = stateMachine.freeze(configuration.level());
     if (state == null) {
       files.freezeFailed();
       return false;
@@ -360,10 +366,10 @@ final class Applier implements Agent {
   private void snapshot(Request.TakeSnapshot request) {
     if (appliedIndex.get() == 0 || configuration.isNone()) {
       request.fail(
-          new NotDone(NotDone.Reason.REFUSED, "this member has not applied any entries yet"));
+          new NotDone(NotDone.Reason.REJECTED, "this member has not applied any entries yet"));
     } else if (!snapshot(request.reclaimsSpace() ? List.of(request) : List.of())) {
       request.fail(
-          new NotDone(NotDone.Reason.REFUSED, "the state machine does not support snapshots"));
+          new NotDone(NotDone.Reason.REJECTED, "the state machine does not support snapshots"));
     } else if (!request.reclaimsSpace()) {
       request.succeed(appliedIndex.get());
     }
@@ -410,6 +416,7 @@ final class Applier implements Agent {
       stateMachine.termStarted(entry);
     }
     if (entry.kind() == EntryKind.COMMAND) {
+      checkLevel(entry);
       try {
         result = stateMachine.apply(entry);
       } catch (CorruptFileException e) {
@@ -426,6 +433,7 @@ final class Applier implements Agent {
       }
     } else if (entry.kind() == EntryKind.CONFIGURATION) {
       configuration = entry.configuration();
+      level.enter(configuration.level());
     }
     appliedIndex.lazySet(entry.index());
     appliedTerm = entry.term();
@@ -433,6 +441,21 @@ final class Applier implements Agent {
     observers.applied(entry, result);
     pending.applied(entry.index(), entry.term(), result);
     reads.take(entry.index(), entry.term()).forEach(this::confirmed);
+  }
+
+  LevelInForce level() {
+    return level;
+  }
+
+  /** Newer members apply a command that this build cannot read, so skipping it would diverge. */
+  private void checkLevel(Entry entry) {
+    int level = stateMachine.level(entry.payload());
+    int highest = settings.build().highestLevel();
+    if (level > highest) {
+      UnsupportedFormatException tooNew =
+          new UnsupportedFormatException("the command in entry " + entry.index(), level, highest);
+      throw new UncheckedIOException(tooNew.getMessage(), tooNew);
+    }
   }
 
   private void expire() {

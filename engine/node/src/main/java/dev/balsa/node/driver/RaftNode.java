@@ -8,7 +8,6 @@ import dev.balsa.core.MembershipTarget;
 import dev.balsa.core.Raft;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
-import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.Counter;
@@ -20,6 +19,7 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.ReadResult;
+import dev.balsa.node.StateHash;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
 import dev.balsa.node.Witness;
@@ -46,14 +46,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,20 +73,17 @@ import org.jspecify.annotations.Nullable;
  * the startup and shutdown of its parts.
  */
 public final class RaftNode implements Transport.Receiver, AutoCloseable {
-  private static final System.Logger LOGGER = AsyncLogger.of(RaftNode.class);
-
   private final NodeSettings settings;
   private final boolean witness;
-  private final SegmentedLog log;
   private final NodeContext context;
   private final ConsensusLoop consensus;
   private final Applier applier;
   private final RequestIntake requests;
   private final ChangeForwarder changes;
   private final List<AgentRunner> runners;
-  private final AtomicInteger running;
+  private final StateHashes hashes = new StateHashes();
   private final AtomicLong messagesDropped = new AtomicLong();
-  private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<>();
+  private final Termination termination;
 
   private RaftNode(
       NodeSettings settings,
@@ -105,25 +100,25 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     Recovered recovered = log.recovered();
     long nowNanos = clock.nanos();
     this.settings = settings;
-    this.log = log;
     this.witness = stateMachine instanceof Witness;
     this.context = new NodeContext(mailboxes, transport, observers, clock, lifecycle);
+    this.termination = new Termination(settings, log, context);
     Raft raft = raft(settings, recovered, nowNanos);
     ConsensusCore core = scheduler.core(settings, raft, transport);
-    this.requests = new RequestIntake(settings, stateMachine, context);
-    this.changes = new ChangeForwarder(this, transport, requestIds(settings));
-    StateHashes hashes = new StateHashes();
+    this.requests = new RequestIntake(settings, stateMachine, this::level, context);
+    LongSupplier ids = requestIds(settings);
+    this.changes = new ChangeForwarder(this, requests, transport, ids);
     this.consensus =
         new ConsensusLoop(
             settings,
             core,
             scheduler.idlePolicy(),
             context,
-            requestIds(settings),
+            ids,
             stateMachine,
             new DivergenceDetector(
-                settings, raft.configuration(), hashes, transport, observers, lifecycle));
-    LogWriter logWriter = new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()));
+                settings, raft.configuration(), hashes, transport, observers, lifecycle),
+            log.recordedLevel());
     this.applier =
         new Applier(
             settings,
@@ -132,6 +127,9 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             HashedMachine.of(settings, stateMachine, hashes),
             consensus::status,
             context);
+    var levels = new AppendedLevels(recovered.configurations(), stateMachine, applier.level());
+    LogWriter logWriter =
+        new LogWriter(log, context, LogWriter.pauseNanos(settings.consensus()), levels::check);
     Snapshotter snapshotter =
         Snapshotter.of(log, settings, stateMachine, context, scheduler.snapshotWriter());
     AgentRunner segmentMaker =
@@ -145,7 +143,6 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
             runner(scheduler, Scheduler.Duty.APPLIER, applier, mailboxes.applier()),
             runner(scheduler, Scheduler.Duty.SNAPSHOTS, snapshotter, mailboxes.snapshotter()),
             segmentMaker);
-    this.running = new AtomicInteger(runners.size());
     lifecycle.setRunners(runners);
   }
 
@@ -157,7 +154,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   }
 
   private AgentRunner runner(Scheduler scheduler, Scheduler.Duty duty, Agent agent) {
-    Agent guarded = new GuardedAgent(agent, context.lifecycle(), this::agentClosed);
+    Agent guarded = new GuardedAgent(agent, context.lifecycle(), termination.register());
     return scheduler.runner(duty, guarded, context.lifecycle());
   }
 
@@ -187,8 +184,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @param stateMachine an empty state machine, to which the latest snapshot and subsequent entries
    *     are applied
    * @param observers the observers, which are notified in the given order
-   * @throws java.io.UncheckedIOException if the transport cannot listen, in which case the log and
-   *     the transport are closed
+   * @throws java.io.UncheckedIOException if the transport cannot listen, or the build is below the
+   *     recorded cluster level; the log and the transport are then closed
    */
   public static RaftNode start(
       NodeSettings settings,
@@ -218,6 +215,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
       Scheduler scheduler) {
     RaftNode node = new RaftNode(settings, log, transport, stateMachine, observers, scheduler);
     try {
+      node.applier.level().start(log.recovered().snapshot());
       transport.members(node.status().members().configuration());
       // The core may send messages in its first turn.
       transport.start(node);
@@ -289,7 +287,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * @param query see {@link #read(Supplier)}
    * @return a future that fails as described for {@link #read(Supplier)}. For {@link
    *     Consistency#LEASE}, it also fails with {@link
-   *     dev.balsa.node.RequestException.NotDone.Reason#REFUSED} if leases are disabled on the
+   *     dev.balsa.node.RequestException.NotDone.Reason#REJECTED} if leases are disabled on the
    *     leader
    */
   public <T extends @Nullable Object> CompletableFuture<ReadResult<T>> read(
@@ -340,6 +338,23 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return requests.changeMembers(change);
   }
 
+  /**
+   * Raises the {@linkplain dev.balsa.core.ClusterLevel cluster level} to the highest one that all
+   * members support, which cannot be undone. Works on any member. Idempotent.
+   *
+   * @return a future that completes with the level once it is in force on this member, within two
+   *     request timeouts. It fails with {@code NotDone}, naming members that are disconnected or
+   *     run an older build than others, or with {@code Unknown} if the level may have been raised
+   */
+  public CompletableFuture<Integer> upgrade() {
+    return upgrade(0);
+  }
+
+  /** Like {@link #upgrade()}, but not above {@code levelMax}: a level, or 0 for no limit. */
+  public CompletableFuture<Integer> upgrade(int levelMax) {
+    return requests.upgrade(levelMax);
+  }
+
   /** Returns the entry point for changes and leadership transfers that any member accepts. */
   public ChangeForwarder changes() {
     return changes;
@@ -374,11 +389,25 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
                 || consensus.message().to() != settings.member());
     if (message instanceof PeerMessage.ForwardedChange request) {
       changes.received(from, request);
-    } else if (message instanceof PeerMessage.ForwardedChangeResponse response) {
-      changes.received(from, response);
-    } else if (misdirected || context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL) {
+    } else if (misdirected
+        || (isForAgent(from, message)
+            && context.mailboxes().offer(from, message) == Mailbox.Outcome.FULL)) {
       messagesDropped.incrementAndGet();
     }
+  }
+
+  private boolean isForAgent(long from, PeerMessage message) {
+    return switch (message) {
+      case PeerMessage.ForwardedChangeResponse response -> !changes.received(from, response);
+      case PeerMessage.SnapshotChunk chunk ->
+          applier.level().stopUnlessSupported(chunk.meta().configuration().level());
+      default -> true;
+    };
+  }
+
+  @Override
+  public void levelUnsupported(int level) {
+    applier.level().stopUnlessSupported(level);
   }
 
   @Override
@@ -390,7 +419,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
 
   /** Returns whether {@link #terminated} has completed. */
   public boolean isTerminated() {
-    return terminated.isDone();
+    return termination.future().isDone();
   }
 
   /** Returns the settings with which the node was started. */
@@ -398,26 +427,36 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
     return settings;
   }
 
-  /** Returns the status of this member. Its applied index never exceeds its commit index. */
+  /** Returns the status of this member. Builds several collections, so avoid it per request. */
   public NodeStatus status() {
     // Read this before the commit index, so that it cannot exceed it.
     long appliedIndex = applier.appliedIndex();
     CoreStatus now = consensus.status();
     boolean leads = now.role() == RoleName.LEADER;
-    Contacts contacts = consensus.contacts();
     long nowNanos = context.clock().nanos();
     return new NodeStatus(
         settings.member(),
         context.lifecycle().phase(),
         now,
         appliedIndex,
-        leads ? 0 : contacts.leaderMillis(nowNanos),
-        leads ? contacts.followersMillis(nowNanos) : Map.of(),
+        leads ? 0 : consensus.contacts().leaderMillis(nowNanos),
+        leads ? consensus.contacts().followersMillis(nowNanos) : Map.of(),
         consensus.voteRequests().pendingMillis(nowNanos),
         messagesDropped.get(),
         witness,
         applier.isPaused(),
-        applier.isRepairing());
+        applier.isRepairing(),
+        applier.level().status(now.configuration().configuration().members()));
+  }
+
+  /** Returns the cluster level in force, at which commands must be encoded. Does not allocate. */
+  public int level() {
+    return applier.level().get();
+  }
+
+  /** Returns the latest of the hashes that members compare, or null if there is none yet. */
+  public @Nullable StateHash stateHash() {
+    return hashes.latest();
   }
 
   /** Returns the status of the state files. Takes time proportional to their number. */
@@ -433,6 +472,22 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
   /** Returns the core's status after its last turn. Unlike {@link #status}, does not allocate. */
   public CoreStatus coreStatus() {
     return consensus.status();
+  }
+
+  /** Returns {@link NodeStatus#witness}, without allocating. */
+  public boolean isWitness() {
+    return witness;
+  }
+
+  /** Returns {@link NodeStatus#appliedIndex}, without allocating. */
+  public long appliedIndex() {
+    return applier.appliedIndex();
+  }
+
+  /** Returns {@link NodeStatus#lastContactMillis}, without allocating. */
+  public long lastContactMillis() {
+    boolean leads = consensus.status().role() == RoleName.LEADER;
+    return leads ? 0 : consensus.contacts().leaderMillis(context.clock().nanos());
   }
 
   /** Returns the durations of syncs and applies. */
@@ -453,7 +508,7 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * node's threads.
    */
   public CompletableFuture<@Nullable Void> terminated() {
-    return terminated.copy();
+    return termination.future().copy();
   }
 
   /**
@@ -530,8 +585,8 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    * without waiting for the stuck thread.
    */
   void awaitTermination(long timeoutNanos) {
-    if (!Deadline.await(terminated, timeoutNanos)) {
-      abandon();
+    if (!Deadline.await(termination.future(), timeoutNanos)) {
+      termination.abandon(runners, applier, consensus);
     }
   }
 
@@ -541,50 +596,5 @@ public final class RaftNode implements Transport.Receiver, AutoCloseable {
    */
   public void shutdown() {
     context.lifecycle().stop();
-  }
-
-  private void abandon() {
-    String stuck =
-        runners.stream()
-            .filter(AgentRunner::isAlive)
-            .map(AgentRunner::describeLocation)
-            .collect(Collectors.joining(", "));
-    IllegalStateException cause =
-        new IllegalStateException(
-            "member %s did not stop within %s ms: %s"
-                .formatted(
-                    settings.member(), settings.limits().timeouts().closeTimeoutMillis(), stuck));
-    LOGGER.log(System.Logger.Level.ERROR, cause.getMessage());
-    // The applier's thread may be the stuck one, so fail its requests from this thread.
-    applier.abandon();
-    consensus.abandon();
-    context.transport().close();
-    terminated.completeExceptionally(cause);
-  }
-
-  /** The thread that closes the last agent closes the transport and the log. */
-  private void agentClosed() {
-    if (running.decrementAndGet() > 0) {
-      return;
-    }
-    closeOwned("transport", context.transport());
-    closeOwned("log", log);
-    Throwable failure = context.lifecycle().failure();
-    if (failure == null) {
-      terminated.complete(null);
-    } else {
-      terminated.completeExceptionally(failure);
-    }
-  }
-
-  private void closeOwned(String what, AutoCloseable owned) {
-    try {
-      owned.close();
-    } catch (Exception e) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "failed to close the " + what + " of member " + settings.member(),
-          e);
-    }
   }
 }

@@ -1,6 +1,8 @@
 package dev.balsa.node.requests;
 
 import dev.balsa.core.Bytes;
+import dev.balsa.core.Check;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.MembershipView;
@@ -21,9 +23,11 @@ import dev.balsa.node.turns.Request.MemberChange;
 import dev.balsa.node.turns.Request.Proposal;
 import dev.balsa.node.turns.Request.Query;
 import dev.balsa.node.turns.Request.TransferLeadership;
+import dev.balsa.node.turns.RequestErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -38,6 +42,7 @@ public final class RequestIntake {
 
   private final NodeSettings settings;
   private final StateMachine stateMachine;
+  private final IntSupplier clusterLevel;
   private final Mailboxes mailboxes;
   private final NanoClock clock;
   private final Lifecycle lifecycle;
@@ -45,7 +50,18 @@ public final class RequestIntake {
   private final Quota readsOpen;
   private final Quota reclaimsOpen = new Quota(RECLAIMS_MAX);
 
-  public RequestIntake(NodeSettings settings, StateMachine stateMachine, NodeContext context) {
+  /**
+   * Creates the intake of a node.
+   *
+   * @param clusterLevel supplies the level in force. It never decreases, so a command that passes
+   *     the check here is also valid on whichever leader appends it
+   */
+  public RequestIntake(
+      NodeSettings settings,
+      StateMachine stateMachine,
+      IntSupplier clusterLevel,
+      NodeContext context) {
+    this.clusterLevel = clusterLevel;
     this.settings = settings;
     this.stateMachine = stateMachine;
     this.mailboxes = context.mailboxes();
@@ -101,9 +117,14 @@ public final class RequestIntake {
           "a command of %s bytes exceeds commandBytesMax (%s)"
               .formatted(command.length(), bytesMax));
     }
+    int level = stateMachine.level(command);
+    int inForce = clusterLevel.getAsInt();
+    if (level > inForce) {
+      return CompletableFuture.failedFuture(RequestErrors.aboveClusterLevel(level, inForce));
+    }
     String unreadable = stateMachine.rejection(command);
     if (unreadable != null) {
-      return reject(NotDone.Reason.REFUSED, unreadable);
+      return reject(NotDone.Reason.REJECTED, unreadable);
     }
     if (!proposalBytes.tryAcquire(Proposal.costBytes(command))) {
       return reject(
@@ -159,6 +180,66 @@ public final class RequestIntake {
     MemberChange request = new MemberChange(change, deadlineNanos, readsOpen);
     submit(mailboxes.consensus(), request);
     return request;
+  }
+
+  /** Implements {@link RaftNode#upgrade}. */
+  public CompletableFuture<Integer> upgrade(int levelMax) {
+    Check.range("levelMax", levelMax, 0, ClusterLevel.TEST);
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    var unused =
+        raiseLevel(levelMax, false)
+            .whenComplete((committed, failure) -> {
+              if (failure == null) {
+                readLevel(result);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
+  }
+
+  /**
+   * Raises the cluster level without waiting for this member to apply the entry.
+   *
+   * @param levelMax see {@link Request.Upgrade#levelMax}
+   * @param isForwarded see {@link Request.Upgrade#isForwarded}
+   */
+  public CompletableFuture<?> raiseLevel(int levelMax, boolean isForwarded) {
+    if (!readsOpen.tryAcquire(1)) {
+      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+    }
+    Request.Upgrade request =
+        new Request.Upgrade(levelMax, isForwarded, deadlineNanos(), readsOpen);
+    submit(mailboxes.consensus(), request);
+    return request;
+  }
+
+  /** A linearizable read waits until this member has applied the raise. */
+  private void readLevel(CompletableFuture<Integer> result) {
+    CompletableFuture<Integer> read;
+    if (readsOpen.tryAcquire(1)) {
+      Query<Integer> query =
+          new Query<>(
+              Consistency.LINEARIZABLE,
+              stale -> clusterLevel.getAsInt(),
+              clock.nanos(),
+              deadlineNanos(),
+              readsOpen);
+      submit(mailboxes.consensus(), query.withoutState());
+      read = query;
+    } else {
+      read = reject(NotDone.Reason.OVERLOADED, "too many pending reads");
+    }
+    var unused =
+        read.whenComplete((inForce, failure) -> {
+          if (failure == null) {
+            result.complete(inForce);
+          } else {
+            result.completeExceptionally(
+                RequestErrors.upgradeUnknown(
+                    "this member could not confirm the new level: " + failure.getMessage()));
+          }
+        });
   }
 
   /** Implements {@link RaftNode#takeSnapshot} and {@link RaftNode#reclaimSpace}. */
@@ -221,7 +302,7 @@ public final class RequestIntake {
   private NotDone witnessRejection(Request<?> request) {
     boolean snapshot = request instanceof Request.TakeSnapshot;
     return new NotDone(
-        snapshot ? NotDone.Reason.REFUSED : NotDone.Reason.NOT_LEADER,
+        snapshot ? NotDone.Reason.REJECTED : NotDone.Reason.NOT_LEADER,
         "member " + settings.member() + " is a witness and has no state; try another member");
   }
 }

@@ -48,6 +48,15 @@ public final class RequestErrors {
     };
   }
 
+  /** Returns the exception for a request that needs a higher level than the one in force. */
+  public static NotDone aboveClusterLevel(int level, int clusterLevel) {
+    return new NotDone(
+        Reason.OLDER_MEMBER,
+        ("the request needs cluster level %d, but the cluster is at level %d; move all members to "
+                + "a newer version, then raise the level with 'balsa upgrade'")
+            .formatted(level, clusterLevel));
+  }
+
   /** Returns the exception for a rejected leadership transfer. */
   public static NotDone ofTransfer(Rejection rejection, long to, long self, long leader) {
     return switch (rejection) {
@@ -169,7 +178,12 @@ public final class RequestErrors {
 
   /** Returns the exception for a request that is not currently possible. */
   public static NotDone rejected(String reason) {
-    return new NotDone(Reason.REFUSED, reason);
+    return new NotDone(Reason.REJECTED, reason);
+  }
+
+  /** Returns the exception for an upgrade that may take effect. */
+  public static Unknown upgradeUnknown(String reason) {
+    return new Unknown(reason + "; the level may be raised anyway, and it is safe to retry");
   }
 
   /** Returns the exception for a command whose leader was lost before it responded. */

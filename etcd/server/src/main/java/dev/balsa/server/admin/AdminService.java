@@ -1,6 +1,7 @@
 package dev.balsa.server.admin;
 
 import dev.balsa.Member;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.etcd.admin.AddMemberRequest;
 import dev.balsa.etcd.admin.EventsRequest;
 import dev.balsa.etcd.admin.ExplainRequest;
@@ -15,6 +16,8 @@ import dev.balsa.etcd.admin.TakeSnapshotRequest;
 import dev.balsa.etcd.admin.TakeSnapshotResponse;
 import dev.balsa.etcd.admin.TransferLeadershipRequest;
 import dev.balsa.etcd.admin.TransferLeadershipResponse;
+import dev.balsa.etcd.admin.UpgradeRequest;
+import dev.balsa.etcd.admin.UpgradeResponse;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.server.cluster.ClusterChange;
@@ -74,6 +77,7 @@ public final class AdminService {
     methods.add("Admin/MoveMember", MoveMemberRequest.getDefaultInstance(), this::move);
     methods.add(
         "Admin/TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), this::transfer);
+    methods.add("Admin/Upgrade", UpgradeRequest.getDefaultInstance(), this::upgrade);
     methods.add(
         "Admin/TakeSnapshot",
         TakeSnapshotRequest.getDefaultInstance(),
@@ -128,6 +132,16 @@ public final class AdminService {
           member.node().transferLeadership(resolve(request.getTo())),
           leader ->
               call.respond(TransferLeadershipResponse.newBuilder().setLeader(leader).build()));
+    }
+  }
+
+  private void upgrade(Call call, UpgradeRequest request) {
+    // No level is above the test level, so a higher limit has the same effect.
+    int levelMax = (int) Math.min(Integer.toUnsignedLong(request.getLevelMax()), ClusterLevel.TEST);
+    if (call.propose()) {
+      call.when(
+          member.node().upgrade(levelMax),
+          level -> call.respond(UpgradeResponse.newBuilder().setLevel(level).build()));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.balsa.server.process;
 
 import dev.balsa.exception.BalsaStartException;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.RemovedException;
@@ -18,7 +18,7 @@ public enum ExitCode {
       "An argument or the environment is invalid: for example, an unknown flag or a heap that is too small."),
   SECOND_COPY(3, "Another process is using the data directory."),
   ADDRESS_BUSY(4, "The address is already in use."),
-  DAMAGED(5, "The data directory, backup or snapshot is corrupt."),
+  CORRUPT(5, "The data directory, backup or snapshot is corrupt."),
   WRONG_IDENTITY(6, "The data directory belongs to another cluster or member."),
   UNAVAILABLE(
       7,
@@ -37,7 +37,8 @@ public enum ExitCode {
   DIRECTORY_GONE(
       15,
       "The data directory was deleted, renamed, replaced or unmounted while the member was running."),
-  UNSUPPORTED_FORMAT(16, "The data has a format version that this release cannot read."),
+  UNSUPPORTED_FORMAT(
+      16, "This version is too old for the cluster level, or for the format of the data."),
   INTERRUPTED(130, "The command was interrupted with Ctrl-C."),
   OUT_OF_MEMORY(
       137,
@@ -66,7 +67,7 @@ public enum ExitCode {
     return switch (kind) {
       case DIRECTORY_LOCKED -> SECOND_COPY;
       case ADDRESS_IN_USE -> ADDRESS_BUSY;
-      case CORRUPT -> DAMAGED;
+      case CORRUPT -> CORRUPT;
       case UNSUPPORTED_FORMAT -> UNSUPPORTED_FORMAT;
       case IDENTITY_MISMATCH -> WRONG_IDENTITY;
       case FENCED -> RETIRED;
@@ -89,7 +90,7 @@ public enum ExitCode {
     return switch (cause) {
       case DivergedException other -> DIVERGED;
       case RemovedException removed -> REMOVED;
-      case UncheckedIOException io when io.getCause() instanceof DamagedLogException -> DAMAGED;
+      case UncheckedIOException io when io.getCause() instanceof CorruptLogException -> CORRUPT;
       default -> NODE_FAILED;
     };
   }

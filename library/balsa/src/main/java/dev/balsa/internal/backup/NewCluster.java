@@ -2,11 +2,14 @@ package dev.balsa.internal.backup;
 
 import dev.balsa.Member;
 import dev.balsa.core.Bytes;
+import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Configuration;
 import dev.balsa.core.Configuration.Address;
+import dev.balsa.core.ConfigurationAt;
 import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
+import dev.balsa.core.SnapshotMeta;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.Commands;
@@ -39,7 +42,6 @@ import java.util.List;
  */
 public final class NewCluster {
   private static final int PROBE_MILLIS = 1000;
-  private static final Bytes RESTORE = Commands.encode(new RestoreRequest(), StoreLimits.DEFAULT);
 
   /** The data that a new cluster starts with. */
   public sealed interface Source {}
@@ -93,16 +95,22 @@ public final class NewCluster {
     }
     switch (source) {
       case Backup(LogBackup backup, long toIndex) ->
-          target.restore(backup, toIndex, List.of(RESTORE));
+          target.restore(backup, toIndex, List.of(restoreCommand(false)));
       case Imported(ImportDirectory directory, StoreBuilder.Built store, boolean keepsRevisions) ->
           target.beginWith(
               directory,
               SnapshotContent.of(store.snapshot())::writeTo,
               store.files(),
               store.view().stateHash(),
-              List.of(Commands.encode(new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT)));
+              List.of(restoreCommand(keepsRevisions)));
       case Survivor survivor -> recover(cluster.name(survivor.formerName()), target);
     }
+  }
+
+  /** Uses the first level, which is valid wherever the restored log ends. */
+  private static Bytes restoreCommand(boolean keepsRevisions) {
+    return Commands.encode(
+        ClusterLevel.FIRST, new RestoreRequest(keepsRevisions), StoreLimits.DEFAULT);
   }
 
   /**
@@ -174,13 +182,23 @@ public final class NewCluster {
     Member member = Member.of(1, address);
     try {
       Bytes reply =
-          new PeerCalls(cluster.network().security(), 0)
+          new PeerCalls(cluster.network().security(), 0, cluster.part().build())
               .call(member.host(), member.port(), PeerCalls.BOOTSTRAP_ID, 5 * PROBE_MILLIS);
       return reply.length() == Long.BYTES
           && Bootstrap.haveSameOrigin(unformedId, ByteBuffer.wrap(reply.toArray()).getLong());
     } catch (IOException unknown) {
       return false;
     }
+  }
+
+  /** Returns the level of a survivor, whose uncommitted entries are about to be committed. */
+  private static int level(DataDirectory directory, SegmentedLog log) {
+    SnapshotMeta snapshot = log.recovered().snapshot();
+    int level = snapshot == null ? ClusterLevel.FIRST : snapshot.configuration().level();
+    for (ConfigurationAt each : log.recovered().configurations()) {
+      level = Math.max(level, each.configuration().level());
+    }
+    return Math.max(level, directory.level());
   }
 
   /**
@@ -196,12 +214,20 @@ public final class NewCluster {
       long self = directory.identity().memberId();
       long term = log.recovered().hardState().term() + 1;
       long index = log.recovered().lastIndex() + 1;
+      int level = level(directory, log);
+      directory.raiseLevel(level);
       Configuration alone =
           new Configuration(
-              List.of(self), List.of(), List.of(), List.of(), List.of(new Address(self, address)));
+              List.of(self),
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(new Address(self, address)),
+              level);
       directory.recover(target.clusterId(), directory.bootstrap().voters());
       log.append(
-          new HardState(term, self), List.of(new Entry(index, term, EntryKind.COMMAND, RESTORE)));
+          new HardState(term, self),
+          List.of(new Entry(index, term, EntryKind.COMMAND, restoreCommand(false))));
       log.sync();
       directory.recover(target.clusterId(), List.of(self));
       log.append(null, List.of(Entry.of(index + 1, term, alone)));

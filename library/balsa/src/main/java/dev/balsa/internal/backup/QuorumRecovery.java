@@ -4,11 +4,12 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.exception.BalsaStartException.Kind;
 import dev.balsa.internal.member.MemberAssembly;
 import dev.balsa.internal.member.MemberConfig;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.DirectorySummary;
 import dev.balsa.log.directory.StoredMember;
+import dev.balsa.node.Build;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -23,17 +24,18 @@ public final class QuorumRecovery {
    * Looks at the data of a member, and changes nothing.
    *
    * @param cluster the name of the former cluster
-   * @throws BalsaStartException if the directory is in use, damaged, empty, or belongs to another
+   * @throws BalsaStartException if the directory is in use, corrupt, empty, or belongs to another
    *     member
    */
   public static DirectorySummary look(String cluster, Path directory, long member) {
     try {
-      return DirectorySummary.at(directory, MemberConfig.id(cluster), member);
+      return DirectorySummary.at(
+          directory, MemberConfig.id(cluster), member, Build.current().highestLevel());
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(MemberAssembly.kind(e), String.valueOf(e.getMessage()), e);
     } catch (UnsupportedFormatException e) {
       throw new BalsaStartException(Kind.UNSUPPORTED_FORMAT, String.valueOf(e.getMessage()), e);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       throw new BalsaStartException(Kind.CORRUPT, e.getMessage() + " (in " + directory + ")", e);
     } catch (IOException e) {
       throw new BalsaStartException(
@@ -60,7 +62,7 @@ public final class QuorumRecovery {
   /** A recovery clears the stored member list, and only a successful start sets it. */
   private static boolean isRecovering(String newName, Path directory) {
     try {
-      StoredMember stored = StoredMember.at(directory);
+      StoredMember stored = StoredMember.at(directory, Build.current().highestLevel());
       return stored != null
           && stored.identity().clusterId() == MemberConfig.id(newName)
           && stored.startedWith().isEmpty();

@@ -17,6 +17,7 @@ import dev.balsa.internal.threads.ApplicationThreads;
 import dev.balsa.internal.threads.LeaderCallbacks;
 import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.Store;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.tcp.TcpTransport;
@@ -183,10 +184,21 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
                       } else if (failure.getCause() instanceof EntriesLostException lost) {
                         member.entriesLost(lost);
                       } else {
-                        terminated.completeExceptionally(failure);
+                        terminated.completeExceptionally(explainStop(failure));
                       }
                     },
                     member.threads().callbacks()));
+  }
+
+  /** Reports an old build in the same way, whether it is detected at startup or later. */
+  private Throwable explainStop(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof UnsupportedFormatException) {
+        String text = "Member " + self().id() + " has stopped: " + each.getMessage();
+        return new BalsaStartException(BalsaStartException.Kind.UNSUPPORTED_FORMAT, text, each);
+      }
+    }
+    return failure;
   }
 
   @Override
@@ -233,7 +245,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
     for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
-      if (member.node().status().witness()) {
+      if (member.node().isWitness()) {
         if (leader().isPresent()) {
           return true;
         }
@@ -259,7 +271,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public Optional<Member> leader() {
-    long leader = MemberId.number(member.node().status().leader());
+    long leader = MemberId.number(member.node().coreStatus().leader());
     return members().stream().filter(member -> member.id() == leader).findAny();
   }
 
@@ -270,7 +282,7 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
 
   @Override
   public List<Member> members() {
-    Configuration now = member.node().status().members().configuration();
+    Configuration now = member.node().coreStatus().configuration().configuration();
     if (now.isNone()) {
       return cluster.members();
     }
@@ -317,6 +329,11 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
   @Override
   public void transferLeadership(long id) {
     changes.transferLeadership(id);
+  }
+
+  @Override
+  public int upgrade() {
+    return changes.upgrade();
   }
 
   @Override

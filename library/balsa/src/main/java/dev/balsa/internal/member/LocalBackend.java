@@ -82,12 +82,16 @@ public final class LocalBackend implements Backend {
   @Override
   public CompletableFuture<Response> write(Request request) {
     NonBlocking.check();
-    return decoded(() -> observers.write(session, request, Commands.encode(request, limits)));
+    return decoded(() -> observers.write(session, request, encode(request)));
   }
 
   @Override
   public CompletableFuture<Response> writeIdempotent(Request request) {
-    return decoded(() -> node.propose(Commands.encode(request, limits)));
+    return decoded(() -> node.propose(encode(request)));
+  }
+
+  private Bytes encode(Request request) {
+    return Commands.encode(node.level(), request, limits);
   }
 
   private static CompletableFuture<Response> decoded(Supplier<CompletableFuture<Bytes>> proposal) {
@@ -124,7 +128,7 @@ public final class LocalBackend implements Backend {
   private static CompletableFuture<Bytes> unsupported(Throwable thrown) {
     Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     return CompletableFuture.failedFuture(
-        failure instanceof NotDone refused && refused.reason() == NotDone.Reason.REFUSED
+        failure instanceof NotDone refused && refused.reason() == NotDone.Reason.REJECTED
             ? new NotDone(NotDone.Reason.OLDER_MEMBER, String.valueOf(refused.getMessage()))
             : thrown);
   }
@@ -143,7 +147,7 @@ public final class LocalBackend implements Backend {
     StoreView local = store.view();
     if (mode instanceof ReadMode.AtLeast(long revision)
         && local.revision() >= revision
-        && !node.status().witness()
+        && !node.isWitness()
         && !stopped.isDone()) {
       return reads.execute(local, ranges);
     }

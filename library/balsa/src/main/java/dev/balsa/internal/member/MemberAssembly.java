@@ -10,7 +10,7 @@ import dev.balsa.internal.threads.RealThreads;
 import dev.balsa.kv.CommandObserver;
 import dev.balsa.kv.Store;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.DataDirectory;
 import dev.balsa.log.directory.DataDirectoryException;
@@ -211,7 +211,12 @@ public record MemberAssembly(
           "no data directory is set for member " + member + "; call directory(path)");
     }
     try {
-      return DataDirectory.open(path, cluster.clusterId(), member, cluster.bootstrap());
+      return DataDirectory.open(
+          path,
+          cluster.clusterId(),
+          member,
+          cluster.bootstrap(),
+          cluster.part().build().highestLevel());
     } catch (DataDirectoryException e) {
       throw new BalsaStartException(kind(e), String.valueOf(e.getMessage()), e);
     }
@@ -223,7 +228,7 @@ public record MemberAssembly(
       case Problem.WrongCluster wrong -> Kind.IDENTITY_MISMATCH;
       case Problem.WrongMember wrong -> Kind.IDENTITY_MISMATCH;
       case Problem.Fenced fenced -> Kind.FENCED;
-      case Problem.Damaged damaged -> Kind.CORRUPT;
+      case Problem.Corrupt corrupt -> Kind.CORRUPT;
       case Problem.IdentityMissing missing -> Kind.CORRUPT;
       case Problem.OtherVersion other -> Kind.UNSUPPORTED_FORMAT;
       case Problem.LogMissing missing -> Kind.CORRUPT;
@@ -237,7 +242,7 @@ public record MemberAssembly(
     Path path = cluster.directory();
     try {
       return directory.openLog(cluster.memberSettings().log());
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       if (e.getCause() instanceof UnsupportedFormatException format) {
         throw new BalsaStartException(
             Kind.UNSUPPORTED_FORMAT,
@@ -266,7 +271,8 @@ public record MemberAssembly(
       peers.put(member.id(), InetSocketAddress.createUnresolved(member.host(), member.port()));
     }
     return NetSettings.of(identity, bind, peers, cluster.network().security(), cluster.name())
-        .withLimits(cluster.memberSettings().net());
+        .withLimits(cluster.memberSettings().net())
+        .withBuild(cluster.part().build());
   }
 
   private static NodeSettings nodeSettings(
@@ -278,6 +284,7 @@ public record MemberAssembly(
                 : cluster.memberSettings().consensus())
         .withLimits(cluster.memberSettings().node())
         .withSnapshots(cluster.memberSettings().snapshots())
+        .withBuild(cluster.part().build())
         .withScrub(cluster.memberSettings().scrub())
         .withFiles(NodeSettings.Files.DEFAULT.withPrefetch(RealThreads.INSTANCE.readers()));
   }

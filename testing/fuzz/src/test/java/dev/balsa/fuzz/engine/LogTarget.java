@@ -12,8 +12,9 @@ import dev.balsa.core.Raft;
 import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.fuzz.FuzzTarget;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.faults.MemoryDisk;
 import dev.balsa.log.listing.LogScanner;
 import dev.balsa.log.segments.Scrub;
@@ -82,17 +83,25 @@ public final class LogTarget implements FuzzTarget {
   @Override
   public boolean run(byte[] input) throws IOException {
     MemoryDisk disk = valid.diskChangedBy(input);
-    LogScanner.Verdict verdict = LogScanner.of(disk).verify();
+    LogScanner.Verdict verdict;
+    try {
+      verdict = LogScanner.of(disk).verify();
+    } catch (UnsupportedFormatException newer) {
+      checkRejected(disk, input);
+      return false;
+    }
     SegmentedLog opened;
     try {
       opened = SegmentedLog.open(disk, SETTINGS);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a rejected log changed");
       // The scanner accepts any owner and group.
-      that(!verdict.isIntact() || e.why().matches(".*(directory|group).*"), "no damage is listed");
+      that(
+          !verdict.isIntact() || e.why().matches(".*(directory|group).*"),
+          "no corruption is listed");
       return false;
     }
-    that(verdict.isIntact(), "a log with listed damage was opened");
+    that(verdict.isIntact(), "a log with listed corruption was opened");
     long lastIndex;
     try (SegmentedLog log = opened) {
       lastIndex = use(log);
@@ -101,6 +110,15 @@ public final class LogTarget implements FuzzTarget {
       that(log.lastIndex() == lastIndex, "a synced entry is missing");
     }
     return true;
+  }
+
+  private void checkRejected(MemoryDisk disk, byte[] input) throws IOException {
+    try {
+      SegmentedLog.open(disk, SETTINGS).close();
+      that(false, "a log with an unsupported record was opened");
+    } catch (CorruptLogException expected) {
+      that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a newer log was changed");
+    }
   }
 
   /** Returns the index of the entry that it appends. */

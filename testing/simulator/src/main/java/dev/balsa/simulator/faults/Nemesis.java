@@ -52,7 +52,8 @@ public final class Nemesis {
   private final SeededRandom handOvers;
   private final SeededRandom leases;
   private final DataLosses losses;
-  private final TableDamages tables;
+  private final TableCorruptions tables;
+  private final Upgrades upgrades;
   private boolean over;
 
   public Nemesis(World world, SeededRandom random) {
@@ -67,7 +68,8 @@ public final class Nemesis {
     this.leases = random.fork("leases");
     this.electionNanos = world.plan().electionNanos();
     this.losses = new DataLosses(world, this);
-    this.tables = new TableDamages(world, this);
+    this.tables = new TableCorruptions(world, this);
+    this.upgrades = new Upgrades(world, this, random.fork("upgrades"));
   }
 
   /** Starts injecting faults. */
@@ -75,16 +77,21 @@ public final class Nemesis {
     world
         .plan()
         .faults()
-        .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.name())));
+        .forEach((fault, meanNanos) -> strikeLater(fault, meanNanos, random.fork(fault.label())));
   }
 
   /** Stops injecting faults; existing faults remain. */
   public void end() {
     over = true;
+    upgrades.end();
   }
 
-  public TableDamages tables() {
+  public TableCorruptions tables() {
     return tables;
+  }
+
+  public Upgrades upgrades() {
+    return upgrades;
   }
 
   private void strikeLater(Fault fault, long meanNanos, SeededRandom own) {
@@ -144,28 +151,32 @@ public final class Nemesis {
       }
       case CLOCK -> machine.skewClock(own.pick(List.of(1_000L, 100_000L, CLOCK_SKEW_MAX)));
       case SLOW_APPLY -> machine.pauseApplier(until);
-      case FLIPPED_BITS -> losses.damage(machine, CorruptionKind.FLIPPED_BITS, own);
-      case ZEROED_PAGE -> losses.damage(machine, CorruptionKind.ZEROED_PAGE, own);
-      case PHANTOM_WRITE -> losses.damage(machine, CorruptionKind.PHANTOM_WRITE, own);
-      case MISDIRECTED_WRITE -> losses.damage(machine, CorruptionKind.MISDIRECTED_WRITE, own);
-      case BENT_STATE -> world.corruption().corrupt(machine);
+      case FLIPPED_BITS -> losses.corrupt(machine, CorruptionKind.FLIPPED_BITS, own);
+      case ZEROED_PAGE -> losses.corrupt(machine, CorruptionKind.ZEROED_PAGE, own);
+      case PHANTOM_WRITE -> losses.corrupt(machine, CorruptionKind.PHANTOM_WRITE, own);
+      case MISDIRECTED_WRITE -> losses.corrupt(machine, CorruptionKind.MISDIRECTED_WRITE, own);
+      case DIVERGED_STATE -> world.corruption().corrupt(machine);
       case OLD_DIRECTORY -> {
         if (!world.checker().cluster().decidesAlone(machine.member())) {
           losses.putBackLater(machine, own);
         }
       }
-      case DAMAGED_TABLE -> tables.damage(machine, own);
+      case CORRUPT_TABLE -> tables.corrupt(machine, own);
       case WIPED -> losses.wipe(machine, own);
-      case COPY -> losses.copyBeside(machine);
-      case STRANGER -> {
-        Incarnation process = leader == null ? null : leader.process();
-        if (process != null) {
-          process
-              .transport()
-              .replacementHandler()
-              .joinRequestedByMistake(MemberId.successor(machine.id(), own::next));
-        }
-      }
+      case CLONED_DIRECTORY -> losses.copyBeside(machine);
+      case MISTAKEN_JOIN -> joinByMistake(machine, own);
+      case BUILD_CHANGE -> upgrades.changeBuild(machine, own);
+      case UPGRADE -> upgrades.upgrade(machine, own);
+    }
+  }
+
+  private void joinByMistake(Machine machine, SeededRandom own) {
+    Incarnation leader = world.leader();
+    if (leader != null) {
+      leader
+          .transport()
+          .replacementHandler()
+          .joinRequestedByMistake(MemberId.successor(machine.id(), own::next));
     }
   }
 

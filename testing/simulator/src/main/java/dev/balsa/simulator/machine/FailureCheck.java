@@ -1,7 +1,8 @@
 package dev.balsa.simulator.machine;
 
-import dev.balsa.log.DamagedLogException;
-import dev.balsa.log.DamagedSnapshotException;
+import dev.balsa.log.CorruptLogException;
+import dev.balsa.log.CorruptSnapshotException;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.files.ListedFile;
 import dev.balsa.node.DivergedException;
 import dev.balsa.node.EntriesLostException;
@@ -20,10 +21,7 @@ final class FailureCheck {
    * @return whether the node must never run on its data again
    */
   static boolean isPermanent(World world, Incarnation process, Throwable cause) {
-    Throwable root = cause;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = rootOf(cause);
     Machine machine = process.machine();
     if (root instanceof InjectedException) {
       world.mark(SimMarks.DISK_FAILED);
@@ -34,21 +32,30 @@ final class FailureCheck {
     } else if (root instanceof EntriesLostException && machine.loss().isLost()) {
       world.mark(SimMarks.ENTRIES_LOST);
       world.trace(machine.member(), "detects that it lost entries");
+    } else if (root instanceof UnsupportedFormatException
+        && !machine.build().supports(world.checker().cluster().level())) {
+      world.mark(SimMarks.OLD_BUILD_STOPPED);
+      world.trace(machine.member(), "stops: " + root.getMessage());
     } else if (root instanceof DivergedException differs) {
       world.corruption().stopped(process, differs);
-    } else if (root instanceof DamagedLogException damaged
-        && ListedFile.isStateFile(damaged.file())
-        && machine.disk().wasDamaged(damaged.file())
+    } else if (root instanceof CorruptLogException corrupted
+        && ListedFile.isStateFile(corrupted.file())
+        && machine.disk().wasCorrupted(corrupted.file())
         && process.raft().configuration().members().size() == 1) {
-      world.trace(machine.member(), "has no other member to repair " + damaged.file());
-    } else if ((root instanceof DamagedLogException || root instanceof DamagedSnapshotException)
-        && machine.disk().damage() != null) {
-      world.mark(SimMarks.DAMAGE_FOUND_RUNNING);
+      world.trace(machine.member(), "has no other member to repair " + corrupted.file());
+    } else if ((root instanceof CorruptLogException || root instanceof CorruptSnapshotException)
+        && machine.disk().corruption() != null) {
+      world.mark(SimMarks.CORRUPTION_FOUND_RUNNING);
       world.checker().rejected(machine.member());
     } else {
       throw new InvariantViolation(
           "a node stops only if its disk fails", "member " + machine.id() + ": " + root);
     }
     return root instanceof EntriesLostException;
+  }
+
+  static Throwable rootOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : rootOf(cause);
   }
 }

@@ -1,10 +1,12 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Recovered;
-import dev.balsa.log.DamagedLogException;
+import dev.balsa.log.CorruptLogException;
 import dev.balsa.log.DiskFullException;
 import dev.balsa.log.LogSettings;
+import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.directory.Identity;
+import dev.balsa.node.Build;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.simulator.disk.CorruptionKind;
 import dev.balsa.simulator.disk.InjectedException;
@@ -13,6 +15,7 @@ import dev.balsa.simulator.disk.SimClock;
 import dev.balsa.simulator.disk.SimDisk;
 import dev.balsa.simulator.invariants.InvariantViolation;
 import dev.balsa.simulator.marks.SimMarks;
+import dev.balsa.simulator.plan.LevelPlan;
 import dev.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * and pauses.
  */
 public final class Machine {
-  /** The maximum clock rate error during the liveness phase, in millionths. */
+  /** The longest pause of a state machine for slow table reads, in election timeouts. */
   private static final int READ_PAUSE_TIMEOUTS_MAX = 50;
 
+  /** The maximum clock rate error during the liveness phase, in millionths. */
   private static final long HEALED_SKEW_MAX = 200_000;
 
   private final World world;
@@ -39,6 +43,7 @@ public final class Machine {
   private final ScrubCheck scrubCheck;
   private final StateFileCheck stateFiles;
   private @Nullable Incarnation process;
+  private Build build;
   private int starts;
   private boolean starting;
   private boolean held;
@@ -59,6 +64,7 @@ public final class Machine {
             random.below(1_000_000_000_000L),
             plan.leadership().clockRate(plan.clockSkew(), random));
     this.directory = new SimDataDirectory(plan, id, random);
+    this.build = LevelPlan.initialBuild(plan, id);
     this.loss = new DataLoss(world, this, directory);
     this.scrubCheck = new ScrubCheck(world, this);
     this.stateFiles = new StateFileCheck(world, this, random.fork("state files"));
@@ -72,6 +78,21 @@ public final class Machine {
   /** Returns the ID of the member on this machine, which changes after data loss. */
   public long member() {
     return directory.identity().memberId();
+  }
+
+  /** Returns the installed build, which is also that of any running process. */
+  public Build build() {
+    return build;
+  }
+
+  /** Stops any process, gracefully if it is running, and installs a build without starting it. */
+  public void install(Build newBuild) {
+    if (starting) {
+      kill();
+    }
+    stop();
+    world.trace(member(), "has the " + newBuild.version() + " build installed");
+    build = newBuild;
   }
 
   public SimDisk disk() {
@@ -123,6 +144,13 @@ public final class Machine {
     if (process != null || starting || held || rejects || left) {
       return;
     }
+    if (!build.supports(directory.level())) {
+      // As in DataDirectory, this precedes any other access to the files.
+      world.mark(SimMarks.OLD_BUILD_NOT_STARTED);
+      install(LevelPlan.NEW);
+      startLater();
+      return;
+    }
     int start = ++starts;
     OpenedLog opened = open();
     if (opened == null) {
@@ -154,8 +182,8 @@ public final class Machine {
         world.mark(SimMarks.STARTED_FULL);
       }
       return opened;
-    } catch (DamagedLogException damaged) {
-      reject(damaged);
+    } catch (CorruptLogException corrupted) {
+      reject(corrupted);
       return rejects ? null : open();
     } catch (InjectedException | DiskFullException failed) {
       if (failed instanceof DiskFullException && existed) {
@@ -175,15 +203,15 @@ public final class Machine {
    * Handles corruption found at startup. The member must not vote, acknowledge entries or start
    * until it is repaired. With automatic rejoining, the data is set aside.
    */
-  private void reject(DamagedLogException found) {
-    CorruptionKind damage = disk().damage();
-    if (damage == null) {
+  private void reject(CorruptLogException found) {
+    CorruptionKind corruption = disk().corruption();
+    if (corruption == null) {
       throw new InvariantViolation(
           "a crash does not corrupt the log",
           "member " + member() + " failed to start: " + found.getMessage());
     }
     world.trace(member(), "fails to start: " + found.getMessage());
-    world.mark(damage.noticed());
+    world.mark(corruption.noticed());
     scrubCheck.found(found);
     world.checker().rejected(member());
     disk().exit();
@@ -212,8 +240,12 @@ public final class Machine {
     } else {
       world.checker().started(member(), recovered, opened.entries());
     }
+    world.checker().cluster().member(member()).runs(build.highestLevel());
     Incarnation begun = new Incarnation(world, this, opened.log(), clock, random.next());
     process = begun;
+    if (!build.supports(begun.raft().configuration().level())) {
+      world.mark(SimMarks.OLD_BUILD_DURING_RAISE);
+    }
     world.network().began(id);
     world.starts(begun);
     begun.begin();
@@ -257,10 +289,10 @@ public final class Machine {
 
   /** Checks at the end of a run that unread corruption is either detected now or harmless. */
   public void examine() {
-    if (disk().damage() == null || rejects) {
+    if (disk().corruption() == null || rejects) {
       return;
     }
-    world.mark(SimMarks.DAMAGE_UNREAD);
+    world.mark(SimMarks.CORRUPTION_UNREAD);
     disk().disarm();
     if (process != null) {
       process.readBack();
@@ -339,6 +371,9 @@ public final class Machine {
     failed.close();
     disk().exit();
     ended();
+    if (FailureCheck.rootOf(cause) instanceof UnsupportedFormatException) {
+      install(LevelPlan.NEW);
+    }
     startLater();
   }
 
@@ -441,6 +476,7 @@ public final class Machine {
 
   void disconnected(long from) {
     if (process != null) {
+      world.checker().cluster().member(member()).disconnected(from);
       process.disconnected(from);
     }
   }

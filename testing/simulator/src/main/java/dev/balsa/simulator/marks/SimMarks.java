@@ -101,9 +101,9 @@ public final class SimMarks {
       "replacement requested to join while its predecessor was active";
   public static final String READMITTED = "replacement admitted";
   public static final String NOT_READMITTED = "replacement not yet admitted";
-  public static final String DAMAGE_FOUND_RUNNING = "corruption detected by a running node";
+  public static final String CORRUPTION_FOUND_RUNNING = "corruption detected by a running node";
   public static final String OLD_DIRECTORY_REJECTED = "outdated directory rejected by a peer";
-  public static final String DAMAGE_UNREAD = "corruption never read";
+  public static final String CORRUPTION_UNREAD = "corruption never read";
   public static final String FLIP_NOTICED = "flipped bits detected";
   public static final String ZEROS_NOTICED = "zeroed page detected";
   public static final String PHANTOM_NOTICED = "lost write detected";
@@ -114,8 +114,8 @@ public final class SimMarks {
   public static final String TABLES_DROPPED = "change tables dropped without copying";
   public static final String TABLES_RECEIVED = "tables received from another member";
   public static final String OWN_TABLES_KEPT = "own change tables kept in a transfer";
-  public static final String TABLE_READ_FAILED = "read of a damaged table failed";
-  public static final String TABLE_DAMAGE_HEALED = "damaged table replaced";
+  public static final String TABLE_READ_FAILED = "read of a corrupt table failed";
+  public static final String TABLE_CORRUPTION_HEALED = "corrupt table replaced";
   public static final String STATE_REPAIRED = "state repaired from another member";
   public static final String SLOW_TABLE_READ = "state machine waited for a table";
   public static final String READER_RAN = "reader thread prefetched or read a table";
@@ -123,6 +123,23 @@ public final class SimMarks {
   public static final String KILLED_WITH_NEW_TABLE =
       "process ended during a job or a transfer of tables";
   public static final String VIEW_EXPIRED = "view outlived its tables";
+  public static final String BUILD_UPGRADED = "member restarted with the newer build";
+  public static final String BUILD_ROLLED_BACK =
+      "member returned to the older build before a raise";
+  public static final String OLD_BUILD_DURING_RAISE = "older build started on an uncommitted raise";
+  public static final String OLD_BUILD_NOT_STARTED = "older build rejected by its data directory";
+  public static final String OLD_BUILD_REJECTED = "older build rejected by a peer";
+  public static final String OLD_BUILD_STOPPED = "running older build stopped as unsupported";
+  public static final String LEVEL_RAISED = "cluster level raised under faults";
+  public static final String LEVEL_RAISED_HEALED = "cluster level raised after the faults";
+  public static final String UPGRADE_DONE = "upgrade reported the higher level";
+  public static final String UPGRADE_REJECTED = "upgrade rejected";
+  public static final String UPGRADE_UNKNOWN = "upgrade with an unknown outcome";
+  public static final String ABOVE_LEVEL_REJECTED = "command above the cluster level rejected";
+  public static final String SNAPSHOT_TO_OLD_BUILD =
+      "snapshot sent from the newer to the older build";
+  public static final String SNAPSHOT_TO_NEW_BUILD =
+      "snapshot sent from the older to the newer build";
 
   public static final List<String> ALL =
       List.of(
@@ -213,9 +230,9 @@ public final class SimMarks {
           JOIN_REQUESTED_EARLY,
           READMITTED,
           NOT_READMITTED,
-          DAMAGE_FOUND_RUNNING,
+          CORRUPTION_FOUND_RUNNING,
           OLD_DIRECTORY_REJECTED,
-          DAMAGE_UNREAD,
+          CORRUPTION_UNREAD,
           FLIP_NOTICED,
           ZEROS_NOTICED,
           PHANTOM_NOTICED,
@@ -231,13 +248,31 @@ public final class SimMarks {
           TABLES_RECEIVED,
           OWN_TABLES_KEPT,
           TABLE_READ_FAILED,
-          TABLE_DAMAGE_HEALED,
+          TABLE_CORRUPTION_HEALED,
           STATE_REPAIRED,
           SLOW_TABLE_READ,
           READER_RAN,
           TABLE_WITHOUT_SPACE,
           KILLED_WITH_NEW_TABLE,
           VIEW_EXPIRED);
+
+  /** The events that occur only in runs with mixed builds. They are not in {@link #ALL}. */
+  public static final List<String> OF_LEVELS =
+      List.of(
+          BUILD_UPGRADED,
+          BUILD_ROLLED_BACK,
+          OLD_BUILD_DURING_RAISE,
+          OLD_BUILD_NOT_STARTED,
+          OLD_BUILD_REJECTED,
+          OLD_BUILD_STOPPED,
+          LEVEL_RAISED,
+          LEVEL_RAISED_HEALED,
+          UPGRADE_DONE,
+          UPGRADE_REJECTED,
+          UPGRADE_UNKNOWN,
+          ABOVE_LEVEL_REJECTED,
+          SNAPSHOT_TO_OLD_BUILD,
+          SNAPSHOT_TO_NEW_BUILD);
 
   private SimMarks() {}
 
@@ -249,7 +284,7 @@ public final class SimMarks {
       case OVERLOADED -> Optional.of(PROPOSAL_OVERLOADED);
       case NO_SPACE -> Optional.of(PROPOSAL_WITHOUT_SPACE);
       case NOT_LEADER -> Optional.of(WITNESS_ASKED);
-      case TOO_LARGE, SESSION_EXPIRED, REFUSED, OLDER_MEMBER, STOPPED -> Optional.empty();
+      case TOO_LARGE, SESSION_EXPIRED, REJECTED, OLDER_MEMBER, STOPPED -> Optional.empty();
     };
   }
 }

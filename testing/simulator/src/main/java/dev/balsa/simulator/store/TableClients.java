@@ -87,7 +87,7 @@ public final class TableClients {
                   List.of(range(process.store().view()), DeleteRangeRequest.of(key)));
           default -> PutRequest.of(key, value()).withPrevKv();
         };
-    var unused = process.node().propose(Commands.encode(request, limits()));
+    var unused = process.node().propose(Commands.encode(process.node().level(), request, limits()));
     process.requestSubmitted();
   }
 
@@ -196,7 +196,7 @@ public final class TableClients {
     }
   }
 
-  /** Compares all of a view with the model. A read that finds damage is tried a second time. */
+  /** Compares all of a view with the model. A read that finds corruption is tried a second time. */
   public static void readAll(World world, Incarnation process, StoreView view) {
     Runnable comparison = () -> world.model().compareAll(RIGHT, view);
     if (!process.machine().stateFiles().read(comparison)) {
