@@ -16,14 +16,8 @@ final class MutantsOfWitnesses {
               "V1",
               "witness serves reads although it has no state",
               NODE + "turns/Request.java",
-              """
-              boolean needsState() {
-                  return true;\
-              """,
-              """
-              boolean needsState() {
-                  return !(this instanceof Query<?>);\
-              """),
+              "private boolean needsState = true;",
+              "private boolean needsState = false;"),
           usual(
               "V2",
               "witness state compared with that of other members",
