@@ -45,7 +45,7 @@ class OldBuildTest {
   void raiseLevelAndStopSecondMember() {
     one = cluster.directory(root.resolve("1")).start(1);
     try (EmbeddedMember two = cluster.directory(root.resolve("2")).start(2)) {
-      // The first leader raises the level by itself only if it keeps the leadership.
+      // The first leader raises the level automatically only if it remains leader.
       one.map("m", String.class).put("needs", "both members");
       one.upgrade();
       Await.until(

@@ -98,7 +98,7 @@ public final class UpgradeRun implements AutoCloseable {
   /**
    * Performs the upgrade, and returns the results of the {@link Checkers} and what it observed.
    *
-   * @throws IOException if a member exits by itself, or a step does not complete
+   * @throws IOException if a member exits unexpectedly, or a step does not complete
    * @throws IllegalArgumentException if the newer build does not support a higher level
    */
   public List<CheckResult> run() throws IOException, InterruptedException {
