@@ -81,6 +81,7 @@ public final class ApiServer implements AutoCloseable {
   private final Router router;
   private final GrpcServer grpc;
   private volatile boolean requiresCertificates;
+  private volatile boolean isOpening;
 
   /** Creates the services; no port is open until {@link #listen} is called. */
   ApiServer(ServedMember member, ServerSettings settings, LongSupplier nanoClock) {
@@ -128,6 +129,19 @@ public final class ApiServer implements AutoCloseable {
   public <A extends SocketAddress> A listen(A address, Security security) {
     requiresCertificates |= requiresCertificate(security);
     return listen(address, security, router, grpc);
+  }
+
+  /**
+   * Runs an action that opens ports, and accepts connections only after it has returned. Otherwise,
+   * a health check could pass on one port while another still refuses connections.
+   */
+  void openTogether(Runnable opening) {
+    isOpening = true;
+    port.deferAccepting();
+    opening.run();
+    isOpening = false;
+    port.startAccepting();
+    metricsPorts.forEach(HttpPort::startAccepting);
   }
 
   /** Opens a port like {@link #listen} that serves no HTTP path. */
@@ -287,6 +301,9 @@ public final class ApiServer implements AutoCloseable {
     HttpPort opened =
         new HttpPort(1, "balsa-" + member.identity().memberId() + "-metrics", connections);
     metricsPorts.add(opened);
+    if (isOpening) {
+      opened.deferAccepting();
+    }
     Router pages = router(Router.Scope.METRICS);
     return opened.listen(
         address,

@@ -119,8 +119,10 @@ public final class Server implements AutoCloseable {
     try {
       ports = new ApiServer(ServedMember.of(member, events), config.settings(), System::nanoTime);
       Server server = new Server(config, member, ports);
-      config.listeners().forEach(server::listen);
-      config.peerAddresses().forEach(server::listenForPeers);
+      ports.openTogether(() -> {
+        config.listeners().forEach(server::listen);
+        config.peerAddresses().forEach(server::listenForPeers);
+      });
       return server;
     } catch (RuntimeException e) {
       if (ports != null) {

@@ -1,10 +1,17 @@
 package dev.balsa.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.net.Security;
 import dev.balsa.server.stepped.SteppedMember.Fault;
+import dev.balsa.testing.Await;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +65,34 @@ class MetricsPortTest {
       }
       assertThat(request(http, "POST", "/livez").status()).isEqualTo(405);
     }
+  }
+
+  @Test
+  void portsThatOpenTogetherRespondOnlyWhenAllAreOpen() throws IOException {
+    try (TestServer served = new TestServer();
+        Socket client = new Socket();
+        Socket probe = new Socket()) {
+      ApiServer server = served.server();
+      server.openTogether(() -> {
+        assertNoResponseYet(client, server.listen(FREE, new Security.LoopbackOnly()));
+        assertNoResponseYet(probe, server.listenForMetrics(FREE));
+      });
+      for (Socket socket : new Socket[] {client, probe}) {
+        socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+        assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+      }
+    }
+  }
+
+  private static void assertNoResponseYet(Socket socket, InetSocketAddress address) {
+    assertThatThrownBy(
+            () -> {
+              socket.connect(address);
+              socket.setSoTimeout(500);
+              socket.getOutputStream().write(RawHttp.request("GET", "/livez", "").getBytes(UTF_8));
+              var _ = socket.getInputStream().read();
+            })
+        .isInstanceOf(SocketTimeoutException.class);
   }
 
   @Test

@@ -68,6 +68,7 @@ public final class HttpPort implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Connections connections;
   private int openSockets;
+  private volatile boolean accepts = true;
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
   private final Map<SocketAddress, HttpPipeline> pipelines = new ConcurrentHashMap<>();
 
@@ -103,6 +104,7 @@ public final class HttpPort implements AutoCloseable {
       Channel listening =
           (address instanceof UnixDomainSocketAddress file ? unixBootstrap(file) : tcpBootstrap())
               .option(ChannelOption.SO_BACKLOG, BACKLOG)
+              .option(ChannelOption.AUTO_READ, accepts)
               .childOption(ChannelOption.AUTO_READ, false)
               .childOption(
                   ChannelOption.RECVBUF_ALLOCATOR,
@@ -126,6 +128,17 @@ public final class HttpPort implements AutoCloseable {
       throw new UncheckedIOException(
           new IOException("cannot listen for clients on " + address + ": " + e.getMessage(), e));
     }
+  }
+
+  /** Makes later listeners leave connections in the backlog until {@link #startAccepting}. */
+  public void deferAccepting() {
+    accepts = false;
+  }
+
+  /** Accepts connections on all listeners. */
+  public void startAccepting() {
+    accepts = true;
+    listeners.forEach(listener -> listener.config().setAutoRead(true));
   }
 
   /**
