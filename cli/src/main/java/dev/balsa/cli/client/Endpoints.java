@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +157,9 @@ public final class Endpoints {
   }
 
   private ClientSettings settings(Duration timeout) {
+    // An unreachable endpoint must leave time for the others.
     return ClientSettings.DEFAULT
+        .withConnectTimeout(Collections.max(List.of(timeout.dividedBy(10), CONNECT_TIMEOUT)))
         .withRequestTimeout(timeout)
         .withTls(security.tls())
         .withExtensions();

@@ -77,7 +77,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.FAILED,
           Faq.UPGRADE_BLOCKED,
-          "Cannot raise the cluster level: %s. Run the new version on all members, then try again."
+          "Cannot raise the cluster level: %s. Try again when all members are connected and run the new version."
               .formatted(blockers),
           null);
     }

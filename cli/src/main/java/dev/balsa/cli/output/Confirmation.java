@@ -19,9 +19,9 @@ public final class Confirmation {
     if (console == null || !console.isTerminal()) {
       throw new Failure(
           ExitCode.USAGE,
-          warning
-              + " Cannot ask for confirmation without a terminal. Run the command again with"
-              + " --yes.");
+          "Cannot ask for confirmation without a terminal. "
+              + warning
+              + " To confirm, run the command again with --yes.");
     }
     return expected.equals(console.readLine("%n%s%n%s: ", warning, prompt));
   }

@@ -89,8 +89,8 @@ public final class ServerCommand implements Callable<Integer> {
     String exitCodes =
         "Exit codes: 2 invalid flag, 3 already running, 4 port in use, 5 corrupt log, 6 data of"
             + " another member or of etcd, 9 reachable without TLS, 10 failed while running, 11"
-            + " rejected by the cluster, 13 removed (0 without --id), 143 SIGTERM."
-            + " See docs/reference/exit-codes.md.";
+            + " rejected by the cluster, 13 removed (0 without --id), 16 data of a newer"
+            + " version, 143 SIGTERM. See docs/reference/exit-codes.md.";
     return ("\nExamples:\n" + examples + "\n" + exitCodes).lines().toArray(String[]::new);
   }
 
