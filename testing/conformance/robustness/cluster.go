@@ -136,7 +136,7 @@ func (c *cluster) endpoints() (urls []string) {
 	return urls
 }
 
-// await polls a condition, and fails if a member exits by itself. It waits longer than member.Await,
+// await polls a condition, and fails if a member exits unexpectedly. It waits longer than member.Await,
 // because a client's delay before it reconnects grows with the time that a member was down.
 func (c *cluster) await(what string, condition func() bool) {
 	c.t.Helper()

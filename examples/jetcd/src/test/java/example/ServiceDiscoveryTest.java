@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ServiceDiscoveryTest {
   @Test
-  void findsAddressAndObservesExpiry(@TempDir Path folder) throws Exception {
+  void findsAddressAndObservesExpiry(@TempDir Path temp) throws Exception {
     String url = freeUrl();
     Process member =
         new ProcessBuilder(
                 "../../balsa",
                 "etcd",
-                "--data-dir=" + folder.resolve("data"),
+                "--data-dir=" + temp.resolve("data"),
                 "--listen-client-urls=" + url,
                 "--advertise-client-urls=" + url,
                 "--listen-peer-urls=" + freeUrl())

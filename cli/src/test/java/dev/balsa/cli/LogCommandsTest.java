@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogCommandsTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private static Entry put(long index, long term, String value) {
     return new Entry(
@@ -41,7 +41,7 @@ class LogCommandsTest {
 
   /** Creates a log that was truncated twice, the second time at a lower index. */
   private Path cutLog() throws IOException {
-    Path directory = folder.resolve("data");
+    Path directory = temp.resolve("data");
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
         SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
       log.append(
@@ -91,7 +91,7 @@ class LogCommandsTest {
 
   @Test
   void sessionCommandIsNotClientCommand() throws IOException {
-    Path directory = folder.resolve("sessions");
+    Path directory = temp.resolve("sessions");
     Bytes open = new SessionCommand.Open(SessionLimits.DEFAULT).encode();
     try (DataDirectory data = DataDirectory.open(directory, 1, 1, Bootstrap.JOINING);
         SegmentedLog log = data.openLog(LogSettings.DEFAULT)) {
@@ -157,7 +157,7 @@ class LogCommandsTest {
   @Test
   @SystemTest
   void readsLogOfRunningMember() throws IOException {
-    try (Fixture fixture = Fixture.start(folder.resolve("live"))) {
+    try (Fixture fixture = Fixture.start(temp.resolve("live"))) {
       for (int i = 0; i < 5; i++) {
         assertThat(fixture.run("set", "n", String.valueOf(i)).code()).isZero();
       }
@@ -175,9 +175,9 @@ class LogCommandsTest {
   void directoryWithoutLogExitsWith2() {
     for (String[] line :
         new String[][] {
-          {"log", "cat", folder.resolve("nothing").toString()},
-          {"log", "verify", folder.toString()},
-          {"log", "cat", "--node", "1", "--dir", folder.toString()}
+          {"log", "cat", temp.resolve("nothing").toString()},
+          {"log", "verify", temp.toString()},
+          {"log", "cat", "--node", "1", "--dir", temp.toString()}
         }) {
       Run run = Run.of(line);
       assertThat(run.code()).as(run.err()).isEqualTo(2);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 class PageCommandTest {
   private static final byte[] PAGE = "<!doctype html>é".getBytes(UTF_8);
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   @Test
   void writesPageOnlyToNewFile() throws IOException {
-    Path page = Files.write(folder.resolve("finished.html"), PAGE);
-    Path copy = folder.resolve("copy.html");
+    Path page = Files.write(temp.resolve("finished.html"), PAGE);
+    Path copy = temp.resolve("copy.html");
     System.setProperty(BuiltPage.FILE_PROPERTY, page.toString());
     try {
       assertThat(Run.of("page", "--write", copy.toString()).out()).startsWith("Written: " + copy);
@@ -34,13 +34,13 @@ class PageCommandTest {
 
   @Test
   void rejectsInvalidRecording() throws IOException {
-    Run none = Run.of("page", folder.resolve("none").toString());
+    Run none = Run.of("page", temp.resolve("none").toString());
     assertThat(none.code()).isEqualTo(ExitCode.USAGE.number());
     assertThat(none.err()).contains("File not found", "./balsa lab --auto");
-    Run directory = Run.of("page", folder.toString());
+    Run directory = Run.of("page", temp.toString());
     assertThat(directory.code()).isEqualTo(ExitCode.USAGE.number());
     assertThat(directory.err()).contains("is not a lab directory");
-    Path file = Files.writeString(folder.resolve("notes.txt"), "hello");
+    Path file = Files.writeString(temp.resolve("notes.txt"), "hello");
     assertThat(Run.of("page", file.toString()).err())
         .contains("is not a valid recording: its first line is not a recording header.");
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Removes or moves the files of a running member. */
 @SystemTest
 class DirectoryGoneTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   enum Loss {
     DELETED {
@@ -82,7 +82,7 @@ class DirectoryGoneTest {
   @ParameterizedTest
   @EnumSource
   void memberStops(Loss loss) throws Exception {
-    Path directory = folder.resolve("a").resolve("data");
+    Path directory = temp.resolve("a").resolve("data");
     MemberConfig cluster = Clusters.of(1).directory(directory);
     try (EmbeddedMember member = cluster.start(1)) {
       member.value("x", Integer.class).set(1);
@@ -98,8 +98,8 @@ class DirectoryGoneTest {
 
   @Test
   void removingSymlinkToDirectoryDoesNotStopMember() throws Exception {
-    Path data = Files.createDirectory(folder.resolve("data"));
-    Path link = Files.createSymbolicLink(folder.resolve("link"), data);
+    Path data = Files.createDirectory(temp.resolve("data"));
+    Path link = Files.createSymbolicLink(temp.resolve("link"), data);
     MemberConfig cluster = Clusters.of(1).directory(link);
     try (EmbeddedMember member = cluster.start(1)) {
       Files.delete(link);

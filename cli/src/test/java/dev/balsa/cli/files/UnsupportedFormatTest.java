@@ -41,13 +41,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnsupportedFormatTest {
   private static final int EXIT_CODE = 16;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
   private Path data;
   private MemberConfig cluster;
 
   @BeforeEach
   void createDirectory() throws IOException {
-    data = folder.resolve("data");
+    data = temp.resolve("data");
     cluster =
         MemberConfig.at("127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + Ports.reserve())
             .directory(data)
@@ -76,7 +76,7 @@ class UnsupportedFormatTest {
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertRejected("log", "verify", data.toString());
     assertRejected("log", "cat", data.toString());
-    assertRejected("backup", folder.resolve("backup").toString(), "--data-dir=" + data);
+    assertRejected("backup", temp.resolve("backup").toString(), "--data-dir=" + data);
     assertRejected("recover", "--id=1", "--as=other", "--yes", "--data-dir=" + data);
     assertThat(hashes()).isEqualTo(before);
   }
@@ -107,23 +107,23 @@ class UnsupportedFormatTest {
     assertThat(Failure.of(thrown).code().number()).isEqualTo(EXIT_CODE);
     assertThat(data.resolve("lost-1")).doesNotExist();
     assertRejected("log", "verify", data.toString());
-    assertRejected("backup", folder.resolve("backup").toString(), "--data-dir=" + data);
+    assertRejected("backup", temp.resolve("backup").toString(), "--data-dir=" + data);
     assertRejected("recover", "--id=1", "--as=other", "--yes", "--data-dir=" + data);
   }
 
   @Test
   void newerBackupIsNotRestored() throws IOException {
-    Path backup = folder.resolve("backup");
+    Path backup = temp.resolve("backup");
     assertThat(Run.of("backup", backup.toString(), "--data-dir=" + data).code()).isZero();
     Path manifest = backup.resolve("backup.properties");
     String text = Files.readString(manifest);
     Files.writeString(manifest, text.replace("format=1", "format=99"));
-    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+    assertRejected("restore", backup.toString(), "--data-dir=" + temp.resolve("new"));
     Files.writeString(manifest, text.replace("level=1", "level=99"));
-    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+    assertRejected("restore", backup.toString(), "--data-dir=" + temp.resolve("new"));
     Files.writeString(manifest, text);
     setNewerVersion(backup, ".segment");
-    assertRejected("restore", backup.toString(), "--data-dir=" + folder.resolve("new"));
+    assertRejected("restore", backup.toString(), "--data-dir=" + temp.resolve("new"));
   }
 
   @Test
@@ -157,7 +157,7 @@ class UnsupportedFormatTest {
 
   private Map<Path, Integer> hashes() throws IOException {
     Map<Path, Integer> hashes = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(temp)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
       }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which peers can fence the directory of a member that has no known peers. */
 class PeerStoreTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private static Rejected rejection(RejectionReason reason, boolean byPeer) {
     return new Rejected(Direction.OUTBOUND, byPeer, 1, null, reason, "there was another");
@@ -27,7 +27,7 @@ class PeerStoreTest {
   @ParameterizedTest
   @EnumSource(names = {"DIRECTORY_CHANGED", "DIRECTORY_REPLACED"})
   void blankDirectoryIsFencedByAnyPeer(RejectionReason reason) throws Exception {
-    try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING);
+    try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING);
         PeerStore keeper = new PeerStore(directory, true)) {
       keeper.on(rejection(reason, false));
       assertThat(keeper.fenced().isDone()).isFalse();
@@ -41,7 +41,7 @@ class PeerStoreTest {
   @Test
   @SystemTest
   void closeReturnsWhileTheDiskHangs() throws Exception {
-    try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING)) {
+    try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING)) {
       PeerStore store = new PeerStore(directory);
       synchronized (directory) {
         Await.until("the check is blocked", PeerStoreTest::isWriterBlocked);
@@ -61,7 +61,7 @@ class PeerStoreTest {
   /** Closing the store waits for its writer thread, so any fencing would have happened by then. */
   @Test
   void otherRejectionsDoNotFence() throws Exception {
-    try (DataDirectory directory = DataDirectory.open(folder, 7, 3, Bootstrap.JOINING)) {
+    try (DataDirectory directory = DataDirectory.open(temp, 7, 3, Bootstrap.JOINING)) {
       PeerStore intact = new PeerStore(directory, false);
       intact.on(rejection(RejectionReason.DIRECTORY_CHANGED, true));
       intact.on(rejection(RejectionReason.DIRECTORY_REPLACED, true));

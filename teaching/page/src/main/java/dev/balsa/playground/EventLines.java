@@ -201,7 +201,7 @@ public final class EventLines {
     return switch (reason) {
       case CHANCE -> "chance";
       case CUT -> "cut";
-      case NOBODY_THERE -> "nobody-there";
+      case RECEIVER_DOWN -> "receiver-down";
     };
   }
 }

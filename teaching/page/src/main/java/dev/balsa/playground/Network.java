@@ -161,7 +161,7 @@ public final class Network {
     if (isCut(message)) {
       world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.CUT));
     } else if (!receiver.isRunning()) {
-      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.NOBODY_THERE));
+      world.emit(new WorldEvent.Lost(message, WorldEvent.Loss.RECEIVER_DOWN));
     } else {
       receiver.receive(message);
     }

@@ -83,7 +83,7 @@ public sealed interface WorldEvent {
     /** The link is cut. */
     CUT,
     /** The receiver is not running. */
-    NOBODY_THERE
+    RECEIVER_DOWN
   }
 
   /** Returns a description of this event. A turn has one line per event and effect. */
@@ -138,7 +138,7 @@ public sealed interface WorldEvent {
     return switch (reason) {
       case CHANCE -> " by chance";
       case CUT -> ", the link is cut";
-      case NOBODY_THERE -> ", nobody is there";
+      case RECEIVER_DOWN -> ", the receiver is down";
     };
   }
 }

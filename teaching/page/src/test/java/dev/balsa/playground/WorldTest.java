@@ -44,7 +44,7 @@ final class WorldTest {
     assertThat(quiet.leaderOtherThan(leader)).isNotEqualTo(leader);
     assertThat(quiet.seen(WorldEvent.Lost.class))
         .extracting(WorldEvent.Lost::reason)
-        .contains(WorldEvent.Loss.NOBODY_THERE);
+        .contains(WorldEvent.Loss.RECEIVER_DOWN);
     quiet.world.start(leader);
     quiet.until(quiet.world::isSettled);
     assertThat(quiet.seen(WorldEvent.Started.class).getLast().term()).isPositive();
@@ -226,7 +226,7 @@ final class WorldTest {
             leader + " stopped lost=0",
             "1 started term=0 vote=0 last=0")
         .anyMatch(text -> text.startsWith("sent PreVote "))
-        .anyMatch(text -> text.startsWith("lost ") && text.endsWith(", nobody is there"))
+        .anyMatch(text -> text.startsWith("lost ") && text.endsWith(", the receiver is down"))
         .anyMatch(text -> text.startsWith(leader + " synced "))
         .anyMatch(text -> text.contains(" turns\n  < received "))
         .anyMatch(text -> text.contains(" ticks\n  > "));

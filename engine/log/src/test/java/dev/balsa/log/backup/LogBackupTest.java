@@ -45,7 +45,7 @@ class LogBackupTest {
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSizes(1 << 16, 1 << 12);
   private static final Configuration FORMER = new Configuration(List.of(7L, 8L, 9L));
 
-  @TempDir Path folder;
+  @TempDir Path temp;
   private DataDirectory directory;
   private SegmentedLog log;
   private int directories;
@@ -67,7 +67,7 @@ class LogBackupTest {
   }
 
   private Path newDirectory() {
-    return folder.resolve("folder-" + directories++);
+    return temp.resolve("directory-" + directories++);
   }
 
   private void append(long index, long term, String... commands) throws IOException {
@@ -332,9 +332,9 @@ class LogBackupTest {
   @ParameterizedTest
   @ValueSource(strings = {"notes.txt", "unfinished/notes.txt"})
   void repeatedRestoreDeletesNoFileOfOthers(String name) throws IOException {
-    Files.createDirectories(folder.resolve("target/unfinished"));
-    Path file = Files.createFile(folder.resolve("target").resolve(name));
-    assertThatThrownBy(() -> beginWith(folder.resolve("target"), out -> {}))
+    Files.createDirectories(temp.resolve("target/unfinished"));
+    Path file = Files.createFile(temp.resolve("target").resolve(name));
+    assertThatThrownBy(() -> beginWith(temp.resolve("target"), out -> {}))
         .hasMessageContaining("is not empty");
     assertThat(file).exists();
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectoryArchiveTest {
   private static final long CLUSTER = 7;
 
-  @TempDir Path folder;
+  @TempDir Path temp;
 
   private Identity begin(Path directory) throws IOException {
     try (DataDirectory data =
@@ -43,7 +43,7 @@ class DirectoryArchiveTest {
 
   @Test
   void archivesFilesAndAssignsReplacementId() throws IOException {
-    Path directory = folder.resolve("data");
+    Path directory = temp.resolve("data");
     Identity former = begin(directory);
     List<String> kept = names(directory);
     assertThat(kept).contains("identity.a", "identity.b", "0000000001.segment");
@@ -66,7 +66,7 @@ class DirectoryArchiveTest {
 
   @Test
   void neitherMovesNorDeletesFilesOfOthers() throws IOException {
-    Path directory = folder.resolve("data");
+    Path directory = temp.resolve("data");
     Files.createDirectories(directory.resolve("lost+found"));
     List<String> files =
         List.of("notes.txt", "snapshot-of-monday.new", "snapshot-" + "x".repeat(33) + ".snap");
@@ -88,7 +88,7 @@ class DirectoryArchiveTest {
 
   @Test
   void neitherArchivesNorConvertsLockedDirectory() throws IOException {
-    Path directory = folder.resolve("data");
+    Path directory = temp.resolve("data");
     try (DataDirectory data =
         DataDirectory.open(directory, CLUSTER, 3, Bootstrap.of(CLUSTER, List.of(3L)))) {
       assertThatExceptionOfType(DataDirectoryException.class)
@@ -104,7 +104,7 @@ class DirectoryArchiveTest {
 
   @Test
   void stillRejectsWrongMemberNumber() throws IOException {
-    Path directory = folder.resolve("data");
+    Path directory = temp.resolve("data");
     begin(directory);
     DataDirectory.setAside(directory);
     begin(directory);

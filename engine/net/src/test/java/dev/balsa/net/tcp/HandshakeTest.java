@@ -40,9 +40,9 @@ class HandshakeTest {
 
   @Test
   void rejectsMemberOfAnotherCluster() {
-    Identity stranger = new Identity(0xfeed, 2, 0xd02, 1);
+    Identity foreign = new Identity(0xfeed, 2, 0xd02, 1);
     try (Node one = members.node(1).start();
-        Node two = new Node(members.settings(stranger)).start()) {
+        Node two = new Node(members.settings(foreign)).start()) {
       assertRejected(
           one,
           two,
@@ -232,8 +232,8 @@ class HandshakeTest {
                     + ", got member 3; correct the peer addresses");
       }
       one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.WRONG_MEMBER);
-      Identity stranger = new Identity(0xfeed, 2, 0xd02, 1);
-      try (RawPeer two = RawPeer.welcome(server, stranger, 1)) {
+      Identity foreign = new Identity(0xfeed, 2, 0xd02, 1);
+      try (RawPeer two = RawPeer.welcome(server, foreign, 1)) {
         assertThat(two.rejection().reason()).isEqualTo(RejectionReason.WRONG_CLUSTER);
       }
       one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.WRONG_CLUSTER);

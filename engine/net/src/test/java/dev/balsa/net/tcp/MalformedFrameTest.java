@@ -158,11 +158,11 @@ class MalformedFrameTest {
 
   @Test
   void rejectsMessageBeforeHandshake() throws IOException {
-    try (RawPeer stranger = RawPeer.dial(members.address(1))) {
-      stranger.send(
+    try (RawPeer client = RawPeer.dial(members.address(1))) {
+      client.send(
           FrameType.MESSAGE,
           out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out));
-      assertThat(stranger.rejection().text())
+      assertThat(client.rejection().text())
           .isEqualTo("the first frame is MESSAGE; it must be HELLO");
       one.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED);
       assertThat(one.messages()).isEmpty();
@@ -171,9 +171,9 @@ class MalformedFrameTest {
 
   @Test
   void rejectsLargeFrameBeforeHandshake() throws IOException {
-    try (RawPeer stranger = RawPeer.dial(members.address(1))) {
-      stranger.sendBytes(header(FrameType.HELLO, HelloFrame.BODY_BYTES_MAX + 1));
-      assertThat(stranger.rejection().text())
+    try (RawPeer client = RawPeer.dial(members.address(1))) {
+      client.sendBytes(header(FrameType.HELLO, HelloFrame.BODY_BYTES_MAX + 1));
+      assertThat(client.rejection().text())
           .isEqualTo("a HELLO frame declares 4097 bytes; at most 4096 are accepted");
     }
   }
@@ -193,14 +193,14 @@ class MalformedFrameTest {
   void connectionFloodEvictsOldestAndAdmitsMembers() throws IOException {
     NetSettings narrow =
         members.settings(2).withLimits(Members.quick(new NetLimits.Handshakes(2, 2)));
-    List<RawPeer> strangers = new ArrayList<>();
+    List<RawPeer> clients = new ArrayList<>();
     try (Node two = new Node(narrow).start()) {
       one.awaitConnected(2);
       for (int i = 0; i < 4; i++) {
-        strangers.add(RawPeer.dial(members.address(2)));
+        clients.add(RawPeer.dial(members.address(2)));
       }
       for (int i = 0; i < 2; i++) {
-        RejectionFrame rejection = strangers.get(i).rejection();
+        RejectionFrame rejection = clients.get(i).rejection();
         assertThat(rejection.reason()).isEqualTo(RejectionReason.TOO_MANY);
         assertThat(rejection.text()).isEqualTo("more than 2 connections have a pending handshake");
       }
@@ -212,8 +212,8 @@ class MalformedFrameTest {
             out -> MessageCodec.encode(Members.heartbeat(4, 2, 8), ClusterLevel.FIRST, out));
         two.awaitMessages(1);
       }
-      for (RawPeer stranger : strangers) {
-        stranger.close();
+      for (RawPeer client : clients) {
+        client.close();
       }
     }
   }

@@ -173,8 +173,8 @@ class MixedBuildsTest {
   @Test
   void rejectionBeforeAHandshakeIsIgnored() throws IOException {
     try (Node one = node(1, OLD_BUILD).start();
-        RawPeer stranger = RawPeer.dial(members.address(1))) {
-      stranger.send(FrameType.REJECTED, TOO_OLD::encode);
+        RawPeer client = RawPeer.dial(members.address(1))) {
+      client.send(FrameType.REJECTED, TOO_OLD::encode);
       one.awaitRejection(Direction.INBOUND, false, RejectionReason.MALFORMED);
       assertThat(one.count("level unsupported")).isZero();
     }

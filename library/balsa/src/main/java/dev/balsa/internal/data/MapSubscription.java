@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the events of a watch to an application's listener, on a thread of its own. */
+/** Passes the events of a watch to an application's listener, on a dedicated thread. */
 final class MapSubscription<K, V> implements Subscription, WatchListener {
   private static final System.Logger LOGGER = AsyncLogger.of(Subscription.class);
 

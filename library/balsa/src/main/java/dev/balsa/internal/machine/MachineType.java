@@ -23,7 +23,7 @@ public record MachineType<C, R, S>(
     ResultCodec<R> results,
     Codec<S> states,
     CommandSchema schema) {
-  /** Half of the JSON codec's limit, so that a state can hold any command at a depth of its own. */
+  /** Half of the JSON codec's limit, so that a state can nest any command. */
   private static final int COMMAND_DEPTH_MAX = 250;
 
   /**

@@ -128,8 +128,8 @@ public final class LocalBackend implements Backend {
   private static CompletableFuture<Bytes> unsupported(Throwable thrown) {
     Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     return CompletableFuture.failedFuture(
-        failure instanceof NotDone refused && refused.reason() == NotDone.Reason.REJECTED
-            ? new NotDone(NotDone.Reason.OLDER_MEMBER, String.valueOf(refused.getMessage()))
+        failure instanceof NotDone notDone && notDone.reason() == NotDone.Reason.REJECTED
+            ? new NotDone(NotDone.Reason.OLDER_MEMBER, String.valueOf(notDone.getMessage()))
             : thrown);
   }
 

@@ -13,9 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Compares the list of members given at a start with the recorded one. The list only gives
- * addresses. A different list is mostly an attempt to change the voters, which it cannot do, so it
- * is refused.
+ * Compares the member list of a restart with the recorded one. The list only supplies addresses. A
+ * different list is rejected, because it is usually an attempt to change the voters.
  */
 public final class MemberList {
   /*

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Member 1 starts alone and remains the leader; member 2 is added and removed. */
 @SystemTest
 class ReusedNumberTest {
-  @TempDir Path folder;
+  @TempDir Path temp;
   private final List<String> addresses = Clusters.addresses(2);
   private final StableLeader stableLeader = new StableLeader();
 
@@ -35,7 +35,7 @@ class ReusedNumberTest {
   private MemberConfig cluster(int size, String directory) {
     return Clusters.at(addresses.subList(0, size))
         .observing(stableLeader)
-        .directory(folder.resolve(directory));
+        .directory(temp.resolve(directory));
   }
 
   @Test

@@ -76,10 +76,10 @@ class ClusterSearchTest {
   void discoversMembersAndReportsUnreachableAddresses() throws IOException {
     InetSocketAddress one = leader();
     InetSocketAddress other = server().address();
-    InetSocketAddress nobody =
+    InetSocketAddress unused =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     ClusterSearch found =
-        ClusterSearch.among(List.of(nobody, other, one), ClusterSearchTest::client);
+        ClusterSearch.among(List.of(unused, other, one), ClusterSearchTest::client);
     assertThat(found.members())
         .containsExactly(
             new ObservedMember(1, "infra1", "a:1", false, one),
@@ -87,8 +87,8 @@ class ClusterSearchTest {
             new ObservedMember(3, "3", "a:3", false, null),
             new ObservedMember(1L << 44, "100000000000", "a:4", true, null));
     assertThat(found.clusters()).containsExactly(Map.entry(one, "00000000000000c1"));
-    assertThat(found.unreachable()).containsOnlyKeys(nobody, other);
-    assertThat(found.unreachable().get(nobody)).contains("refused");
+    assertThat(found.unreachable()).containsOnlyKeys(unused, other);
+    assertThat(found.unreachable().get(unused)).contains("refused");
     assertThat(found.unreachable().get(other)).contains("not a Balsa member");
   }
 
@@ -102,8 +102,8 @@ class ClusterSearchTest {
     try (ClusterEvents events = ClusterEvents.follow(voters, null, ClusterSearchTest::client)) {
       MemberStatus foreign =
           MemberStatus.newBuilder().setMember(2).setCluster("00000000000000c2").build();
-      InetSocketAddress stranger = server().respond(AdminRpc.STATUS, foreign).address();
-      events.await(stranger, "00000000000000c1");
+      InetSocketAddress foreignAddress = server().respond(AdminRpc.STATUS, foreign).address();
+      events.await(foreignAddress, "00000000000000c1");
       events.await(leader(), "00000000000000c1");
       List<Long> told = new ArrayList<>();
       for (long place = 0; told.size() < 2; ) {
