@@ -77,7 +77,8 @@ public final class UpgradeCommand implements Callable<Integer> {
       throw new Failure(
           ExitCode.FAILED,
           Faq.UPGRADE_BLOCKED,
-          "Cannot raise the cluster level: %s. Try again when all members are connected and run the new version."
+          ("Cannot raise the cluster level: %s."
+                  + " Try again when all members are connected and run the new version.")
               .formatted(blockers),
           null);
     }
