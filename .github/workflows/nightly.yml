@@ -14,7 +14,11 @@ concurrency:
 jobs:
   campaign:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments: ['--minutes 120', 'faults threads rounds recipes explorer mutants']
     steps:
       - uses: actions/checkout@v7
         with:
@@ -24,12 +28,12 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - run: bin/campaign --minutes 120
+      - run: bin/campaign ${{ matrix.arguments }}
       - name: Upload the results
         if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: campaign
+          name: campaign-${{ strategy.job-index }}
           path: |
             target/campaign/
             testing/fuzz/corpus/
