@@ -60,7 +60,7 @@ public final class StatusCommand implements Callable<Integer> {
     Table table =
         new Table(
             "ENDPOINT",
-            "NODE",
+            "MEMBER",
             "ROLE",
             "TERM",
             "LEADER",

@@ -117,7 +117,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   }
 
   private static Table table(Versions versions) {
-    Table table = new Table("NODE", "VERSION", "HIGHEST LEVEL");
+    Table table = new Table("MEMBER", "VERSION", "HIGHEST LEVEL");
     for (Versions.Member member : versions.getMembersList()) {
       if (isConnected(member)) {
         table.add(MemberId.text(member.getId()), member.getVersion(), member.getHighestLevel());

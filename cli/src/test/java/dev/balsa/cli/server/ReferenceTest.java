@@ -87,8 +87,10 @@ final class ReferenceTest {
     Stream<String> rows =
         Stream.of(ExitCode.values())
             .map(code ->
-                "[%d](../faq.md#%s) | %s"
-                    .formatted(code.number(), Faq.of(code).anchor(), code.description()));
+                code == ExitCode.DONE
+                    ? "0 | " + code.description()
+                    : "[%d](../faq.md#%s) | %s"
+                        .formatted(code.number(), Faq.of(code).anchor(), code.description()));
     check("exit-codes.md", table("Code | Meaning", rows));
   }
 

@@ -205,7 +205,7 @@ final class Leader implements Role {
     }
     Progress follower = followers.find(response.from());
     if (follower == null) {
-      state.note(Mark.STRANGER);
+      state.note(Mark.NON_MEMBER);
       return;
     }
     follower.recordResponse(state.nowNanos(), state.commitIndex(), response);

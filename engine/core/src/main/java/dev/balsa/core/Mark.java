@@ -68,7 +68,7 @@ public enum Mark {
   SNAPSHOT_LATE("snapshot of committed entries ignored"),
   SNAPSHOT_LOST("snapshot did not arrive, follower probed again"),
   SNAPSHOT_NEEDED("follower needs discarded entries, snapshot sent"),
-  STRANGER("message from a non-member ignored"),
+  NON_MEMBER("message from a non-member ignored"),
   TAIL_TRUNCATED("conflicting entries truncated"),
   TAIL_TRUNCATED_IN_FLIGHT("conflicting entries truncated during their write"),
   TIMEOUT_NOW_IGNORED("timeout-now request ignored"),

@@ -127,7 +127,7 @@ public final class Raft implements ConsensusCore {
     // The sender need not be in the local configuration; it may have a later one (dissertation
     // §4.1).
     if (message.to() != state.id() || message.from() == state.id()) {
-      state.note(Mark.STRANGER);
+      state.note(Mark.NON_MEMBER);
       return;
     }
     if (message instanceof Message.PreVote request) {

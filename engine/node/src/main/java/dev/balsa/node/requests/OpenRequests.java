@@ -328,7 +328,7 @@ public final class OpenRequests {
   /**
    * Called when this member, as leader, appends the first entry of a new cluster.
    *
-   * @param levelMax the highest level to which it may raise the cluster by itself
+   * @param levelMax the highest level to which it may raise the cluster automatically
    */
   public void founded(int levelMax) {
     upgrades.founded(levelMax);

@@ -61,8 +61,8 @@ public final class SimReplacementHandler implements ReplicaReplacement.Listener 
    * Simulates a join request from a machine that uses a member's ID by mistake. Only the check for
    * whether that member is lost runs.
    */
-  public void joinRequestedByMistake(long stranger) {
-    replacement.replaceableMember(process.node().status(), stranger);
+  public void joinRequestedByMistake(long joiner) {
+    replacement.replaceableMember(process.node().status(), joiner);
   }
 
   private Machine machine() {
