@@ -63,6 +63,8 @@ func (r *run) listening(chains cases) {
 	all["no certificate"] = tls.Certificate{}
 	maps.Copy(all, r.named("127.0.0.2", "::1", "::ffff:127.0.0.1", "localhost", "LOCALHOST", "under_score.test", "far.test",
 		"10.0.0.9 localhost", "unknown.test localhost", "*.peers.test", "*.test", "*.other.test", "spiffe://a/b", "a@b.test", "CN=far.test"))
+	// Balsa logs one rejection in ten seconds, so the one that the log must contain comes first.
+	verdict(m.PeerURL, config(all["no certificate"]))
 	for name, chain := range all {
 		r.verdicts["client, "+name] = verdict(m.ClientURL, config(chain))
 		r.verdicts["dialing peer, "+name] = verdict(m.PeerURL, config(chain))

@@ -114,7 +114,10 @@ func describe(t *testing.T, m *member.Member, in input) string {
 		case isTLS(port):
 			facts = append(facts, fmt.Sprint(address, services(target, clientTLS(true, true)), " anonymous", services(target, clientTLS(true, false))))
 		default:
-			facts = append(facts, fmt.Sprint(address, services(target, nil)))
+			// A starting Balsa briefly listens on a loopback port, to warm up.
+			if served := services(target, nil); len(served) > 0 || slices.Contains(listening(), address) {
+				facts = append(facts, fmt.Sprint(address, served))
+			}
 		}
 	}
 	conn := dial("127.0.0.1:2379", clientTLS(isTLS("2379"), true))
