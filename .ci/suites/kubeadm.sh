@@ -7,30 +7,8 @@
 
 prepare() { install_kubernetes && mkdir -p /etc/kubernetes /var/lib/etcd /var/lib/kubelet; } # mount points
 
-address() { echo "192.0.2.$1"; }
 manifest() { echo "$work/node$1/etc/kubernetes/manifests/$2.yaml"; }
 kubectl() { "$kubernetes/kubectl" --kubeconfig "$work/node1/etc/kubernetes/super-admin.conf" --cache-dir kubectl "$@"; }
-
-# on N COMMAND ...: runs a command on node N.
-on() { PATH=$work/bin:$kubernetes:$PATH nsenter --target "${nodes[$1]}" --net --mount --uts "${@:2}"; }
-
-# add_node N: creates the namespaces of a node, and connects it to the bridge.
-add_node() {
-  local directory
-  unshare --net --mount --uts sleep infinity &
-  nodes[$1]=$!
-  within 30 prints '^sleep$' cat "/proc/$!/comm" || return
-  for directory in /etc/kubernetes /var/lib/etcd /var/lib/kubelet; do
-    mkdir -p "$work/node$1$directory" && on "$1" mount --bind "$work/node$1$directory" $directory || return
-  done
-  on "$1" hostname "node$1" && ip link add "node$1" up master switch type veth peer eth0 netns "${nodes[$1]}" &&
-    on "$1" ip -batch - <<IP
-link set lo up
-link set eth0 up
-address add $(address "$1")/24 dev eth0
-route add default via $(address 254)
-IP
-}
 
 # start_pod N NAME: waits for a manifest, runs its command, and waits for its startup probe.
 start_pod() {
@@ -64,10 +42,8 @@ start_control_plane() {
     init bootstrap-token && publish 1
 }
 
-# join_node N: copies the shared certificates, as kubeadm's guide to high availability describes, and joins.
 join_node() {
-  (cd node1/etc/kubernetes && cp --parents pki/{ca,front-proxy-ca,etcd/ca}.{crt,key} pki/sa.{key,pub} "$work/node$1/etc/kubernetes") &&
-    cat >"node$1/etc/kubernetes/kubeadm.yaml" <<YAML || return
+  share_certificates "$1" && cat >"node$1/etc/kubernetes/kubeadm.yaml" <<YAML || return
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: JoinConfiguration
 discovery: {file: {kubeConfigPath: $work/node1/etc/kubernetes/super-admin.conf}}
@@ -77,7 +53,8 @@ skipPhases: [preflight, kubelet-start, kubelet-wait-bootstrap, control-plane-joi
 YAML
   on "$1" kubeadm join --config /etc/kubernetes/kubeadm.yaml -v 2 >"join$1.log" 2>&1 &
   local joining=$!
-  start_pod "$1" etcd && wait $joining && grep 'learner was promoted' "join$1.log" && publish "$1" &&
+  # kubeadm prints the second text if its request timed out but took effect.
+  start_pod "$1" etcd && wait $joining && grep -E 'learner was promoted|was already promoted' "join$1.log" && publish "$1" &&
     on "$1" kubeadm init phase kubeconfig kubelet --node-name "node$1" --control-plane-endpoint "$(address 1)" \
       --kubernetes-version "v$kubernetes_version"
 }
@@ -99,15 +76,11 @@ lead() {
 
 restart_pod() { kill -TERM "$(cat "etcd$1.pid")" && within 120 has_exited "$1" && start_pod "$1" etcd; }
 
-# step NAME COMMAND ...: like check, but ends the suite on failure, because each step needs the previous ones.
-step() { check "$@" && ! grep -q '^failed' results || exit; }
-
 run() {
   local n pki=$work/node1/etc/kubernetes/pki/etcd
   export ETCDCTL_CACERT=$pki/ca.crt ETCDCTL_CERT=$pki/healthcheck-client.crt ETCDCTL_KEY=$pki/healthcheck-client.key
   mkdir bin && printf '#!/bin/sh\nexec "%s" "$@"\n' "$server" >bin/etcd && chmod +x bin/etcd || return
-  ip link add switch up type bridge && ip address add "$(address 254)/24" dev switch || return
-  for n in 1 2 3; do add_node $n || return; done
+  add_bridge && for n in 1 2 3; do add_node $n /etc/kubernetes /var/lib/{etcd,kubelet} || return; done
   kubeadm_etcd "$work/node1" node1 "$(address 1)" >kubeadm.log || return
 
   step "init: the manifest's command passes the startup probe" start_pod 1 etcd

@@ -35,3 +35,6 @@ within() {
   done
   "${@:2}"
 }
+
+# step NAME COMMAND ...: like check, but ends the suite on failure, for steps that need the previous ones.
+step() { check "$@" && ! grep -q '^failed' "$work/results" || exit; }

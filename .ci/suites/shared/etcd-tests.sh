@@ -41,6 +41,8 @@ run_etcd_test() {
   local directory=$work/tests/$1
   # One test looks for the address of the default route, and another needs a short path for a socket.
   local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs /dev/shm'
+  # This test hashes 100 passwords within a time limit, so it needs the optimizing compiler that the wrapper disables.
+  [ "$1" != TestCtlV3AuthCertCNWithWithConcurrentOperation ] || local -x _JAVA_OPTIONS=-XX:TieredStopAtLevel=4
   mkdir -p "$directory" &&
     TMPDIR=/dev/shm EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \

@@ -16,15 +16,20 @@ daemon() {
   disown
 }
 
-# Keeps the programs away from the machine's files and kernel settings.
-isolate_nodes() {
-  local directory setting
-  for directory in /run /var/lib /var/log; do mount -t tmpfs tmpfs $directory || return; done
-  # A kubelet insists on these values, so it gets files that contain them.
+# A kubelet insists on these kernel settings, so it gets files that contain them. Requires a private /run.
+imitate_kernel_settings() {
+  local setting
   for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
     kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000; do
     echo "${setting#*=}" >"/run/${setting//\//-}" && mount --bind "/run/${setting//\//-}" "/proc/sys/${setting%=*}" || return
   done
+}
+
+# Keeps the programs away from the machine's files and kernel settings.
+isolate_nodes() {
+  local directory
+  for directory in /run /var/lib /var/log; do mount -t tmpfs tmpfs $directory || return; done
+  imitate_kernel_settings || return
   echo "nameserver $gateway" >/run/resolv.conf && mount --bind /run/resolv.conf /etc/resolv.conf && mount --make-rshared / &&
     ip link add pods type bridge && ip link set pods address 02:00:00:00:00:01 up && ip address add $gateway/24 dev pods &&
     ip route add default dev pods
@@ -36,24 +41,46 @@ build_pause_image() {
     umoci config --image pause:1 --config.entrypoint /busybox --config.cmd sleep --config.cmd inf && tar -C pause -cf pause.tar .
 }
 
-# start_node N IMAGE-ARCHIVE
-start_node() {
-  local node=$work/node$1 socket=/run/node$1/containerd.sock
-  mkdir -p "$node" && cat >"$node/containerd.toml" <<TOML
+# containerd_settings ROOT-DIRECTORY STATE-DIRECTORY
+containerd_settings() {
+  cat <<TOML
 version = 2
-root = "$node/containerd"
-state = "/run/node$1"
+root = "$1"
+state = "$2"
 disabled_plugins = ["io.containerd.internal.v1.opt"]
-grpc.address = "$socket"
+grpc.address = "$2/containerd.sock"
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "localhost/pause:1"
 disable_apparmor = true
 restrict_oom_score_adj = true
 cni = {bin_dir = "/usr/lib/cni", conf_dir = "$work/cni"}
 TOML
-  cat >"$node/kubelet.yaml" <<YAML
+}
+
+# Prints the settings of a kubelet that shares the machine with others, and therefore must not manage its resources.
+kubelet_settings() {
+  cat <<YAML
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
+protectKernelDefaults: true
+oomScoreAdj: 0
+failSwapOn: false
+cgroupDriver: cgroupfs
+cgroupsPerQOS: false
+enforceNodeAllocatable: [none]
+evictionHard: {memory.available: "0%"}
+imageGCHighThresholdPercent: 100
+localStorageCapacityIsolation: false
+volumePluginDir: /run/plugins
+YAML
+}
+
+# start_node N IMAGE-ARCHIVE
+start_node() {
+  local node=$work/node$1 socket=/run/node$1/containerd.sock
+  mkdir -p "$node" && containerd_settings "$node/containerd" "/run/node$1" >"$node/containerd.toml" || return
+  cat >"$node/kubelet.yaml" <<YAML
+$(kubelet_settings)
 containerRuntimeEndpoint: unix://$socket
 port: 1026$1
 healthzPort: 0
@@ -62,19 +89,11 @@ authorization: {mode: AlwaysAllow}
 clusterDomain: cluster.local
 clusterDNS: [$gateway]
 podLogsDir: $node/logs
-protectKernelDefaults: true
-oomScoreAdj: 0
-failSwapOn: false
-cgroupsPerQOS: false
-enforceNodeAllocatable: []
-evictionHard: {memory.available: "0%"}
-imageGCHighThresholdPercent: 100
-localStorageCapacityIsolation: false
 YAML
   daemon "containerd$1" containerd --config "$node/containerd.toml"
   within 60 ctr -a "$socket" -n k8s.io images import --base-name localhost/pause pause.tar &&
     ctr -a "$socket" -n k8s.io images import "$2" || return
-  daemon "kubelet$1" kubelet --config "$node/kubelet.yaml" --volume-plugin-dir /run/plugins --kubeconfig "$KUBECONFIG" --root-dir "$node/kubelet" \
+  daemon "kubelet$1" kubelet --config "$node/kubelet.yaml" --kubeconfig "$KUBECONFIG" --root-dir "$node/kubelet" \
     --cert-dir "$node/pki" --hostname-override "node$1" --node-ip $gateway --node-labels "topology.kubernetes.io/zone=zone$1"
 }
 
