@@ -176,6 +176,16 @@ final class ProgressTracker {
         && state.nowNanos() - follower.contactNanos() < state.timeouts().electionNanos();
   }
 
+  /**
+   * Returns whether the member has had the minimum election timeout to respond, and has not. Until
+   * then, a member that has never responded is neither responsive nor timed out.
+   */
+  boolean hasTimedOut(long member) {
+    Progress follower = find(all, member);
+    return follower != null
+        && follower.isUnresponsive(state.nowNanos(), state.timeouts().electionNanos());
+  }
+
   /** Returns the highest index that is durable on a quorum. */
   long quorumMatchIndex() {
     return reached(Progress::matchIndex, state.log().durableIndex());

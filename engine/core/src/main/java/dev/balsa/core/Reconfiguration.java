@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /**
  * The leader's side of membership changes (§6, dissertation chapter 4). Accepts one change at a
@@ -72,8 +73,10 @@ final class Reconfiguration {
       state.reject(event.id(), Rejection.TOO_LARGE);
       return;
     }
-    if (!first.isStable() && !mayHaveMajority(change.voters(), now)) {
-      state.reject(event.id(), Rejection.WOULD_LOSE_QUORUM);
+    if (!first.isStable() && !mayHaveMajority(change.voters(), followers::isResponsive)) {
+      // A new leader has heard from only one majority. The other voters may be about to respond.
+      boolean isEarly = mayHaveMajority(change.voters(), voter -> !followers.hasTimedOut(voter));
+      state.reject(event.id(), isEarly ? Rejection.NOT_READY : Rejection.WOULD_LOSE_QUORUM);
       return;
     }
     if (now.isStaging()) {
@@ -122,17 +125,11 @@ final class Reconfiguration {
   }
 
   /**
-   * Returns whether a majority of the target voters are either responsive or new, and thus not
-   * known to be down.
+   * Returns whether a majority of the target voters are live, or new and not yet expected to be.
    */
-  private boolean mayHaveMajority(List<Long> voters, Configuration now) {
-    int count = 0;
-    for (long voter : voters) {
-      if (followers.isResponsive(voter) || !now.votes(voter)) {
-        count++;
-      }
-    }
-    return 2 * count > voters.size();
+  private boolean mayHaveMajority(List<Long> voters, LongPredicate isLive) {
+    Configuration now = state.configuration();
+    return isMajority(voters, voter -> isLive.test(voter) || !now.votes(voter));
   }
 
   /** Takes the next step of a change if it is due. */
@@ -161,9 +158,13 @@ final class Reconfiguration {
   }
 
   private boolean hasResponsiveMajority(List<Long> voters) {
+    return isMajority(voters, followers::isResponsive);
+  }
+
+  private static boolean isMajority(List<Long> voters, LongPredicate counts) {
     int count = 0;
     for (long voter : voters) {
-      if (followers.isResponsive(voter)) {
+      if (counts.test(voter)) {
         count++;
       }
     }

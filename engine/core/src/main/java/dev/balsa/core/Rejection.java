@@ -12,7 +12,10 @@ public enum Rejection {
   OVERLOADED,
   /** The disk is full on this server or on a majority. Retry when space is available. */
   NO_SPACE,
-  /** The leader cannot change the membership until it has committed an entry from its term. */
+  /**
+   * The leader is too new to change the configuration: it has not committed an entry from its term,
+   * or still expects the first responses of the remaining voters. Retry later.
+   */
   NOT_READY,
   /** Another membership change is in progress. Retry later. */
   CHANGE_IN_PROGRESS,

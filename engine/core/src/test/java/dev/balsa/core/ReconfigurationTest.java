@@ -63,8 +63,7 @@ class ReconfigurationTest {
     OneServer server = OneServer.of(3).leader();
     server.persisted();
     server.receive(ok(2, 1, 1, 0, 1));
-    assertThat(server.change(1, List.of(1L, 3L), NONE))
-        .contains("refused #1 would-lose-quorum leader=1");
+    assertThat(server.change(1, List.of(1L, 3L), NONE)).contains("refused #1 not-ready leader=1");
     server.receive(ok(3, 1, 1, 0, 1));
     assertThat(server.change(2, List.of(1L, 3L), NONE)).contains("proposed #2 at=2/1");
   }

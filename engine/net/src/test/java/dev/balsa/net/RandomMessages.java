@@ -80,7 +80,7 @@ public final class RandomMessages {
       case 18 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),
-              List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(5)),
+              List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),
               bool() ? "" : "reason " + count());
       default -> throw new IllegalArgumentException("kind " + kind);
     };

@@ -151,9 +151,7 @@ public sealed interface PeerMessage {
       /** The leader rejected the change. */
       REJECTED,
       /** The change may or may not take effect. */
-      UNKNOWN,
-      /** The leader rejected the change because too few of the new voters have responded to it. */
-      NO_QUORUM
+      UNKNOWN
     }
   }
 

@@ -20,7 +20,10 @@ public abstract sealed class RequestException extends RuntimeException {
 
     /** The reasons a request is not done. */
     public enum Reason {
-      /** There is no leader, or the leader stepped down before it appended the command. */
+      /**
+       * There is no leader, the leader stepped down before it appended the command, or it is too
+       * new to accept a membership change.
+       */
       NO_LEADER,
       /** Another leader's entry replaced it in the log. */
       LOST,

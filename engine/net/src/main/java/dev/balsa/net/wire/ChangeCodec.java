@@ -17,7 +17,7 @@ final class ChangeCodec {
           Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.REMOVE, Kind.TRANSFER_LEADERSHIP, Kind.UPGRADE);
 
   private static final List<Outcome> OUTCOMES =
-      List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN, Outcome.NO_QUORUM);
+      List.of(Outcome.DONE, Outcome.RETRY, Outcome.REJECTED, Outcome.UNKNOWN);
 
   private ChangeCodec() {}
 

@@ -154,7 +154,6 @@ public final class ChangeForwarder {
     Outcome outcome =
         switch (failure) {
           case null -> Outcome.DONE;
-          case NotDone notDone when notDone.risk() == NotDone.Risk.QUORUM_LOSS -> Outcome.NO_QUORUM;
           case NotDone notDone ->
               switch (notDone.reason()) {
                 case NOT_LEADER, NO_LEADER, LOST, OVERLOADED, STOPPED -> Outcome.RETRY;

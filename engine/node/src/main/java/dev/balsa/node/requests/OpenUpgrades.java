@@ -214,7 +214,7 @@ final class OpenUpgrades {
       switch (response.outcome()) {
         case DONE -> succeed(open);
         case RETRY -> retry(open, new NotDone(NotDone.Reason.NO_LEADER, response.text()));
-        case REJECTED, NO_QUORUM -> fail(open, RequestErrors.rejected(response.text()));
+        case REJECTED -> fail(open, RequestErrors.rejected(response.text()));
         case UNKNOWN -> fail(open, new Unknown(response.text()));
       }
     }

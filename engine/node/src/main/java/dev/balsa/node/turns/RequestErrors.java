@@ -95,7 +95,8 @@ public final class RequestErrors {
   /** Returns the exception for a rejected membership change. */
   public static NotDone ofChange(Rejection rejection, long self, long leader) {
     return switch (rejection) {
-      case NOT_READY -> rejected("the leader has not yet committed an entry in its term; retry");
+      case NOT_READY ->
+          new NotDone(Reason.NO_LEADER, "the new leader has not yet heard from the voters; retry");
       case CHANGE_IN_PROGRESS -> rejected("another membership change is in progress; retry later");
       case WOULD_LOSE_QUORUM ->
           new NotDone(

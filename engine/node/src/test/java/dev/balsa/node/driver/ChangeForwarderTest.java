@@ -32,6 +32,28 @@ class ChangeForwarderTest {
     return sent.getFirst();
   }
 
+  private static Outcome remove(SteppedCluster cluster, Member at, Member removed) {
+    var response = at.node().changes().submit(Kind.REMOVE, removed.id(), "");
+    cluster.until("the leader responds", response::isDone);
+    return response.join().outcome();
+  }
+
+  @Test
+  void removalIsRetryableUntilSilentVoterTimesOut() {
+    try (SteppedCluster cluster = new SteppedCluster(directory, 3, 815)) {
+      Member old = cluster.leader();
+      Member successor = cluster.follower();
+      cluster.advance(100);
+      cluster.kill(1 + 2 + 3 - old.id() - successor.id());
+      var transfer = old.node().transferLeadership(successor.id());
+      cluster.until("the successor leads", transfer::isDone);
+
+      assertThat(remove(cluster, successor, old)).isEqualTo(Outcome.RETRY);
+      cluster.advance(successor.node().settings().consensus().electionTimeoutMillis());
+      assertThat(remove(cluster, successor, old)).isEqualTo(Outcome.REJECTED);
+    }
+  }
+
   @Test
   void delayedChangeDoesNotUndoLaterOne() {
     try (SteppedCluster cluster = new SteppedCluster(directory, 3, 815)) {

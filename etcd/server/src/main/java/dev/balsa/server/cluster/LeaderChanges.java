@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes membership changes on the leader, one at a time. Thread-safe. */
 final class LeaderChanges {
-  /** How long to wait for the previous change, for a learner to catch up, and for voters. */
+  /** How long to wait for the previous change, and for a learner to catch up. */
   private static final long WAIT_MILLIS = 1_000;
 
   /** How long to wait for a promotion that has started. It continues afterward. */
@@ -109,23 +109,7 @@ final class LeaderChanges {
       node.transferLeadership(HardState.NONE).get();
       return new ChangeOutcome.Retry();
     }
-    if (change.kind() == ClusterChange.Kind.REMOVE) {
-      // The majority that a new leader has heard from may depend on the member to be removed. The
-      // core would then consider the other voters to be down, although they are about to respond.
-      await(() -> hasHeardFromMajorityWithout(change.id()), WAIT_MILLIS);
-    }
     return null;
-  }
-
-  private boolean hasHeardFromMajorityWithout(long removed) {
-    NodeStatus status = node.status();
-    List<Long> remaining =
-        status.members().configuration().voters().stream().filter(id -> id != removed).toList();
-    long heard =
-        remaining.stream()
-            .filter(id -> id == status.member() || status.millisSinceResponse(id) >= 0)
-            .count();
-    return 2 * heard > remaining.size();
   }
 
   private boolean hasCaughtUp(long learner, long index) {

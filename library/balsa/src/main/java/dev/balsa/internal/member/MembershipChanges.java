@@ -64,7 +64,6 @@ record MembershipChanges(RaftNode node, ApplicationThreads threads) {
     }
     Deadline deadline =
         Deadline.after(threads, Duration.ofMillis(timeouts().requestTimeoutMillis()));
-    Deadline quorumDeadline = null;
     while (true) {
       if (node.status().phase() != NodeStatus.Phase.RUNNING) {
         throw new RejectedException(Reason.CLOSED, "this member has stopped");
@@ -76,18 +75,6 @@ record MembershipChanges(RaftNode node, ApplicationThreads threads) {
         }
         case REJECTED -> throw new RejectedException(Reason.FAILED_PRECONDITION, response.text());
         case UNKNOWN -> throw new UnknownOutcomeException(response.text());
-        case NO_QUORUM -> {
-          // A leader that was just elected may not have heard from all healthy voters yet.
-          if (quorumDeadline == null) {
-            int electionMillis = node.settings().consensus().electionTimeoutMillis();
-            quorumDeadline = Deadline.after(threads, Duration.ofMillis(electionMillis));
-          }
-          boolean isLast = quorumDeadline.hasExpired() || deadline.hasExpired();
-          if (isLast || Thread.currentThread().isInterrupted()) {
-            throw new RejectedException(Reason.FAILED_PRECONDITION, response.text());
-          }
-          await(new CompletableFuture<>(), timeouts().retryMillis());
-        }
         case RETRY -> {
           await(new CompletableFuture<>(), timeouts().retryMillis());
           if (deadline.hasExpired() || Thread.currentThread().isInterrupted()) {
