@@ -128,8 +128,15 @@ restore() {
   for n; do within 300 runs "$n" "$version" || return; done
 }
 
-migrate() { withdraw kube-apiserver 6443 1 && save && restore 1 && set_configured_image "$version"; }
-restore_backup() { withdraw kube-apiserver 6443 1 2 3 && restore 1 2 3; }
+# kubeadm restarts the kubelet at its end. A kubelet may leave a pod running if the manifest disappears before its first sync.
+stop_api_servers() {
+  local n
+  for n; do within 180 k wait --for condition=Ready --timeout 5s "pod/kube-apiserver-node$n" || return; done
+  withdraw kube-apiserver 6443 "$@"
+}
+
+migrate() { stop_api_servers 1 && save && restore 1 && set_configured_image "$version"; }
+restore_backup() { stop_api_servers 1 2 3 && restore 1 2 3; }
 upgrade_member() { set_image "$1" "$next" $manifests/etcd.yaml && within 300 runs "$1" "$next"; }
 
 # The controller manager creates a service account in each namespace, so this needs its watches and its election.
