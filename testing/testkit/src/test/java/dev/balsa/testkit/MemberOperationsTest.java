@@ -59,13 +59,21 @@ class MemberOperationsTest {
   }
 
   @Test
+  void newLeaderRejectsRemovalIfARemainingVoterStaysSilent() {
+    member.counter("hits").add(1);
+    cluster.pause(other);
+    member.transferLeadership(follower);
+
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(() -> member.removeMember(leader))
+        .matches(rejected -> rejected.reason() == Reason.FAILED_PRECONDITION);
+  }
+
+  @Test
   void newLeaderWaitsToHearFromTheRemainingVoters() {
     member.counter("hits").add(1);
     cluster.pause(other);
     member.transferLeadership(follower);
-    assertThatExceptionOfType(RejectedException.class)
-        .isThrownBy(() -> member.removeMember(leader))
-        .matches(rejected -> rejected.reason() == Reason.FAILED_PRECONDITION);
 
     var removal =
         member.async(() -> {
