@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 final class KnownDifferences {
   private static final Pattern RANGE = Pattern.compile("key:'([^']*)' +range_end:'([^']*)'");
 
+  /** etcd's check for duplicate keys misses a deletion that extends to the end of the keyspace. */
+  private static final Pattern UPDATE_AFTER_OPEN_DELETE =
+      Pattern.compile(
+          "request_delete_range\\{[^}]*range_end:'\\\\000'.*ignore_(?:lease|value):true");
+
   final String version;
   private final Map<String, Integer> counts = new TreeMap<>();
 
@@ -30,7 +35,10 @@ final class KnownDifferences {
             !user.isEmpty() && hasBackwardRange(request))
         || occurred(
             "etcd counts a compaction at revision 0 as its first",
-            method.equals("KV/Compact") && request.endsWith("revision:0"));
+            method.equals("KV/Compact") && request.endsWith("revision:0"))
+        || occurred(
+            "etcd panics if a txn deletes a key and then puts it with ignore_lease or ignore_value",
+            UPDATE_AFTER_OPEN_DELETE.matcher(request).find());
   }
 
   /** Returns whether to skip a hash at the given revision. */
