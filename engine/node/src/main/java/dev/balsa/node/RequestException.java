@@ -21,8 +21,9 @@ public abstract sealed class RequestException extends RuntimeException {
     /** The reasons a request is not done. */
     public enum Reason {
       /**
-       * There is no leader, the leader stepped down before it appended the command, or it is too
-       * new to accept a membership change.
+       * No leader served the request in time: there is none, it stepped down or stalled before it
+       * appended the command, it is too new for a membership change, or this member has not
+       * received its entries.
        */
       NO_LEADER,
       /** Another leader's entry replaced it in the log. */

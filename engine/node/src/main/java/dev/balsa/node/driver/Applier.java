@@ -464,7 +464,7 @@ final class Applier implements Agent {
     reads.expire(
         nowNanos,
         new NotDone(
-            NotDone.Reason.OVERLOADED,
+            NotDone.Reason.NO_LEADER,
             "read timed out: this member has not caught up with the leader"));
     expiryNanos = nowNanos + checkIntervalNanos();
   }

@@ -129,7 +129,7 @@ public final class RequestErrors {
   /** Returns the exception for a command that timed out on the leader behind another write. */
   public static NotDone slowDisk(long timeoutMillis) {
     return new NotDone(
-        Reason.OVERLOADED,
+        Reason.NO_LEADER,
         "the leader's disk did not complete a write within "
             + timeoutMillis
             + " ms; check that disk, and retry later");

@@ -270,7 +270,7 @@ class ApplierTest {
     clock.advanceMillis(50);
     turnUntilIdle();
     assertUnknown(proposal);
-    assertNotDone(read, Reason.OVERLOADED);
+    assertNotDone(read, Reason.NO_LEADER);
   }
 
   @Test
