@@ -22,8 +22,8 @@ public abstract sealed class RequestException extends RuntimeException {
     public enum Reason {
       /**
        * No leader served the request in time: there is none, it stepped down or stalled before it
-       * appended the command, it is too new for a membership change, or this member has not
-       * received its entries.
+       * appended the command, it is too new for a membership change, or this member is behind or is
+       * repairing its state. Another member may be able to serve the request.
        */
       NO_LEADER,
       /** Another leader's entry replaced it in the log. */

@@ -11,6 +11,7 @@ import dev.balsa.core.Event;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.requests.OpenRequests;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.ApplierMessage.Failed;
@@ -73,7 +74,10 @@ class OneWriteInFlightTest {
     assertThat(toApplier).singleElement().isInstanceOf(Failed.class);
     Failed ended = (Failed) toApplier.getFirst();
     assertThat(ended.requests()).isEqualTo(List.of(waits));
-    assertThat(ended.cause()).hasMessageContaining("the leader's disk did not complete a write");
+    assertThat(ended.cause())
+        .hasMessageContaining("the leader's disk did not complete a write")
+        .isInstanceOfSatisfying(
+            NotDone.class, e -> assertThat(e.reason()).isEqualTo(NotDone.Reason.NO_LEADER));
   }
 
   @Test

@@ -99,7 +99,7 @@ public final class Repair {
   /** Returns the error for a request that cannot wait until the repair has ended. */
   public NotDone rejection() {
     return new NotDone(
-        NotDone.Reason.OVERLOADED,
+        NotDone.Reason.NO_LEADER,
         "member " + self + " is repairing a corrupt state file; try another member");
   }
 

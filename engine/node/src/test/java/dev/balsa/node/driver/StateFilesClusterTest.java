@@ -1,5 +1,6 @@
 package dev.balsa.node.driver;
 
+import static dev.balsa.node.Requests.assertNotDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
@@ -8,6 +9,7 @@ import dev.balsa.log.files.FileList;
 import dev.balsa.node.Counter;
 import dev.balsa.node.FileMachine;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
+import dev.balsa.node.RequestException.NotDone.Reason;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.driver.SteppedCluster.Member;
 import java.io.IOException;
@@ -269,8 +271,8 @@ class StateFilesClusterTest {
     cluster.settle();
     write(6);
     assertThat(read).isNotDone();
-    assertThat(local).isCompletedExceptionally();
-    assertThat(snapshot).isCompletedExceptionally();
+    assertNotDone(local, Reason.NO_LEADER);
+    assertNotDone(snapshot, Reason.NO_LEADER);
     assertThat(follower.node().status().appliedIndex()).isEqualTo(appliedIndex);
     assertThat(follower.applier().hasWork()).isFalse();
     assertThat(follower.applier().deadlineNanos()).isGreaterThan(cluster.clock.nanos());
