@@ -15,11 +15,13 @@ public final class ClientAccount {
   private final String name;
   private final TokenBucket requests;
   private final TokenBucket bytes;
+  private final LimitTracker tracker;
 
-  ClientAccount(String name, TokenBucket requests, TokenBucket bytes) {
+  ClientAccount(String name, TokenBucket requests, TokenBucket bytes, LimitTracker tracker) {
     this.name = name;
     this.requests = requests;
     this.bytes = bytes;
+    this.tracker = tracker;
   }
 
   /** Returns the client's address, or the subject of its certificate. */
@@ -46,6 +48,14 @@ public final class ClientAccount {
   /** Charges transferred bytes to the client. */
   public synchronized void spend(long count) {
     bytes.take(count);
+  }
+
+  /**
+   * Logs why the node rejected a request of this client as overload. The response cannot give the
+   * reason, because etcd's clients compare its text.
+   */
+  public void overloaded(String reason) {
+    tracker.overloaded(name, reason);
   }
 
   /** Returns whether the account is idle, so that it can be evicted without losing state. */

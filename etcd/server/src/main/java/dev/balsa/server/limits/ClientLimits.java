@@ -41,14 +41,16 @@ public final class ClientLimits {
     long now = nanoClock.getAsLong();
     this.overflow = account("beyond the " + limits.clientsMax() + " tracked", now);
     this.exempt =
-        new ClientAccount("(this member)", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now));
+        new ClientAccount(
+            "(this member)", new TokenBucket(0, 1, now), new TokenBucket(0, 1, now), tracker);
   }
 
   private ClientAccount account(String name, long now) {
     return new ClientAccount(
         name,
         new TokenBucket(limits.requestsPerSecond(), limits.requestsBurst(), now),
-        new TokenBucket(limits.bytesPerSecond(), limits.bytesBurst(), now));
+        new TokenBucket(limits.bytesPerSecond(), limits.bytesBurst(), now),
+        tracker);
   }
 
   /** Returns the tracker of all limits of this server. */

@@ -20,6 +20,7 @@ public final class LimitTracker {
 
   private final Map<Limit, Counter> counters = new EnumMap<>(Limit.class);
   private final SortedMap<Limit, Gauge> gauges = new ConcurrentSkipListMap<>();
+  private final LogRateLimiter overloadLines = new LogRateLimiter();
   private final LongSupplier nanoClock;
   private final Consumer<String> log;
 
@@ -46,7 +47,15 @@ public final class LimitTracker {
     counter.count().increment();
     String text =
         "client " + client + " reached the " + limit.label() + " limit (" + limit.flag() + "): ";
-    String line = counter.lines().pass(text + action, nanoClock.getAsLong());
+    log(counter.lines(), text + action);
+  }
+
+  void overloaded(String client, String reason) {
+    log(overloadLines, "rejected client " + client + " with too many requests: " + reason);
+  }
+
+  private void log(LogRateLimiter limiter, String text) {
+    String line = limiter.pass(text, nanoClock.getAsLong());
     if (line != null) {
       log.accept(line);
     }

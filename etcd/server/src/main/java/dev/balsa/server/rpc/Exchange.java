@@ -4,6 +4,7 @@ import dev.balsa.kv.requests.KvException;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.files.CorruptFileException;
 import dev.balsa.log.files.DeletedFileException;
+import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.RequestLifecycle;
 import dev.balsa.node.RequestLifecycle.Outcome;
 import dev.balsa.server.error.ApiError;
@@ -13,6 +14,7 @@ import dev.balsa.server.memory.MemoryAccount;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +102,10 @@ public abstract class Exchange {
 
   /** Fails the request with a failure reported by the node. */
   public final void fail(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof NotDone notDone && notDone.reason() == NotDone.Reason.OVERLOADED) {
+      client.overloaded(String.valueOf(notDone.getMessage()));
+    }
     end(errorOf(failure), lifecycle.fail(failure));
   }
 

@@ -8,6 +8,8 @@ import dev.balsa.faults.LocalMember;
 import dev.balsa.faults.history.History;
 import io.grpc.Status;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -103,7 +105,7 @@ public final class ClientThreads implements AutoCloseable {
               step.accept(anyMember(random));
             } catch (ClientException e) {
               if (!isExpected(e)) {
-                history.unexpectedErrors.add(e.toString());
+                recordUnexpected(e);
               }
               pauseNanos += BACKOFF.toNanos();
             }
@@ -113,8 +115,13 @@ public final class ClientThreads implements AutoCloseable {
     return Thread.ofPlatform()
         .name("workload")
         .daemon()
-        .uncaughtExceptionHandler((_, e) -> history.unexpectedErrors.add(e.toString()))
+        .uncaughtExceptionHandler((_, e) -> recordUnexpected(e))
         .start(loop);
+  }
+
+  /** The time is in the format of the members' logs, where the cause can be found. */
+  private void recordUnexpected(Throwable failure) {
+    history.unexpectedErrors.add(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + failure);
   }
 
   boolean isExpected(ClientException failure) {
