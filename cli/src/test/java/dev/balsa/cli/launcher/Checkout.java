@@ -67,6 +67,7 @@ final class Checkout {
         List.of(
             "balsa",
             "bin/bench",
+            "bin/campaign",
             "bin/find-jdk.sh",
             "bin/find-utf8.sh",
             "bin/build.sh",

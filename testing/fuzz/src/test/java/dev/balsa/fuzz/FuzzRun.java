@@ -80,8 +80,8 @@ final class FuzzRun {
       if (cpuSeconds >= seconds) {
         Files.writeString(stop, "stop");
       }
+      readLog();
       if (tick % PROGRESS_SECONDS == 0) {
-        readLog();
         System.err.printf(
             "%s: %d of %d s, %,d executions, %,d edges%n",
             name, cpuSeconds, seconds, executions, edges);
@@ -174,9 +174,13 @@ final class FuzzRun {
           logs);
       return status;
     }
+    // bin/campaign reads the first word if it stops the run.
     System.out.printf(
-        "%-14s %-6s %5d s of CPU time, %,d executions, %,d edges, %,d inputs in the corpus%n",
-        name, result, cpuSeconds, executions, edges, inputs);
+        "%-4s %-14s %5d s of CPU time, %,d executions, %,d edges, %,d inputs in the corpus%n",
+        status == PASSED ? "ok" : "FAIL", name, cpuSeconds, executions, edges, inputs);
+    if (status == BROKEN) {
+      System.out.println("  The fuzzer exited with an error.");
+    }
     if (status != PASSED) {
       System.out.println("  Logs: " + logs);
     }

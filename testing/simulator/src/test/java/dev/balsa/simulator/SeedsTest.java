@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -134,13 +135,18 @@ class SeedsTest {
 
   /** Runs the seeds, adds their outcomes to a total, and fails if any of them failed. */
   private static void run(long[] seeds, Report total) throws InterruptedException {
-    Report report = Swarm.usual(THREADS).run(LongStream.of(seeds), total::add);
-    List<String> failures =
-        report.failures().stream()
-            .map(failed -> failed + "; replay: ./balsa simulate --seed " + failed.seed())
-            .toList();
-    // Printed now, because a long run may be stopped before Maven reports its failures.
-    failures.forEach(System.out::println);
+    List<String> failures = new ArrayList<>();
+    Consumer<Outcome> ended =
+        outcome -> {
+          total.add(outcome);
+          if (outcome.failed()) {
+            FailedSeed failed = FailedSeed.of(outcome.seed(), outcome.broken());
+            failures.add(failed + "; replay: ./balsa simulate --seed " + failed.seed());
+            // A campaign may stop the run before the batch has finished.
+            System.out.println("FAIL " + failures.getLast());
+          }
+        };
+    Report report = Swarm.usual(THREADS).run(LongStream.of(seeds), ended);
     assertThat(failures).isEmpty();
     assertThat(report.seeds()).isEqualTo(seeds.length);
   }

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @FaultsTest
 class ServerSeedsTest {
-  private static final int SEEDS_PER_REPORT = 50;
   private static final long FAULTS_NANOS = 6_000 * MILLI;
   private static final long CALL_INTERVAL_NANOS = 12 * MILLI;
   private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(4_000, 0, 1024, 2, 150, 900);
@@ -59,9 +58,6 @@ class ServerSeedsTest {
     try (SimulatedServers cluster = cluster(seed)) {
       run(cluster);
       HistoryCheck.check(cluster.calls, cluster.log);
-    }
-    if (seed % SEEDS_PER_REPORT == SEEDS_PER_REPORT - 1) {
-      System.out.println("reached seed " + seed);
     }
   }
 
