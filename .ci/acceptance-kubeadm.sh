@@ -39,7 +39,8 @@ done
 SH
 #!/bin/sh
 case $1 in stop) touch /run/kubelet.stopped ;; start | restart) rm -f /run/kubelet.stopped ;; *) exit 0 ;; esac
-[ ! -f /run/kubelet.pid ] || kill "$(cat /run/kubelet.pid)" 2>/dev/null || :
+pid=$(cat /run/kubelet.pid 2>/dev/null) && kill "$pid" 2>/dev/null || exit 0
+while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
 SH
 }
 
@@ -59,7 +60,8 @@ boot() {
 }
 
 k() { on 1 kubectl --kubeconfig /etc/kubernetes/super-admin.conf --cache-dir kubectl -n kube-system --request-timeout 60s "$@"; }
-in_pod() { k exec "etcd-node$1" -- balsa "${@:2}" "${tls[@]}"; }
+# kubectl exec needs the kubelet, which kubeadm restarts without waiting for it.
+in_pod() { within 60 not is_closed "$1" 10250 && k exec "etcd-node$1" -- balsa "${@:2}" "${tls[@]}"; }
 levels() { in_pod 1 upgrade --dry-run --json | jq -r '.versions | "\(.clusterLevel) of \([.members[].highestLevel] | join(" "))"'; }
 is_closed() { ! on "$1" ss -Hltn "sport = :$2" | grep .; }
 
