@@ -163,7 +163,7 @@ public final class RequestIntake {
   /** Implements {@link RaftNode#transferLeadership(long)}. */
   public CompletableFuture<Long> transferLeadership(long to) {
     if (!readsOpen.tryAcquire(1)) {
-      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+      return tooManyReads();
     }
     TransferLeadership request = new TransferLeadership(to, deadlineNanos(), readsOpen);
     submit(mailboxes.consensus(), request);
@@ -173,7 +173,7 @@ public final class RequestIntake {
   /** Implements {@link RaftNode#changeMembers}. */
   public CompletableFuture<MembershipView> changeMembers(UnaryOperator<MembershipTarget> change) {
     if (!readsOpen.tryAcquire(1)) {
-      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+      return tooManyReads();
     }
     long deadlineNanos =
         clock.nanos() + settings.limits().timeouts().changeTimeoutMillis() * 1_000_000L;
@@ -206,7 +206,7 @@ public final class RequestIntake {
    */
   public CompletableFuture<?> raiseLevel(int levelMax, boolean isForwarded) {
     if (!readsOpen.tryAcquire(1)) {
-      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+      return tooManyReads();
     }
     Request.Upgrade request =
         new Request.Upgrade(levelMax, isForwarded, deadlineNanos(), readsOpen);
@@ -228,7 +228,7 @@ public final class RequestIntake {
       submit(mailboxes.consensus(), query.withoutState());
       read = query;
     } else {
-      read = reject(NotDone.Reason.OVERLOADED, "too many pending reads");
+      read = tooManyReads();
     }
     var unused =
         read.whenComplete((inForce, failure) -> {
@@ -246,7 +246,11 @@ public final class RequestIntake {
   public CompletableFuture<Long> takeSnapshot(boolean reclaimsSpace) {
     Quota quota = reclaimsSpace ? reclaimsOpen : readsOpen;
     if (!quota.tryAcquire(1)) {
-      return reject(NotDone.Reason.OVERLOADED, "too many pending requests; retry later");
+      return reclaimsSpace
+          ? reject(
+              NotDone.Reason.OVERLOADED,
+              RECLAIMS_MAX + " requests to reclaim space are already pending; retry later")
+          : tooManyReads();
     }
     Request.TakeSnapshot request = new Request.TakeSnapshot(reclaimsSpace, deadlineNanos(), quota);
     submit(mailboxes.applier(), request);
@@ -256,9 +260,7 @@ public final class RequestIntake {
   private <T extends @Nullable Object> CompletableFuture<T> submitRead(
       Mailbox<? super Query<T>> mailbox, Consistency consistency, LongFunction<T> reader) {
     if (!readsOpen.tryAcquire(1)) {
-      return reject(
-          NotDone.Reason.OVERLOADED,
-          "too many pending reads: readsMax is " + readsOpen.limit() + "; retry later");
+      return tooManyReads();
     }
     Query<T> request = new Query<>(consistency, reader, clock.nanos(), deadlineNanos(), readsOpen);
     submit(mailbox, request);
@@ -288,6 +290,13 @@ public final class RequestIntake {
               new NotDone(NotDone.Reason.STOPPED, lifecycle.reason() + "; try another member"));
     }
     return false;
+  }
+
+  /** Administrative requests count as reads. */
+  private <T extends @Nullable Object> CompletableFuture<T> tooManyReads() {
+    return reject(
+        NotDone.Reason.OVERLOADED,
+        "too many pending reads: readsMax is " + readsOpen.limit() + "; retry later");
   }
 
   private static <T extends @Nullable Object> CompletableFuture<T> reject(

@@ -25,7 +25,10 @@ public final class RequestErrors {
                   + "linearizable reads, or set it on every member to that member's clock "
                   + "drift");
       case OVERLOADED ->
-          new NotDone(Reason.OVERLOADED, "the leader has too many pending requests; retry later");
+          new NotDone(
+              Reason.OVERLOADED,
+              "the leader has reached its limit of pending commands (uncommittedBytesMax) or "
+                  + "reads (readsMax); retry later");
       case NO_SPACE ->
           new NotDone(
               Reason.NO_SPACE,

@@ -64,7 +64,7 @@ class SteppedClusterTest {
       Member follower = cluster.follower();
       CompletableFuture<List<String>> seen =
           follower.propose("a").thenApply(response -> follower.machine().applied());
-      cluster.until("answered", seen::isDone);
+      cluster.until("completed", seen::isDone);
       assertThat(seen).isCompletedWithValue(List.of("a"));
     }
   }
@@ -131,7 +131,7 @@ class SteppedClusterTest {
   void writeBeforeElectionCompletesAfterIt() {
     try (SteppedCluster cluster = cluster(3)) {
       CompletableFuture<Bytes> write = cluster.member(2).propose("early");
-      cluster.until("answered", write::isDone);
+      cluster.until("completed", write::isDone);
       assertResult(write, "1");
     }
   }
@@ -323,7 +323,16 @@ class SteppedClusterTest {
       for (int i = 0; i < 1000; i++) {
         assertThat(node.readLocal(() -> "r")).isNotDone();
       }
-      assertNotDone(node.read(() -> "r"), Reason.OVERLOADED);
+      for (CompletableFuture<?> request :
+          List.of(
+              node.read(() -> "r"),
+              node.transferLeadership(1),
+              node.changeMembers(members -> members),
+              node.upgrade(1),
+              node.takeSnapshot())) {
+        assertNotDone(request, Reason.OVERLOADED);
+        assertThat(Await.failure(request)).hasMessageContaining("readsMax is 1000");
+      }
       cluster.until(
           "all requests complete", () -> writes.stream().allMatch(CompletableFuture::isDone));
       assertThat(node.propose(Bytes.wrap(new byte[4096]))).isNotDone();
