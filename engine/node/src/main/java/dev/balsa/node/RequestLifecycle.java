@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   WAITING ──propose()──► PROPOSED ──applied()──► APPLIED
  *      │                      │                       │
- *      └──────────────────────┴───────────────────────┴──answer(), fail(), giveUp()──► ANSWERED
+ *      └──────────────────────┴───────────────────────┴──complete(), fail(), abort()──► COMPLETED
  * </pre>
  *
  * <p>This enforces two rules. Once a command may have been proposed, only the node (with {@link
@@ -35,7 +35,7 @@ public final class RequestLifecycle {
     WAITING,
     PROPOSED,
     APPLIED,
-    ANSWERED
+    COMPLETED
   }
 
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
@@ -45,7 +45,7 @@ public final class RequestLifecycle {
 
   /** Returns whether the client is still waiting for a response. */
   public boolean isOpen() {
-    return stage.get() != Stage.ANSWERED;
+    return stage.get() != Stage.COMPLETED;
   }
 
   /**
@@ -67,8 +67,8 @@ public final class RequestLifecycle {
    *
    * @return whether to send the result; false if the client has already received a response
    */
-  public boolean answer() {
-    return stage.getAndSet(Stage.ANSWERED) != Stage.ANSWERED;
+  public boolean complete() {
+    return stage.getAndSet(Stage.COMPLETED) != Stage.COMPLETED;
   }
 
   /**
@@ -83,9 +83,9 @@ public final class RequestLifecycle {
       cause = cause.getCause();
     }
     if (cause instanceof RequestException.NotDone) {
-      return answer() ? Outcome.NOT_DONE : null;
+      return complete() ? Outcome.NOT_DONE : null;
     }
-    return giveUp();
+    return abort();
   }
 
   /**
@@ -93,12 +93,12 @@ public final class RequestLifecycle {
    *
    * @return the outcome to report, or null if the client has already received a response
    */
-  public @Nullable Outcome giveUp() {
-    return switch (stage.getAndSet(Stage.ANSWERED)) {
+  public @Nullable Outcome abort() {
+    return switch (stage.getAndSet(Stage.COMPLETED)) {
       case WAITING -> Outcome.NOT_DONE;
       case PROPOSED -> Outcome.UNKNOWN;
       case APPLIED -> Outcome.DONE;
-      case ANSWERED -> null;
+      case COMPLETED -> null;
     };
   }
 }

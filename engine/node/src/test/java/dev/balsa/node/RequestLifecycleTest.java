@@ -27,9 +27,9 @@ class RequestLifecycleTest {
 
     /** Simulates a worker picking up the request. */
     void propose() {
-      boolean answered = !lifecycle.isOpen();
+      boolean completed = !lifecycle.isOpen();
       proposed = lifecycle.propose();
-      beganTooLate = proposed && answered;
+      beganTooLate = proposed && completed;
     }
 
     void apply() {
@@ -54,15 +54,15 @@ class RequestLifecycleTest {
       }
     }
 
-    void answer() {
-      if (applied && lifecycle.answer()) {
+    void complete() {
+      if (applied && lifecycle.complete()) {
         told.add(Outcome.DONE);
       }
     }
 
     /** Simulates a timeout, a rejection by the server, or a client disconnect. */
-    void giveUp() {
-      tell(lifecycle.giveUp());
+    void abort() {
+      tell(lifecycle.abort());
     }
 
     private void tell(@Nullable Outcome outcome) {
@@ -74,12 +74,12 @@ class RequestLifecycleTest {
 
   @Test
   void reportsOneCorrectOutcomeInAnyInterleaving() {
-    List<Consumer<Write>> port = List.of(Write::giveUp, Write::giveUp);
+    List<Consumer<Write>> port = List.of(Write::abort, Write::abort);
     Set<Outcome> reported = EnumSet.noneOf(Outcome.class);
     int orders = 0;
     for (List<Consumer<Write>> node :
         List.<List<Consumer<Write>>>of(
-            List.of(Write::propose, Write::apply, Write::answer),
+            List.of(Write::propose, Write::apply, Write::complete),
             List.of(Write::propose, Write::lose),
             List.of(Write::propose, Write::loseSight, Write::apply))) {
       for (List<Consumer<Write>> order : interleaved(node, port)) {
@@ -125,7 +125,7 @@ class RequestLifecycleTest {
     RequestLifecycle lifecycle = new RequestLifecycle();
     assertThat(lifecycle.propose()).isTrue();
     assertThat(lifecycle.propose()).isFalse();
-    assertThat(lifecycle.giveUp()).isEqualTo(Outcome.UNKNOWN);
+    assertThat(lifecycle.abort()).isEqualTo(Outcome.UNKNOWN);
   }
 
   @Test

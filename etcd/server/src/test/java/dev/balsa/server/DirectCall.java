@@ -127,7 +127,7 @@ public final class DirectCall extends Call {
 
   @Override
   protected void respondWhole(Message response) {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       messages.add(response);
       close();
     }
@@ -176,7 +176,7 @@ public final class DirectCall extends Call {
 
   @Override
   public void finish() {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       close();
     }
   }

@@ -37,12 +37,12 @@ class AdmissionInterleavingsTest {
         () -> {
           RequestLifecycle request = new RequestLifecycle();
           return concurrently(
-              request::giveUp,
-              () -> request.propose() ? "answered " + request.answer() : "dropped");
+              request::abort,
+              () -> request.propose() ? "completed " + request.complete() : "dropped");
         },
         "[NOT_DONE, dropped]",
-        "[UNKNOWN, answered false]",
-        "[null, answered true]");
+        "[UNKNOWN, completed false]",
+        "[null, completed true]");
   }
 
   @Test

@@ -88,7 +88,7 @@ final class SessionCall extends CompletableFuture<Bytes> {
   void rejected(SessionResult.Reason reason, long session, SessionLimits limits) {
     switch (reason) {
       case EXPIRED -> rejected = expired(session, limits);
-      case ANSWERED -> {
+      case ACKNOWLEDGED -> {
         ambiguous = true;
         rejected = new NotDone(Reason.STOPPED, "the client has already abandoned this command");
       }

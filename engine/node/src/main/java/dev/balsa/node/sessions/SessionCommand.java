@@ -189,7 +189,9 @@ public sealed interface SessionCommand {
       case 3 -> {
         KeepAlive alive =
             new KeepAlive(
-                in.varint("its session"), in.varint("answeredBelow"), in.varint("elapsedMillis"));
+                in.varint("its session"),
+                in.varint("acknowledgedBelow"),
+                in.varint("elapsedMillis"));
         in.end();
         yield alive;
       }
@@ -198,7 +200,7 @@ public sealed interface SessionCommand {
           new Numbered(
               in.varint("its session"),
               in.varint("its number"),
-              in.varint("answeredBelow"),
+              in.varint("acknowledgedBelow"),
               in.varint("elapsedMillis"),
               in.rest());
       case 8 -> {

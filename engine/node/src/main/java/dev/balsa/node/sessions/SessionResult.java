@@ -36,7 +36,7 @@ public sealed interface SessionResult {
     /** The session does not exist: it timed out, was closed, or was evicted. */
     EXPIRED(1),
     /** The client has already acknowledged the result or abandoned the command. */
-    ANSWERED(2),
+    ACKNOWLEDGED(2),
     /** The session has too many results that the client has not acknowledged. */
     TOO_MANY_RESULTS(3),
     /** The results of this session, or of all sessions, exceed the size limit. */

@@ -170,7 +170,7 @@ final class SessionTable {
    *
    * @return the session, or null if it is not open
    */
-  @Nullable Session use(long index, long id, long answeredBelow, long elapsedMillis) {
+  @Nullable Session use(long index, long id, long acknowledgedBelow, long elapsedMillis) {
     Session old = sessions.get(id);
     if (old == null) {
       return null;
@@ -181,7 +181,7 @@ final class SessionTable {
         session.openedMillis() + Math.min(elapsedMillis, Long.MAX_VALUE - session.openedMillis());
     advance(claimedMillis, session.limits());
     session.used(index, nowMillis);
-    session.forget(answeredBelow);
+    session.forget(acknowledgedBelow);
     add(session);
     expire();
     return session;

@@ -145,7 +145,7 @@ public final class Sessions implements StateMachine {
       return new Rejected(Reason.EXPIRED).encode();
     }
     if (command.number() < session.acknowledgedBelow()) {
-      return new Rejected(Reason.ANSWERED).encode();
+      return new Rejected(Reason.ACKNOWLEDGED).encode();
     }
     Bytes before = session.result(command.number());
     if (before != null) {

@@ -21,7 +21,7 @@ class ContactsTest {
     return new Message.AppendEntries(from, 1, term, 0, 0, List.of(), 0, 1);
   }
 
-  private static Message answer(long from, long term) {
+  private static Message response(long from, long term) {
     return new Message.AppendEntriesResponse(from, 1, term, 1, true, 0, 0, 0, 0);
   }
 
@@ -36,10 +36,10 @@ class ContactsTest {
 
   @Test
   void tracksFollowerResponsesPerTerm() {
-    hear(5, 4, answer(2, 4));
-    hear(6, 4, answer(3, 4));
-    hear(9, 4, answer(2, 4));
-    hear(9, 4, answer(3, 3));
+    hear(5, 4, response(2, 4));
+    hear(6, 4, response(3, 4));
+    hear(9, 4, response(2, 4));
+    hear(9, 4, response(3, 3));
     assertThat(contacts.followersMillis(10 * MILLI)).isEqualTo(Map.of(2L, 1L, 3L, 4L));
     contacts.turned(10 * MILLI, 5, List.of());
     assertThat(contacts.followersMillis(10 * MILLI)).isEmpty();

@@ -181,7 +181,7 @@ class LeadershipTest {
   void linearizableReadIsNotStale() {
     try (SteppedCluster cluster = cluster(3)) {
       var read = read(cluster.follower(), Consistency.LINEARIZABLE);
-      cluster.until("answered", read::isDone);
+      cluster.until("completed", read::isDone);
       assertThat(read).isCompletedWithValue(new ReadResult<>(List.of(), 0));
     }
   }
@@ -194,7 +194,7 @@ class LeadershipTest {
       cluster.settle();
       assertThat(early).isCompletedWithValue(new ReadResult<>(List.of(), ReadResult.UNKNOWN));
       var fresh = read(follower, Consistency.LINEARIZABLE);
-      cluster.until("answered", fresh::isDone);
+      cluster.until("completed", fresh::isDone);
       cluster.advance(70);
       var late = read(follower, Consistency.LOCAL);
       cluster.settle();

@@ -76,7 +76,7 @@ class LogWriterTest {
     log.close();
   }
 
-  private static Message answer(long index) {
+  private static Message response(long index) {
     return new Message.AppendEntriesResponse(1, 2, 1, 1, true, 0, index, 0, 0);
   }
 
@@ -89,7 +89,7 @@ class LogWriterTest {
     List<Message> thenSend = new ArrayList<>();
     for (long index : indexes) {
       entries.add(entry(index, 1));
-      thenSend.add(answer(index));
+      thenSend.add(response(index));
     }
     return new Effect.Persist(
         sequence, sequence == 1 ? new HardState(1, 2) : null, entries, thenSend);
@@ -118,12 +118,12 @@ class LogWriterTest {
     assertThat(record)
         .containsExactly(
             "persisted 1",
-            RecordingTransport.sent(answer(1)),
+            RecordingTransport.sent(response(1)),
             "persisted 2",
-            RecordingTransport.sent(answer(2)),
-            RecordingTransport.sent(answer(3)),
+            RecordingTransport.sent(response(2)),
+            RecordingTransport.sent(response(3)),
             "persisted 3",
-            RecordingTransport.sent(answer(4)));
+            RecordingTransport.sent(response(4)));
     assertThat(done()).containsExactly(new ConsensusMessage.Done(new Event.Persisted(3)));
     assertThat(log.durableIndex()).isEqualTo(4);
   }
@@ -172,12 +172,12 @@ class LogWriterTest {
 
   @Test
   void messagesWithoutAWriteNeedNoSync() {
-    Effect.Persist onlyMessages = new Effect.Persist(1, null, List.of(), List.of(answer(1)));
+    Effect.Persist onlyMessages = new Effect.Persist(1, null, List.of(), List.of(response(1)));
     mailboxes.logWriter().add(onlyMessages);
     int syncs = disk.syncs.get();
     writer.doWork();
     assertThat(disk.syncs).hasValue(syncs);
-    assertThat(record).containsExactly("persisted 1", RecordingTransport.sent(answer(1)));
+    assertThat(record).containsExactly("persisted 1", RecordingTransport.sent(response(1)));
     assertThat(done()).containsExactly(new ConsensusMessage.Done(new Event.Persisted(1)));
   }
 
@@ -212,7 +212,8 @@ class LogWriterTest {
     assertThat(told).isInstanceOf(ConsensusMessage.Done.class);
     Event.DiskFull full = (Event.DiskFull) ((ConsensusMessage.Done) told).event();
     assertThat(full.spareBytes()).isEqualTo(log.remainingBytes() / 4).isGreaterThan(4096);
-    assertThat(record).endsWith("persisted " + last, RecordingTransport.sent(answer(last)), "full");
+    assertThat(record)
+        .endsWith("persisted " + last, RecordingTransport.sent(response(last)), "full");
     assertThat(writer.deadlineNanos()).isEqualTo(PAUSE_NANOS);
   }
 
@@ -241,7 +242,7 @@ class LogWriterTest {
     nowNanos += PAUSE_NANOS;
     assertThat(writer.doWork()).isEqualTo(1);
     assertThat(record)
-        .containsExactly("persisted " + last, RecordingTransport.sent(answer(last)), "room");
+        .containsExactly("persisted " + last, RecordingTransport.sent(response(last)), "room");
     assertThat(done())
         .containsExactly(
             new ConsensusMessage.Done(new Event.Persisted(last)),

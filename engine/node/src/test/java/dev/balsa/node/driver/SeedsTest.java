@@ -108,13 +108,13 @@ class SeedsTest {
   }
 
   private void read(Member member) {
-    Set<String> answered = new HashSet<>();
+    Set<String> completed = new HashSet<>();
     for (Write write : writes) {
       if (write.future().isDone() && !write.future().isCompletedExceptionally()) {
-        answered.add(write.command());
+        completed.add(write.command());
       }
     }
-    reads.add(new Read(answered, member.read()));
+    reads.add(new Read(completed, member.read()));
   }
 
   /**

@@ -119,7 +119,7 @@ class SessionCommandTest {
             new SessionResult.Done(Bytes.EMPTY, false),
             new SessionResult.Done(Bytes.utf8("result"), true),
             new SessionResult.Rejected(SessionResult.Reason.EXPIRED),
-            new SessionResult.Rejected(SessionResult.Reason.ANSWERED),
+            new SessionResult.Rejected(SessionResult.Reason.ACKNOWLEDGED),
             new SessionResult.Rejected(SessionResult.Reason.TOO_MANY_RESULTS),
             new SessionResult.Rejected(SessionResult.Reason.TOO_MANY_BYTES));
     assertThat(all)

@@ -122,7 +122,7 @@ class SessionsTest {
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
     assertThat(one.ask(session, 4, 4, 0, "d")).isEqualTo(done(2));
-    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Rejected(Reason.ANSWERED));
+    assertThat(one.ask(session, 3, 1, 0, "c")).isEqualTo(new Rejected(Reason.ACKNOWLEDGED));
     assertThat(one.ask(session, 5, 1, 0, "e")).isEqualTo(done(3));
   }
 
@@ -132,7 +132,7 @@ class SessionsTest {
     long session = one.open(LIMITS);
     one.ask(session, 1, 1, 0, "a");
     one.ask(session, 2, 2, 0, "b");
-    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.ANSWERED));
+    assertThat(one.ask(session, 1, 1, 0, "a")).isEqualTo(new Rejected(Reason.ACKNOWLEDGED));
     assertThat(one.ask(session, 2, 1, 0, "b")).isEqualTo(again(2));
     assertThat(one.machine.applied()).containsExactly("a", "b");
   }
@@ -272,7 +272,7 @@ class SessionsTest {
     assertThat(other.snapshot()).isEqualTo(one.snapshot());
     for (Replica each : new Replica[] {one, other}) {
       assertThat(each.ask(first, 1, 1, 40, "a")).isEqualTo(again(2));
-      assertThat(each.ask(second, 1, 1, 110, "x")).isEqualTo(new Rejected(Reason.ANSWERED));
+      assertThat(each.ask(second, 1, 1, 110, "x")).isEqualTo(new Rejected(Reason.ACKNOWLEDGED));
       assertThat(each.ask(second, 4, 2, 350, "x")).isEqualTo(new Rejected(Reason.OUT_OF_ORDER));
       assertThat(each.ask(second, 3, 2, 350, "c")).isEqualTo(done(3));
     }

@@ -52,7 +52,7 @@ public class SnapshotResponsesTest {
   @Test
   void probesFollowerThatRequestsNoRanges() {
     for (int present = CHUNK; present < 20 * CHUNK; present += CHUNK) {
-      leader.hand(answer(present));
+      leader.hand(response(present));
       assertThat(leader.transport().taken()).isEmpty();
       clock.advanceMillis(LIMITS.sending().resendMillis());
       leader.turn();
@@ -63,14 +63,14 @@ public class SnapshotResponsesTest {
               PeerMessage.SnapshotChunk.class, chunk -> assertThat(chunk.position()).isZero());
     }
     assertThat(leader.events()).isEmpty();
-    leader.hand(answer(20 * CHUNK, new ByteRange(50_000, 50_100), new ByteRange(60_000, 60_100)));
+    leader.hand(response(20 * CHUNK, new ByteRange(50_000, 50_100), new ByteRange(60_000, 60_100)));
     assertThat(leader.transport().taken())
         .extracting(sent ->
             ((PeerMessage.SnapshotChunk) ((RecordingTransport.Sent) sent).message()).position())
         .containsExactly(50_000L, 60_000L);
   }
 
-  private static SnapshotterMessage answer(long present, ByteRange... wanted) {
+  private static SnapshotterMessage response(long present, ByteRange... wanted) {
     return new SnapshotterMessage.Response(
         2, new PeerMessage.SnapshotChunkResponse(5, 0, present, List.of(wanted), false));
   }
@@ -78,13 +78,13 @@ public class SnapshotResponsesTest {
   @Test
   void ignoresInvalidResponses() throws IOException {
     long size = leader.sizeBytes();
-    leader.hand(answer(CHUNK, new ByteRange(size - 10, size + 1)));
-    leader.hand(answer(size + 1, new ByteRange(0, 1)));
+    leader.hand(response(CHUNK, new ByteRange(size - 10, size + 1)));
+    leader.hand(response(size + 1, new ByteRange(0, 1)));
     assertThat(leader.transport().taken()).isEmpty();
-    leader.hand(answer(CHUNK, new ByteRange(size - 10, size)));
+    leader.hand(response(CHUNK, new ByteRange(size - 10, size)));
     assertThat(leader.transport().taken()).hasSize(1);
     // A reordered response reports less progress than is already known.
-    leader.hand(answer(CHUNK - 1, new ByteRange(size - 100, size)));
+    leader.hand(response(CHUNK - 1, new ByteRange(size - 100, size)));
     assertThat(leader.transport().taken()).isEmpty();
   }
 
@@ -109,7 +109,7 @@ public class SnapshotResponsesTest {
   void timeoutSendsProbeAndOnlyItsResponseTriggersResend() {
     ByteRange rest = new ByteRange(50_000, 60_000);
     long sentEnd = rest.from() + 4 * CHUNK;
-    leader.hand(answer(CHUNK, rest));
+    leader.hand(response(CHUNK, rest));
     assertThat(sentChunks(leader)).hasSize(4);
 
     clock.advanceMillis(LIMITS.sending().resendMillis());

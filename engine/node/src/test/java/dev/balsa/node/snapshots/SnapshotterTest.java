@@ -151,7 +151,7 @@ class SnapshotterTest {
   }
 
   /** Acknowledges all bytes before the given position. */
-  private void answer(long from, long position, boolean durable) {
+  private void respond(long from, long position, boolean durable) {
     List<ByteRange> wanted = durable ? List.of() : List.of(new ByteRange(position, sizeBytes()));
     hand(
         new SnapshotterMessage.Response(
@@ -182,7 +182,7 @@ class SnapshotterTest {
           if (sent instanceof RecordingTransport.Sent(long to, PeerMessage.SnapshotChunk chunk)) {
             bytes.merge(to, (long) chunk.bytes().length(), Long::sum);
             long end = chunk.position() + chunk.bytes().length();
-            answer(to, end, end == chunk.sizes().totalBytes());
+            respond(to, end, end == chunk.sizes().totalBytes());
             more = true;
           }
         }
@@ -216,7 +216,7 @@ class SnapshotterTest {
   void makesUpForTimeSpentOnOtherWork() {
     start(FAST.withSendBytesPerSecond(100 * CHUNK));
     hand(new SnapshotterMessage.Send(2));
-    answer(2, CHUNK, false);
+    respond(2, CHUNK, false);
     assertThat(sentTo(2)).hasSize(1);
     SnapshotMeta next = new SnapshotMeta(3, 1, META.configuration());
     hand(new SnapshotterMessage.Take(next, out -> clock.advanceMillis(35), 0));
@@ -257,13 +257,13 @@ class SnapshotterTest {
     start(FAST);
     hand(new SnapshotterMessage.Send(2));
     assertThat(sentTo(2)).hasSize(1);
-    answer(2, 50 * CHUNK, false);
+    respond(2, 50 * CHUNK, false);
     assertThat(sentTo(2)).extracting(PeerMessage.SnapshotChunk::position).contains(50L * CHUNK);
     hand(new SnapshotterMessage.Lost(2));
     assertThat(events()).containsExactly(new Event.SnapshotSent(2, 2, false));
     hand(new SnapshotterMessage.Send(2));
     assertThat(sentTo(2)).extracting(PeerMessage.SnapshotChunk::position).containsExactly(0L);
-    answer(2, 50 * CHUNK, false);
+    respond(2, 50 * CHUNK, false);
     assertThat(sentTo(2))
         .extracting(PeerMessage.SnapshotChunk::position)
         .containsExactly(50L * CHUNK, 51L * CHUNK, 52L * CHUNK, 53L * CHUNK);

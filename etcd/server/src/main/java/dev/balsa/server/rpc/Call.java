@@ -303,7 +303,7 @@ public abstract class Call extends Exchange {
   protected final void ended(int code) {
     if (!ended) {
       ended = true;
-      lifecycle.giveUp();
+      lifecycle.abort();
       dequeue();
       method.handled.incrementAndGet(code);
       endActions.forEach(Runnable::run);

@@ -89,7 +89,7 @@ public abstract class Exchange {
    * client receives an unknown outcome instead of this error.
    */
   public final void respond(ApiError error) {
-    end(error, lifecycle.giveUp());
+    end(error, lifecycle.abort());
   }
 
   /**
@@ -97,7 +97,7 @@ public abstract class Exchange {
    * effect. The client receives this error even after {@link #propose}.
    */
   public final void reject(ApiError error) {
-    end(error, lifecycle.answer() ? Outcome.NOT_DONE : null);
+    end(error, lifecycle.complete() ? Outcome.NOT_DONE : null);
   }
 
   /** Fails the request with a failure reported by the node. */

@@ -239,7 +239,7 @@ final class GrpcCall extends Call {
   protected void respondWhole(Message response) {
     ByteString encoded = response.toByteString();
     onLoop(() -> {
-      if (lifecycle.answer()) {
+      if (lifecycle.complete()) {
         write(encoded);
         close(Status.OK, trailers(responseMetadata));
       }
@@ -311,7 +311,7 @@ final class GrpcCall extends Call {
 
   @Override
   public void finish() {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       onLoop(() -> close(Status.OK, trailers(responseMetadata)));
     }
   }
@@ -338,7 +338,7 @@ final class GrpcCall extends Call {
 
   @Override
   protected void redirect() {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       connection.goAway();
       connection.client.execute(stream::redirect);
     }

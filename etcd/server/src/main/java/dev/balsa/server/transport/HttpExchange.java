@@ -108,7 +108,7 @@ public final class HttpExchange extends Exchange {
   }
 
   private void abandon() {
-    lifecycle.giveUp();
+    lifecycle.abort();
     endListener.accept(ApiError.CANCELLED);
   }
 
@@ -240,7 +240,7 @@ public final class HttpExchange extends Exchange {
   }
 
   public void respond(Reply reply) {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       send(response(reply), 0);
     }
   }
@@ -284,7 +284,7 @@ public final class HttpExchange extends Exchange {
 
   /** Completes a streaming response. Must be called on the event loop. */
   public void finishChunks() {
-    if (lifecycle.answer()) {
+    if (lifecycle.complete()) {
       send(chunked ? LastHttpContent.EMPTY_LAST_CONTENT : response(Reply.ok("")), 0);
     }
   }

@@ -33,19 +33,19 @@ class RequestBatchTest {
 
   @Test
   void onlyReadersInSameBatchShareRead() {
-    List<String> answered = new ArrayList<>();
-    batch.read(() -> true, (view, failure) -> answered.add("first"));
-    batch.read(() -> true, (view, failure) -> answered.add("second"));
+    List<String> completed = new ArrayList<>();
+    batch.read(() -> true, (view, failure) -> completed.add("first"));
+    batch.read(() -> true, (view, failure) -> completed.add("second"));
     endRound();
     assertThat(member.requests()).isEqualTo(1);
-    batch.read(() -> true, (view, failure) -> answered.add("late"));
+    batch.read(() -> true, (view, failure) -> completed.add("late"));
     member.heal();
     member.inject(Fault.PAUSED);
     endRound();
-    assertThat(answered).containsExactly("first", "second");
+    assertThat(completed).containsExactly("first", "second");
     member.heal();
     endRound();
-    assertThat(answered).endsWith("late");
+    assertThat(completed).endsWith("late");
   }
 
   @Test

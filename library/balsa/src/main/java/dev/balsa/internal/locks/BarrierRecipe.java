@@ -77,7 +77,7 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
   /** Returns the round, or 0 if the key is lost or the time is up. */
   private long awaitRound(BarrierParties all, LeasedKey own, Deadline deadline, Signal changed)
       throws InterruptedException {
-    TxnRequest answered = null;
+    TxnRequest completed = null;
     Deadline overtime = null;
     while (true) {
       long round = all.roundOf(own);
@@ -86,10 +86,10 @@ public record BarrierRecipe(RecipeContext context, Bytes prefix, int parties)
       }
       requireSameParties(all, own);
       TxnRequest step = all.nextStep(own);
-      if (step != null && !step.equals(answered)) {
+      if (step != null && !step.equals(completed)) {
         try {
           context.write(step, TxnResponse.class).await();
-          answered = step;
+          completed = step;
         } catch (RequestFailedException failure) {
           Retries.pauseOrThrow(failure, deadline);
         }

@@ -32,8 +32,8 @@ final class ClientPort {
   }
 
   private record Call<T>(RequestLifecycle lifecycle, Consumer<T> onResponse, Ended ended) {
-    void giveUp() {
-      end(lifecycle.giveUp(), null);
+    void abort() {
+      end(lifecycle.abort(), null);
     }
 
     void fail(Throwable failure) {
@@ -41,7 +41,7 @@ final class ClientPort {
     }
 
     void respond(T response) {
-      if (lifecycle.answer()) {
+      if (lifecycle.complete()) {
         onResponse.accept(response);
       }
     }
@@ -140,7 +140,7 @@ final class ClientPort {
       call.respond(response);
     } else if (responsesBytes + bytes > limits.responsesBytesMax()) {
       world.mark(SimMarks.RESPONSE_OVER_BUDGET);
-      call.giveUp();
+      call.abort();
     } else {
       responsesBytes += bytes;
       Runnable release = () -> responsesBytes -= bytes;
@@ -154,7 +154,7 @@ final class ClientPort {
   }
 
   private void expire(Call<?> call) {
-    Outcome outcome = call.lifecycle.giveUp();
+    Outcome outcome = call.lifecycle.abort();
     if (outcome != null) {
       world.mark(
           switch (outcome) {

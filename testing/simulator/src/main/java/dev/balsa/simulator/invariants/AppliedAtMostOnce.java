@@ -87,7 +87,7 @@ public final class AppliedAtMostOnce {
       }
       case SessionResult.Rejected rejected -> {
         switch (rejected.reason()) {
-          case ANSWERED -> noticed.accept(What.GIVEN_UP);
+          case ACKNOWLEDGED -> noticed.accept(What.GIVEN_UP);
           case EXPIRED -> noticed.accept(What.EXPIRED);
           case OUT_OF_ORDER -> noticed.accept(What.OUT_OF_ORDER);
           case TOO_MANY_RESULTS, TOO_MANY_BYTES, TOO_MANY_SESSIONS -> {}
