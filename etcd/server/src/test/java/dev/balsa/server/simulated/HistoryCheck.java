@@ -34,6 +34,9 @@ final class HistoryCheck {
 
   private final Set<ClientCall> logged = new HashSet<>();
 
+  /** The revisions to which the store was compacted. */
+  private final Set<Long> compactions = new HashSet<>();
+
   private HistoryCheck(SimulatedServers reference) {
     this.reference = reference;
   }
@@ -72,7 +75,7 @@ final class HistoryCheck {
     placeReads();
     assertThat(unplaced.stream().limit(1)).as("a call that no order explains").isEmpty();
     reference.world.runUntil(reference.world.nowNanos() + 1_000 * SimulatedServers.MILLI);
-    watches.forEach(HistoryCheck::checkWatch);
+    watches.forEach(this::checkWatch);
   }
 
   /** Returns whether every call that returned before this one began has a position. */
@@ -98,6 +101,7 @@ final class HistoryCheck {
 
   private void place(Write write) {
     String expected = execute(write.request());
+    compactions.add(reference.compactRevision());
     ClientCall call = write.call();
     if (call == null) {
       return;
@@ -126,7 +130,7 @@ final class HistoryCheck {
   }
 
   /** Each response continues the expected events, and omits none up to its revision. */
-  private static void checkWatch(ClientCall watch, ClientCall onReference) {
+  private void checkWatch(ClientCall watch, ClientCall onReference) {
     String rejection = onReference.watchResponses().getFirst().getCancelReason();
     assertThat(watch.watchResponses().getFirst().getCancelReason()).isEqualTo(rejection);
     if (!rejection.isEmpty()) {
@@ -143,7 +147,10 @@ final class HistoryCheck {
         assertThat(response.getCompactRevision()).as("%s", watch).isGreaterThan(reached);
         return;
       }
-      received.addAll(response.getEventsList());
+      for (Event event : response.getEventsList()) {
+        Event expected = received.size() < all.size() ? all.get(received.size()) : event;
+        received.add(isCompactedFormOf(expected, event) ? expected : event);
+      }
       if (response.getEventsCount() > 0) {
         reached = received.getLast().getKv().getModRevision();
       } else if (!response.getCreated()) {
@@ -157,5 +164,14 @@ final class HistoryCheck {
     if (watch.open) {
       assertThat(received).as("all events of %s", watch).isEqualTo(all);
     }
+  }
+
+  /**
+   * As in etcd, a compaction removes the previous values of the events at its revision. The watch
+   * on the reference started before every compaction, so it has all of them.
+   */
+  private boolean isCompactedFormOf(Event expected, Event actual) {
+    return compactions.contains(actual.getKv().getModRevision())
+        && actual.equals(expected.toBuilder().clearPrevKv().build());
   }
 }

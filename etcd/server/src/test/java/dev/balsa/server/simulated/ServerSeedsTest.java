@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends random KV, lease and watch calls to all members of a simulated cluster under faults, and
@@ -53,6 +54,7 @@ class ServerSeedsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(longs = 8468364270021L) // A watch with prev_kv starts at the compaction revision.
   @MethodSource("seeds")
   void clusterBehavesLikeOneServer(long seed) {
     try (SimulatedServers cluster = cluster(seed)) {

@@ -65,6 +65,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
   private final Map<Long, Server> servers = new TreeMap<>();
   private long appliedIndex;
   private long revision = 1;
+  private long compactRevision;
 
   /**
    * Starts the members.
@@ -104,6 +105,11 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
   /** Returns the latest revision of any member. */
   long revision() {
     return revision;
+  }
+
+  /** Returns the latest compaction revision of any member, or 0. */
+  long compactRevision() {
+    return compactRevision;
   }
 
   List<Long> runningMembers() {
@@ -153,6 +159,7 @@ final class SimulatedServers implements World.Observer, AutoCloseable {
     }
     appliedIndex = entry.index();
     revision = view.revision();
+    compactRevision = view.compactRevision();
     Command command = Commands.decode(entry.payload());
     if (!command.origin().equals(Origin.UNKNOWN)) {
       ClientCall call = calls.get(Integer.parseInt(command.origin().address()));
