@@ -233,6 +233,11 @@ public final class LabCommand implements Callable<Integer> {
               defaultValue = "200")
           int kills,
       @Option(
+              names = "--max-seconds",
+              description = "Stop killing after this time, and run the checks (default: no limit).",
+              defaultValue = "" + Integer.MAX_VALUE)
+          int seconds,
+      @Option(
               names = "--seed",
               description = "Seed that selects which nodes are killed, and when (default: 1).",
               defaultValue = "1")
@@ -265,7 +270,7 @@ public final class LabCommand implements Callable<Integer> {
           @Nullable String faults) {
     Torture.Settings settings =
         new Torture.Settings(
-            kills, seed, nodes, writers, rate, Torture.faults(faults, changes, nodes));
+            kills, seconds, seed, nodes, writers, rate, Torture.faults(faults, changes, nodes));
     return act(
         tortureOptions.plan(PAUSE_AUTO, false),
         nodes,

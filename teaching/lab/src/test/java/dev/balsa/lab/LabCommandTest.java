@@ -42,6 +42,7 @@ class LabCommandTest {
     assertThat(lab("--auto", "--dir", dir(), "--pause", "soon")).isEqualTo(2);
     assertThat(lab("--auto", "--dir", dir(), "--first", "x", "--second", "x")).isEqualTo(2);
     assertThat(lab("torture", "--dir", dir(), "--kills", "0")).isEqualTo(2);
+    assertThat(lab("torture", "--dir", dir(), "--max-seconds", "0")).isEqualTo(2);
     assertThat(lab("torture", "--dir", dir(), "--nodes", "10")).isEqualTo(2);
     assertThat(lab("rounds", "--dir", dir(), "--count", "0")).isEqualTo(2);
     assertThat(lab("failover", "--dir", dir(), "--size", "0")).isEqualTo(2);

@@ -42,7 +42,7 @@ class SeedsTest {
   private static final int SEEDS = Effort.choose(QUICK_SEEDS, 100, SEEDS_FOR_ALL_MARKS);
 
   /** Each batch is a separate test, so that a long run stays within the timeout of a test. */
-  private static final int BATCH_SIZE = 100;
+  private static final int BATCH_SIZE = 50;
 
   private static final double CLUSTER_HOURS_LEAST = 100;
   private static final boolean ONLY_TABLES = Boolean.getBoolean("balsa.seeds.tables");

@@ -40,6 +40,7 @@ public final class Torture {
    * The settings of a run.
    *
    * @param kills the number of faults; 1 to 100,000
+   * @param seconds the time after which no further fault starts; positive
    * @param seed determines the targets and times of the faults
    * @param nodes the size of the cluster; 1 to 9
    * @param writers the number of writing threads; 1 to 64
@@ -47,7 +48,13 @@ public final class Torture {
    * @param faults as for {@link FaultRun#faults}
    */
   public record Settings(
-      int kills, long seed, int nodes, int writers, int writesPerSecond, List<Fault> faults) {
+      int kills,
+      int seconds,
+      long seed,
+      int nodes,
+      int writers,
+      int writesPerSecond,
+      List<Fault> faults) {
     /**
      * Validates the settings.
      *
@@ -55,6 +62,7 @@ public final class Torture {
      */
     public Settings {
       Check.range("--kills", kills, 1, 100_000);
+      Check.range("--max-seconds", seconds, 1, Integer.MAX_VALUE);
       Check.range("--nodes", nodes, 1, LocalCluster.MAX_SIZE);
       Check.range("--writers", writers, 1, 64);
       Check.range("--rate", writesPerSecond, 1, 100_000);
@@ -152,7 +160,10 @@ public final class Torture {
         .pace(Duration.ofMillis(400), Duration.ofMillis(250))
         .onFault(description -> report.note("     " + description))
         .onRecovery(this::recovered)
-        .run(settings.kills());
+        .run(settings.kills(), Duration.ofSeconds(settings.seconds()));
+    if (recoveries.size() < settings.kills()) {
+      report.print("     reached the time limit after " + recoveries.size() + " kills");
+    }
     if (settings.faults().contains(Fault.MEMBERSHIP)) {
       report.print("     " + run.membershipChanges() + " membership changes completed");
     }

@@ -164,6 +164,17 @@ public final class FaultRun {
     return runWhile(count -> count < total);
   }
 
+  /**
+   * Injects the given number of faults, but starts none after the given time.
+   *
+   * @throws IOException if a member exits unexpectedly, or the cluster does not recover
+   */
+  public History run(int total, Duration timeMax) throws IOException, InterruptedException {
+    heal();
+    long end = System.nanoTime() + timeMax.toNanos();
+    return runWhile(count -> count < total && System.nanoTime() - end < 0);
+  }
+
   private History runWhile(IntPredicate more) throws IOException, InterruptedException {
     try (membership;
         ClientThreads clients = new ClientThreads(cluster, history, random.split())) {
