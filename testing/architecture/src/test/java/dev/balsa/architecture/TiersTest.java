@@ -8,7 +8,13 @@ import static dev.balsa.architecture.Modules.TESTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import dev.balsa.testing.Sources;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +57,22 @@ final class TiersTest {
   void theSlowFixturesExist() {
     assertThat(Stream.concat(MAIN.stream(), TESTS.stream()).map(JavaClass::getSimpleName).toList())
         .containsAll(SLOW_FIXTURES);
+  }
+
+  /** Maven succeeds if no test has the given name, so a rename would disable a part unnoticed. */
+  @Test
+  void theTestsOfTheCampaignExist() throws IOException {
+    String script = Files.readString(Sources.root().resolve("bin/campaign"));
+    Pattern name = Pattern.compile("(?<![*\\w])[A-Z]\\w+Test(#\\w+)?");
+    Set<String> missing = new TreeSet<>();
+    name.matcher(script).results().forEach(match -> missing.add(match.group()));
+    assertThat(missing).contains("ServerSeedsTest");
+    for (JavaClass type : TESTS) {
+      missing.remove(type.getSimpleName());
+      type.getMethods()
+          .forEach(each -> missing.remove(type.getSimpleName() + "#" + each.getName()));
+    }
+    assertThat(missing).as("tests that bin/campaign names, but that do not exist").isEmpty();
   }
 
   @Test
