@@ -36,13 +36,15 @@ outcome() {
     END { print (top == "" ? "failed" : skipped && !passed ? "skipped" : top) }' "$1"
 }
 
+# This test hashes 100 passwords and starts hundreds of clients within 40 seconds, which keeps two cores busy even with etcd.
+is_cpu_bound() { [ "$1" = TestCtlV3AuthCertCNWithWithConcurrentOperation ]; }
+
 # run_etcd_test TEST: the tests use fixed ports and may leave members behind, so each has its own namespaces.
 run_etcd_test() {
   local directory=$work/tests/$1
   # One test looks for the address of the default route, and another needs a short path for a socket.
   local setup='ip link set lo up && ip address add 192.0.2.1 dev lo && ip route add default dev lo && mount -t tmpfs tmpfs /dev/shm'
-  # This test hashes 100 passwords within a time limit, so it needs the optimizing compiler that the wrapper disables.
-  [ "$1" != TestCtlV3AuthCertCNWithWithConcurrentOperation ] || local -x _JAVA_OPTIONS=-XX:TieredStopAtLevel=4
+  if is_cpu_bound "$1"; then local -x _JAVA_OPTIONS=-XX:TieredStopAtLevel=4; fi # the wrapper disables the optimizing compiler
   mkdir -p "$directory" &&
     TMPDIR=/dev/shm EXPECT_DEBUG=1 E2E_TEST_MINIMAL=true env -C "$directory" \
       unshare --net --pid --fork --mount-proc --kill-child sh -c "$setup"' && "$@"' sh \
@@ -53,11 +55,16 @@ run_etcd_test() {
 }
 
 # Runs the tests. A test that takes long is usually waiting, so the next one starts after 15 seconds, with at most four at a time.
-# The suite defines omitted_variants TEST, which prints a pattern for go test -skip.
+# A CPU-bound test runs alone. The suite defines omitted_variants TEST, which prints a pattern for go test -skip.
 run_etcd_tests() {
   local test deadline
   write_etcd_wrapper || return
   for test in $(./etcd.test -test.list "${only:-.}"); do
+    if is_cpu_bound "$test"; then
+      wait
+      run_etcd_test "$test"
+      continue
+    fi
     run_etcd_test "$test" &
     deadline=$((SECONDS + 15))
     while kill -0 $! 2>/dev/null && [ $SECONDS -lt $deadline ]; do sleep 0.1; done
