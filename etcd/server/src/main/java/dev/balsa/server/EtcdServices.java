@@ -74,7 +74,9 @@ final class EtcdServices implements AutoCloseable {
     new KvService(member, store, reads, ranges).addTo(methods);
     new SessionService(member, store, settings, clientLimits.tracker()).addTo(methods);
     new MaintenanceService(member, store).addTo(methods);
-    ClusterService cluster = new ClusterService(member, store, settings.services().learnersMax());
+    ClusterService cluster =
+        new ClusterService(
+            member, store, settings.services().learnersMax(), clientLimits.tracker());
     cluster.addTo(methods);
     WatchService watches = new WatchService(member, store, readers, settings, clientLimits, memory);
     watches.addTo(methods);

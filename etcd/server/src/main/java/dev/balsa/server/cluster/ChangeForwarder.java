@@ -6,30 +6,18 @@ import dev.balsa.log.directory.MemberId;
 import dev.balsa.net.Security;
 import dev.balsa.net.tcp.PeerCalls;
 import dev.balsa.node.NodeStatus;
-import dev.balsa.node.RequestException;
 import dev.balsa.node.admission.MemberAddresses;
-import dev.balsa.server.error.ApiError;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.ServedMember;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Forwards membership changes to the leader, and handles calls from other members. Each change runs
- * on a virtual thread. Thread-safe.
- */
+/** Forwards membership changes to the leader, and handles calls from other members. Thread-safe. */
 final class ChangeForwarder {
-  /**
-   * The maximum number of concurrent changes. Additional changes are rejected with "too many
-   * requests".
-   */
-  static final int CHANGES_MAX = 16;
-
   /** How long to retry until a leader accepts a change. */
   private static final int LEADER_MILLIS = 5_000;
 
@@ -37,12 +25,13 @@ final class ChangeForwarder {
 
   private final ServedMember member;
   private final LeaderChanges leader;
-  private final Semaphore permits = new Semaphore(CHANGES_MAX);
+  private final ChangeThreads threads;
   private final PeerCalls peers;
 
-  ChangeForwarder(ServedMember member, LeaderChanges leader) {
+  ChangeForwarder(ServedMember member, LeaderChanges leader, LimitTracker tracker) {
     this.member = member;
     this.leader = leader;
+    this.threads = new ChangeThreads(tracker);
     this.peers = member.calls().apply(this::handlePeerCall);
   }
 
@@ -51,16 +40,18 @@ final class ChangeForwarder {
   }
 
   /** Submits a change to the leader. The future fails if the outcome is unknown. */
-  CompletableFuture<ChangeOutcome> submit(ClusterChange change) {
-    return start(() -> {
-      long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS);
-      ChangeOutcome outcome = offer(change);
-      while (outcome instanceof ChangeOutcome.Retry && System.nanoTime() - deadlineNanos < 0) {
-        Thread.sleep(RETRY_MILLIS);
-        outcome = offer(change);
-      }
-      return outcome;
-    });
+  CompletableFuture<ChangeOutcome> submit(String client, ClusterChange change) {
+    return threads.start(
+        client,
+        () -> {
+          long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEADER_MILLIS);
+          ChangeOutcome outcome = offer(change);
+          while (outcome instanceof ChangeOutcome.Retry && System.nanoTime() - deadlineNanos < 0) {
+            Thread.sleep(RETRY_MILLIS);
+            outcome = offer(change);
+          }
+          return outcome;
+        });
   }
 
   private ChangeOutcome offer(ClusterChange change)
@@ -94,26 +85,10 @@ final class ChangeForwarder {
     if (members.members().stream().noneMatch(each -> MemberId.isSameNumber(each, caller))) {
       return CompletableFuture.failedFuture(new IOException(caller + " is not a member"));
     }
-    return start(() -> leader.apply(ClusterChange.decode(request, member.identity().bootstrapId())))
+    return threads
+        .start(
+            "member " + MemberId.text(caller),
+            () -> leader.apply(ClusterChange.decode(request, member.identity().bootstrapId())))
         .thenApply(ChangeOutcome::encode);
-  }
-
-  private CompletableFuture<ChangeOutcome> start(Callable<ChangeOutcome> work) {
-    if (!permits.tryAcquire()) {
-      return CompletableFuture.completedFuture(new ChangeOutcome.Rejected(ApiError.busy()));
-    }
-    CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .name("balsa-member-change")
-        .start(() -> {
-          try {
-            outcome.complete(work.call());
-          } catch (Exception e) {
-            outcome.completeExceptionally(new RequestException.Unknown(e.toString()));
-          } finally {
-            permits.release();
-          }
-        });
-    return outcome;
   }
 }

@@ -19,6 +19,7 @@ import dev.balsa.node.MembershipView;
 import dev.balsa.server.cluster.ClusterChange.Kind;
 import dev.balsa.server.error.ApiError;
 import dev.balsa.server.error.ApiException;
+import dev.balsa.server.limits.LimitTracker;
 import dev.balsa.server.rpc.Call;
 import dev.balsa.server.rpc.MethodTable;
 import dev.balsa.server.rpc.ServedMember;
@@ -49,11 +50,12 @@ public final class ClusterService {
    *
    * @param learnersMax the maximum number of learners, enforced while this member is the leader
    */
-  public ClusterService(ServedMember member, StoreAccess store, int learnersMax) {
+  public ClusterService(
+      ServedMember member, StoreAccess store, int learnersMax, LimitTracker tracker) {
     this.member = member;
     this.store = store;
     this.leader = new LeaderChanges(member, store, learnersMax);
-    this.changes = new ChangeForwarder(member, leader);
+    this.changes = new ChangeForwarder(member, leader, tracker);
   }
 
   /**
@@ -152,7 +154,7 @@ public final class ClusterService {
       return;
     }
     call.when(
-        changes.submit(change),
+        changes.submit(call.client().name(), change),
         outcome -> {
           switch (outcome) {
             case ChangeOutcome.Rejected(ApiError error) -> call.reject(error);

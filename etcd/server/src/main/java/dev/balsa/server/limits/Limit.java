@@ -22,6 +22,9 @@ public enum Limit {
   /** The threads that hash passwords. */
   PASSWORD_THREADS("--bcrypt-cost"),
 
+  /** The membership changes that a member executes or forwards concurrently. */
+  MEMBERSHIP_CHANGES("fixed"),
+
   /** The size of a protobuf message, which must hold a whole revision of a watcher. */
   WATCH_MESSAGE("fragment"),
 
@@ -70,7 +73,9 @@ public enum Limit {
     this.flag = flag;
   }
 
-  /** Returns the flag or option with which an operator or client can avoid this limit. */
+  /**
+   * Returns the flag or option with which an operator or client can avoid this limit, or "fixed".
+   */
   public String flag() {
     return flag;
   }
