@@ -69,8 +69,9 @@ class TlsCommandsTest {
       };
       Run set = Run.client(line("set", tls, "greeting", "hello"));
       assertThat(set.code()).as(set.err()).isZero();
+      tls[1] = "https://" + endpoint;
       Run get = Run.client(line("get", tls, "greeting"));
-      assertThat(get.out()).contains("hello");
+      assertThat(get.out()).as(get.err()).contains("hello");
 
       Run nameless = Run.client("get", "--endpoints", endpoint, "--cacert", path("ca.crt"), "a");
       assertThat(nameless.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
@@ -82,6 +83,20 @@ class TlsCommandsTest {
       assertThat(untrusting.code()).isEqualTo(ExitCode.USAGE.number());
       assertThat(untrusting.err()).contains("--cert and --key require --cacert");
     }
+  }
+
+  @Test
+  void httpsEndpointIsNeverUsedWithoutTls() {
+    String url = "https://127.0.0.1:1";
+    assertThat(
+            List.of(
+                Run.client("get", "--endpoints", url, "a"),
+                Run.client("status", "--endpoints", url),
+                Run.of("import", "--from", url, "--data-dir", path("new"))))
+        .allSatisfy(run -> {
+          assertThat(run.code()).isEqualTo(ExitCode.USAGE.number());
+          assertThat(run.err()).contains(url + " requires --cacert");
+        });
   }
 
   private static String[] line(String command, String[] options, String... rest) {

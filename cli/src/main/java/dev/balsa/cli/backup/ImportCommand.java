@@ -157,7 +157,7 @@ public final class ImportCommand implements Callable<Integer> {
       return EtcdImport.read(file, !skipsDigest, store).finish();
     }
     try (SourceCluster source =
-        new SourceCluster(Endpoints.addresses(endpoints), tls.tls(), user, this::report)) {
+        new SourceCluster(Endpoints.addresses(endpoints, tls), tls.tls(), user, this::report)) {
       EtcdImport copy = EtcdMirror.fetch(source, scratch, store);
       return follows
           ? EtcdMirror.follow(source, copy, Duration.ofSeconds(idleSeconds))

@@ -33,6 +33,10 @@ public final class ClientTlsArguments {
       description = "Private key of the client certificate (PEM; default: BALSA_KEY).")
   private @Nullable Path key;
 
+  boolean isEnabled() {
+    return trusted != null;
+  }
+
   /** Loads the TLS context from the files, or returns null for plaintext. */
   public @Nullable SSLContext tls() {
     if (trusted == null) {

@@ -55,7 +55,7 @@ public final class Endpoints {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Client addresses, tried in order (default: BALSA_ENDPOINTS if set, the lab's "
+          "Client addresses or URLs, tried in order (default: BALSA_ENDPOINTS if set, the lab's "
               + "nodes if any are running, or 127.0.0.1:2379).")
   private List<String> named = List.of();
 
@@ -92,15 +92,22 @@ public final class Endpoints {
           ? List.of(DEFAULT_SERVER)
           : nodes;
     }
-    return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named);
+    return addresses(named.isEmpty() ? List.of(variable.split(",", -1)) : named, security);
   }
 
-  /** Parses addresses given as {@code HOST:PORT} or as URLs. */
-  public static List<InetSocketAddress> addresses(List<String> texts) {
+  /**
+   * Parses addresses given as {@code HOST:PORT}, or as the URLs that etcd's tools use.
+   *
+   * @throws IllegalArgumentException if an address is invalid, or is an https URL and the client
+   *     would connect without TLS
+   */
+  public static List<InetSocketAddress> addresses(List<String> texts, ClientTlsArguments security) {
     List<InetSocketAddress> addresses = new ArrayList<>();
     for (String text : texts) {
-      // Accept URLs too, because users copy them from other tools.
-      Member address = Member.of(1, text.strip().replaceFirst("^http://([^/]+)/?$", "$1"));
+      if (text.strip().startsWith("https://") && !security.isEnabled()) {
+        throw new IllegalArgumentException("the endpoint " + text.strip() + " requires --cacert");
+      }
+      Member address = Member.of(1, text.strip().replaceFirst("^https?://([^/]+)/?$", "$1"));
       addresses.add(new InetSocketAddress(address.host(), address.port()));
     }
     return addresses;
