@@ -9,6 +9,7 @@ import dev.balsa.internal.backup.NewCluster;
 import dev.balsa.internal.backup.QuorumRecovery;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.log.directory.DirectorySummary;
+import dev.balsa.log.directory.Identity;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
@@ -44,10 +45,10 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  balsa recover --id 1 --data-dir data --cluster orders",
+      "  balsa recover --data-dir data",
       "  balsa recover --id 1 --data-dir data --cluster orders --as orders-2",
       "",
-      "The first example inspects member 1. Run it on each survivor, and choose the "
+      "The first example inspects a member. Run it on each survivor, and choose the "
           + "one with the highest last term, breaking ties by the highest last entry. The "
           + "second example makes member 1 the first member of cluster orders-2.",
       "",
@@ -61,9 +62,10 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--id",
-      required = true,
       paramLabel = "ID",
-      description = "ID of the surviving member.")
+      description =
+          "ID of the surviving member; required with --as and --cluster. Without it, the member "
+              + "and its cluster are read from the data directory.")
   private long id;
 
   @Option(
@@ -108,6 +110,9 @@ public final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
+    if (!isSpecified("--id")) {
+      identifyFromDirectory();
+    }
     if (name.equals(newName)) {
       throw new IllegalArgumentException(
           "invalid --as: must differ from the name of the former cluster; choose a "
@@ -115,14 +120,14 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     NewCluster.Survivor survivor =
         QuorumRecovery.survivor(name, Objects.requireNonNullElse(newName, name), directory, id);
-    DirectorySummary look = survivor.data();
-    if (look.members().isNone()) {
+    DirectorySummary data = survivor.data();
+    if (data.members().isNone()) {
       throw new Failure(
           ExitCode.USAGE, "Member " + id + " never joined a cluster, so it has no data.");
     }
-    Member self = self(look);
-    List<Long> listening = NewCluster.listeningVoters(look);
-    out.println(json ? json(look, listening) : text(look, listening));
+    Member self = self(data);
+    List<Long> listening = NewCluster.listeningVoters(data);
+    out.println(json ? json(data, listening) : text(data, listening));
     String chosen = newName;
     if (chosen == null) {
       return ExitCode.DONE.number();
@@ -152,9 +157,23 @@ public final class RecoverCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
+  private boolean isSpecified(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** Only an inspection may trust the path. A recovery must not change another member's data. */
+  private void identifyFromDirectory() {
+    if (isSpecified("--as") || isSpecified("--cluster")) {
+      throw new IllegalArgumentException("--as and --cluster require --id");
+    }
+    Identity stored = QuorumRecovery.identity(directory);
+    id = MemberId.number(stored.memberId());
+    name = MemberConfig.nameOf(stored.clusterId());
+  }
+
   /** Returns this member with the address from {@code --address}, or else its previous address. */
-  private Member self(DirectorySummary look) {
-    String chosen = address == null ? look.address(look.identity().memberId()) : address;
+  private Member self(DirectorySummary data) {
+    String chosen = address == null ? data.address(data.identity().memberId()) : address;
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
           "the data directory has no address for member " + id + "; specify one with --address");
@@ -173,37 +192,37 @@ public final class RecoverCommand implements Callable<Integer> {
         : members.stream().map(MemberId::text).collect(Collectors.joining(", "));
   }
 
-  private static String json(DirectorySummary look, List<Long> listening) {
+  private static String json(DirectorySummary data, List<Long> listening) {
     return new JsonWriter()
-        .number("lastTerm", look.lastTerm())
-        .number("lastIndex", look.lastIndex())
-        .number("snapshotIndex", snapshotIndex(look))
-        .number("term", look.hardState().term())
-        .text("lastWrite", look.lastWrite().toString())
-        .array("voters", look.members().electorate().stream().map(String::valueOf).toList())
+        .number("lastTerm", data.lastTerm())
+        .number("lastIndex", data.lastIndex())
+        .number("snapshotIndex", snapshotIndex(data))
+        .number("term", data.hardState().term())
+        .text("lastWrite", data.lastWrite().toString())
+        .array("voters", data.members().electorate().stream().map(String::valueOf).toList())
         .array("responding", listening.stream().map(String::valueOf).toList())
         .end();
   }
 
-  private static long snapshotIndex(DirectorySummary look) {
-    return look.snapshot() == null ? 0 : look.snapshot().index();
+  private static long snapshotIndex(DirectorySummary data) {
+    return data.snapshot() == null ? 0 : data.snapshot().index();
   }
 
-  private String text(DirectorySummary look, List<Long> listening) {
-    Configuration members = look.members();
+  private String text(DirectorySummary data, List<Long> listening) {
+    Configuration members = data.members();
     int voters = members.voters().size();
     int majority = members.majority();
-    String lastWrite = look.lastWrite().truncatedTo(ChronoUnit.SECONDS).toString();
+    String lastWrite = data.lastWrite().truncatedTo(ChronoUnit.SECONDS).toString();
     return String.join(
         "\n",
         "Member " + id + " of cluster " + name + ", data in " + directory,
         "  last known voters        " + texts(members.electorate()),
         "  other voters listening   " + texts(listening),
-        "  last term                " + look.lastTerm(),
-        "  last entry               " + look.lastIndex(),
+        "  last term                " + data.lastTerm(),
+        "  last entry               " + data.lastIndex(),
         "  last written             " + lastWrite + " (file modification time)",
         "  latest snapshot          "
-            + (look.snapshot() == null ? "none" : "after entry " + snapshotIndex(look)),
+            + (data.snapshot() == null ? "none" : "after entry " + snapshotIndex(data)),
         "",
         "May be lost: every write acknowledged after "
             + lastWrite

@@ -61,7 +61,7 @@ record MemberIdentity(String clusterName, long number, List<Member> members, boo
             .map(each -> Member.of(each.member(), each.address()))
             .toList();
     if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {
-      DirectorySummary data = QuorumRecovery.look(name, flags.dataDirectory(), number);
+      DirectorySummary data = QuorumRecovery.inspect(name, flags.dataDirectory(), number);
       String address = data.address(stored.identity().memberId());
       if (!address.isEmpty()) {
         alone = List.of(Member.of(number, address));

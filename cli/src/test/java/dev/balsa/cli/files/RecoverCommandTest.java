@@ -143,12 +143,39 @@ class RecoverCommandTest {
   }
 
   @Test
+  @SystemTest
+  void namedMemberIsInspectedWithoutItsIdentityButNotRecovered() {
+    List<Integer> ports = Ports.reserve(2);
+    String data = directory.resolve("data").toString();
+    String peer = "http://127.0.0.1:" + ports.get(0);
+    String client = "http://127.0.0.1:" + ports.get(1);
+    try (Server _ =
+        InProcessMember.start(
+            List.of(
+                "--data-dir=" + data,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--listen-client-urls=" + client))) {
+      assertThat(Run.client("set", "k", "v", "--endpoints", client).code()).isZero();
+    }
+
+    Run inspected = Run.of("recover", "--data-dir", data);
+    assertThat(inspected.code()).as(inspected.err()).isZero();
+    assertThat(inspected.out()).startsWith("Member 1 of cluster 0x").contains("last term");
+    Run recovered = Run.of("recover", "--data-dir", data, "--as", "other", "--yes");
+    assertThat(recovered.code()).isEqualTo(ExitCode.USAGE.number());
+    assertThat(recovered.err()).contains("require --id");
+    assertThat(Run.of("recover", "--data-dir", data)).isEqualTo(inspected);
+  }
+
+  @Test
   void emptyDirectoryIsRejectedAndStaysEmpty() throws Exception {
     Path empty = Files.createDirectory(directory.resolve("empty"));
     for (Path path : List.of(empty, directory.resolve("none"))) {
       Run run = recover(path, "127.0.0.1:1", "--as", "balsa-2", "--yes");
       assertThat(run.code()).as(run.err()).isEqualTo(2);
       assertThat(run.err()).contains("contains no member data", "mounted");
+      assertThat(Run.of("recover", "--data-dir", path.toString())).isEqualTo(run);
     }
     assertThat(empty).isEmptyDirectory();
     assertThat(directory.resolve("none")).doesNotExist();
