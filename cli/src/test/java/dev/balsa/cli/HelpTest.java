@@ -112,6 +112,14 @@ class HelpTest {
   }
 
   @Test
+  void helpDoesNotWrapInsideUrls() {
+    assertThat(below(ROOT.getCommandSpec()))
+        .allSatisfy(command ->
+            assertThat(command.commandLine().getUsageMessage(Ansi.OFF))
+                .doesNotContainPattern(":\\R *//"));
+  }
+
+  @Test
   void versionCommandEqualsVersionOption() {
     Run run = Run.of("version");
     assertThat(run).isEqualTo(Run.of("--version"));

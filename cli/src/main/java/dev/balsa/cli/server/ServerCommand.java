@@ -103,8 +103,10 @@ public final class ServerCommand implements Callable<Integer> {
 
   private static OptionSpec option(Flag flag) {
     String numbered = FormDefault.NUMBERED_FLAGS.get(flag);
+    // picocli would wrap a URL after its scheme.
+    String separator = flag.defaultValue.contains("://") ? "%n" : " ";
     String defaults =
-        (flag.defaultValue.isEmpty() ? "" : " Default: " + flag.defaultValue)
+        (flag.defaultValue.isEmpty() ? "" : separator + "Default: " + flag.defaultValue)
             + (numbered == null ? "" : " (" + numbered + " with --id)");
     OptionSpec.Builder option =
         OptionSpec.builder(flag.toString()).description(flag.help + defaults);
