@@ -35,7 +35,7 @@ public interface Hold extends AutoCloseable {
   /**
    * Returns whether this hold is still valid, without sending a request. True means that no
    * conflicting hold existed when the call began, provided that clock rates differ by at most 1%
-   * and that nobody has deleted the key or revoked the lease. Against etcd, which can revoke a
+   * and that no client has deleted the key or revoked the lease. Against etcd, which can revoke a
    * lease early, the result is only advisory.
    *
    * @return false if this hold has been closed or lost

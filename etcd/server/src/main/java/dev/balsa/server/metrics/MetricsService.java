@@ -137,7 +137,7 @@ public final class MetricsService {
     out.family(
         "balsa_peer_dropped_total",
         "counter",
-        "Outgoing messages dropped because the send queue was full.");
+        "Outgoing messages dropped because the send queue was full or the peer was unreachable.");
     for (PeerConnectionStatus link : member.links().get()) {
       out.sample("balsa_peer_dropped_total", label(link.member()), link.dropped());
     }
