@@ -29,7 +29,7 @@ class NoFlagsTest {
       assertThat(new String(session.getInputStream().readAllBytes(), UTF_8))
           .contains("put: 0 OK\n", "get: 0 hello\n")
           .containsPattern("running Balsa \\S+, whose highest cluster level is 1")
-          .contains("the cluster is at level 1")
+          .containsPattern("the cluster is at level 1, and its ID is (?!0{16})[0-9a-f]{16}")
           .containsPattern("status: 0 .*\n127.0.0.1:2379 +\\S+ +leader ")
           .containsPattern("explain: 0 .*127.0.0.1:2379\n +This member is the leader");
     } finally {

@@ -146,7 +146,7 @@ public final class ImportCommand implements Callable<Integer> {
           result.hashKv(),
           view.stateHash());
       out.printf("The data uses %s bytes of --quota-backend-bytes.%n", view.sizeBytes());
-      out.println(NewMemberArguments.next(member));
+      out.println(target.next(member));
     }
     return ExitCode.DONE.number();
   }

@@ -125,12 +125,13 @@ final class NewMemberArguments {
   }
 
   /** Returns a message that describes the operator's next step. */
-  static String next(NewMember member) {
-    return "Member %s of %s is ready in %s. %s"
+  String next(NewMember member) {
+    return "Member %s of %s is ready in %s.%s %s"
         .formatted(
             member.member(),
             member.voters().size(),
             member.directory(),
+            id == null ? "" : " Its cluster is named '" + clusterName + "' (--cluster).",
             member.voters().size() == 1
                 ? "Start it with this directory."
                 : "Create the other members' directories from the same data, then start "

@@ -115,8 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     spec.commandLine()
         .getOut()
-        .println(
-            json ? result.end() : "Restored " + restored + ".\n" + NewMemberArguments.next(member));
+        .println(json ? result.end() : "Restored " + restored + ".\n" + target.next(member));
     return ExitCode.DONE.number();
   }
 }

@@ -47,7 +47,10 @@ final class ServerProcess implements Server.Lifecycle {
         // Bitnami's scripts wait for this text of etcd's, as proof of membership.
         log.announce("established TCP streaming connection with remote peer");
       }
-      ServerLog.info("the cluster is at level " + server.member().raftNode().level());
+      ServerLog.info(
+          "the cluster is at level %d, and its ID is %016x"
+              .formatted(
+                  server.member().raftNode().level(), server.member().identity().formedId()));
       log.announce(READY);
       if (awaitsQuorum) {
         notifySystemd();
@@ -62,12 +65,12 @@ final class ServerProcess implements Server.Lifecycle {
             .formatted(build.version(), build.highestLevel()));
     long id = member.identity().memberId();
     ServerLog.info(
-        "%s is member %s (%x in etcdctl) of cluster %s; clients at %s, peers at %s, data in %s, pid %d"
+        "%s is member %s (%x in etcdctl)%s; clients at %s, peers at %s, data in %s, pid %d"
             .formatted(
                 flags.memberName(),
                 MemberId.text(id),
                 id,
-                member.clusterName(),
+                flags.isNumbered() ? " of cluster " + member.clusterName() : "",
                 flags.text(Flag.LISTEN_CLIENT_URLS),
                 flags.text(Flag.LISTEN_PEER_URLS),
                 flags.dataDirectory().toAbsolutePath().normalize(),

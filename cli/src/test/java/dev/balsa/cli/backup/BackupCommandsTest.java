@@ -84,15 +84,9 @@ class BackupCommandsTest {
     }
     MemberConfig cluster =
         MemberConfig.at(at.get(1), at.get(2)).settings(InProcessMember.SETTINGS).machine(Sum::new);
-    done(
-        "restore",
-        path("backup"),
-        "--data-dir",
-        path("1"),
-        "--id",
-        "1",
-        "--members",
-        "1=" + at.get(1) + ",2=" + at.get(2));
+    String members = "--members=1=" + at.get(1) + ",2=" + at.get(2);
+    assertThat(done("restore", path("backup"), "--data-dir", path("1"), "--id=1", members))
+        .contains("Its cluster is named 'balsa'");
     Backups.restore(directory.resolve("backup"), cluster.directory(directory.resolve("2")), 2);
     try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
         EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2)) {
