@@ -77,6 +77,9 @@ class TlsCommandsTest {
       assertThat(nameless.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
       Run plain = Run.client("get", "--endpoints", endpoint, "greeting");
       assertThat(plain.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
+      Run status = Run.client("status", "--endpoints", endpoint);
+      assertThat(List.of(nameless, plain, status))
+          .allSatisfy(run -> assertThat(run.err()).contains("check --cacert, --cert and --key"));
       Run untrusting =
           Run.client(
               "get", "--endpoints", "localhost:" + ports.get(1), "--cert", path("client.crt"), "a");

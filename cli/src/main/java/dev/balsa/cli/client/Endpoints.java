@@ -40,7 +40,8 @@ public final class Endpoints {
 
   static final String NO_RESPONSE =
       "No member responds. Start one with 'balsa etcd' or 'balsa node --node 1', or "
-          + "specify other addresses with --endpoints.";
+          + "specify other addresses with --endpoints."
+          + Failure.TLS_ADVICE;
 
   /** Held in a field, because a logger loses its level when it is garbage collected. */
   private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");

@@ -171,7 +171,11 @@ public final class MemberCommand {
       })
   int promote(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "ID of the learner.") long id) {
+      @Parameters(
+              paramLabel = "ID",
+              converter = MemberNumber.class,
+              description = "ID of the learner.")
+          long id) {
     return common.change(
         spec, AdminRpc.PROMOTE_MEMBER, PromoteMemberRequest.newBuilder().setId(id).build());
   }
@@ -188,7 +192,11 @@ public final class MemberCommand {
       })
   int remove(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "ID of the member.") long id) {
+      @Parameters(
+              paramLabel = "ID",
+              converter = MemberNumber.class,
+              description = "ID of the member.")
+          long id) {
     return common.change(
         spec, AdminRpc.REMOVE_MEMBER, RemoveMemberRequest.newBuilder().setId(id).build());
   }
@@ -207,11 +215,10 @@ public final class MemberCommand {
       @Mixin Common common,
       @Parameters(
               paramLabel = "OLD",
+              converter = MemberNumber.class,
               description = "ID of the member to remove; it does not have to be running.")
           long id,
-      @Parameters(
-              paramLabel = "NEW",
-              description = "ID of the new member; must never have been used.")
+      @Parameters(paramLabel = "NEW", description = "ID of the new member; must not be in use.")
           long by,
       @Parameters(paramLabel = "HOST:PORT", description = "Peer address of the new member.")
           String address) {
@@ -233,7 +240,11 @@ public final class MemberCommand {
       })
   int move(
       @Mixin Common common,
-      @Parameters(paramLabel = "ID", description = "ID of the member.") long id,
+      @Parameters(
+              paramLabel = "ID",
+              converter = MemberNumber.class,
+              description = "ID of the member.")
+          long id,
       @Parameters(paramLabel = "HOST:PORT", description = "New peer address.") String address) {
     return common.change(
         spec,

@@ -38,6 +38,7 @@ public final class TransferCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
+      converter = MemberNumber.class,
       description = "ID of the new leader (default: the most up-to-date voter).")
   private long to;
 

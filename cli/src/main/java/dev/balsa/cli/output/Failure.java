@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class Failure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /** Advice for when no member responds. A TLS mismatch can look like any closed connection. */
+  public static final String TLS_ADVICE =
+      " If the members use TLS, check --cacert, --cert and --key.";
+
   private final ExitCode code;
   private final Faq faq;
 
@@ -62,7 +66,8 @@ public final class Failure extends RuntimeException {
               nothing,
               "The request was not executed: "
                   + nothing.getMessage()
-                  + ". Try again, or specify other members with --endpoints.");
+                  + ". Try again, or specify other members with --endpoints."
+                  + (nothing.responded() ? "" : TLS_ADVICE));
       case ClientException.Unknown unknown ->
           make(
               ExitCode.UNKNOWN,
@@ -79,7 +84,7 @@ public final class Failure extends RuntimeException {
               ExitCode.FAILED,
               Faq.REJECTED,
               "Rejected: "
-                  + sentence(rejected)
+                  + sentence(rejected.reason().replaceFirst("^(balsa|etcdserver): ", ""))
                   + " No changes were made."
                   + (KvError.USER_EMPTY.text().equals(rejected.getMessage())
                       ? " Log in with --user NAME:PASSWORD."
@@ -164,7 +169,10 @@ public final class Failure extends RuntimeException {
 
   private static String sentence(Throwable thrown) {
     String message = thrown.getMessage();
-    String text = message == null || message.isBlank() ? thrown.toString() : message.strip();
+    return sentence(message == null || message.isBlank() ? thrown.toString() : message.strip());
+  }
+
+  private static String sentence(String text) {
     String start = Character.toUpperCase(text.charAt(0)) + text.substring(1);
     return start.endsWith(".") || start.endsWith("!") ? start : start + ".";
   }
