@@ -91,7 +91,7 @@ class KeyCommandsTest {
     Run run = fixture.run("set", "", "v");
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
-        .contains("Rejected: Key is not provided.", "balsa faq the-request-was-rejected");
+        .contains("Rejected: key is not provided.", "balsa faq the-request-was-rejected");
   }
 
   @Test

@@ -84,7 +84,7 @@ public final class Failure extends RuntimeException {
               ExitCode.FAILED,
               Faq.REJECTED,
               "Rejected: "
-                  + sentence(rejected.reason().replaceFirst("^(balsa|etcdserver): ", ""))
+                  + sentence(rejected).replaceFirst("^(Balsa|Etcdserver): ", "")
                   + " No changes were made."
                   + (KvError.USER_EMPTY.text().equals(rejected.getMessage())
                       ? " Log in with --user NAME:PASSWORD."
@@ -169,10 +169,7 @@ public final class Failure extends RuntimeException {
 
   private static String sentence(Throwable thrown) {
     String message = thrown.getMessage();
-    return sentence(message == null || message.isBlank() ? thrown.toString() : message.strip());
-  }
-
-  private static String sentence(String text) {
+    String text = message == null || message.isBlank() ? thrown.toString() : message.strip();
     String start = Character.toUpperCase(text.charAt(0)) + text.substring(1);
     return start.endsWith(".") || start.endsWith("!") ? start : start + ".";
   }
