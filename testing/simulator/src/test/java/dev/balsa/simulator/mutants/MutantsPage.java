@@ -140,7 +140,7 @@ final class MutantsPage {
 
         A simulator that finds no bugs is useful only if it is known to detect them, so its tests
         plant some. A *mutant* is Balsa with one small bug that the simulator must detect. The bugs
-        come from released Raft systems (M), from the earlier library that Balsa replaces (R, E),
+        come from released Raft systems (M), from the Python library raftos (R, E),
         and from this project (all other prefixes).
 
         Each mutant is a text replacement in one source file, defined in
