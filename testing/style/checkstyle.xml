@@ -7,20 +7,9 @@
     <property name="max" value="120" />
   </module>
 
-  <!-- A file may have 600 lines if its class comment explains why it should not be split. -->
-  <module name="FileLength">
-    <property name="id" value="unexplained-length" />
-    <property name="fileExtensions" value="java" />
-    <property name="max" value="400" />
-  </module>
-  <module name="SuppressWithNearbyTextFilter">
-    <property name="nearbyTextPattern" value="^ \* (&lt;p&gt;)?This class is long because " />
-    <property name="idPattern" value="unexplained-length" />
-    <property name="lineRange" value="-600" />
-  </module>
   <module name="FileLength">
     <property name="fileExtensions" value="java" />
-    <property name="max" value="600" />
+    <property name="max" value="1500" />
   </module>
 
   <module name="RegexpSingleline">

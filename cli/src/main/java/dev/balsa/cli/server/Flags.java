@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * The server's flag values, read from arguments, environment variables or a configuration file
  * according to etcd's rules. The accessors throw an {@link IllegalArgumentException} that names the
  * flag if its value is invalid.
- *
- * <p>This class is long because the rules of precedence connect all three sources.
  */
 public final class Flags {
   /** With {@code --id}, repeating one of these adds to its list; otherwise the last value wins. */

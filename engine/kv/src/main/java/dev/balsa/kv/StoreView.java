@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the view {@linkplain #hasTables has tables}, methods that read pairs or changes may block,
  * and throw the exceptions of {@link dev.balsa.kv.table.Table}.
- *
- * <p>This class is long because it is the only way to read a store, and most of it is accessors.
  */
 public final class StoreView implements FrozenState {
   /** The store before its first command. Revisions start at 1, as in etcd. */

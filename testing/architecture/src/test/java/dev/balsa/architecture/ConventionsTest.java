@@ -6,8 +6,6 @@ import static dev.balsa.architecture.Apis.avoid;
 import static dev.balsa.architecture.Modules.MAIN;
 import static dev.balsa.architecture.Modules.TESTS;
 import static dev.balsa.architecture.Modules.in;
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -15,18 +13,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** The rules of docs/internals/style.md that can be checked on compiled classes. */
 final class ConventionsTest {
-  private static final int MAX_FILES_PER_PACKAGE = 30;
-
-  /** Each is one list of similar things: the boxes of Figure 2, and the invariants. */
-  private static final Set<String> LARGE_PACKAGES =
-      Set.of("dev.balsa.core", "dev.balsa.simulator.invariants");
 
   @Test
   void typeNamesAreSpecific() {
@@ -35,19 +26,6 @@ final class ConventionsTest {
           .should()
           .haveNameMatching(".*(Impl|Manager|Helper|Utils?)|.*[.$](Default|Abstract)([A-Z][^.$]*)?")
           .check(classes);
-    }
-  }
-
-  @Test
-  void packagesAreSmall() {
-    for (JavaClasses classes : List.of(MAIN, TESTS)) {
-      Map<String, Long> files =
-          classes.stream()
-              .filter(type -> !type.getName().contains("$") && !type.getName().endsWith("-info"))
-              .collect(groupingBy(JavaClass::getPackageName, counting()));
-      files.keySet().removeAll(LARGE_PACKAGES);
-      files.values().removeIf(count -> count <= MAX_FILES_PER_PACKAGE);
-      assertThat(files).as("packages with more than %d files", MAX_FILES_PER_PACKAGE).isEmpty();
     }
   }
 

@@ -33,8 +33,6 @@ import java.util.function.LongFunction;
  * A simulated cluster for scripted tests, with no faults except those that the test injects. All
  * properties are checked continuously, and a majority must make progress at the end. Durations are
  * in election timeouts.
- *
- * <p>This class is long because it covers the steps from which scenarios are written.
  */
 public final class Scenario {
   /** The maximum command size. */

@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Members are identified by IDs that start at 1. Methods throw {@link IllegalArgumentException}
  * for an unknown or removed member. Threads that the test starts may use the cluster; they run one
  * at a time.
- *
- * <p>This class is long because it documents every fault that a test can inject.
  */
 public final class TestCluster implements AutoCloseable {
   /** The maximum number of members, including those that have been removed. */

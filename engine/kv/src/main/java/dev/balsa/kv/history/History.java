@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * result depends on that boundary, except that pairs from tables have no values until they are
  * {@linkplain #load(KeyValue) loaded}. A method or cursor that needs such a revision reads files,
  * and throws the exceptions of a {@link dev.balsa.kv.table.Table}.
- *
- * <p>This class is long because it is the only entry point to both parts, and the part in memory is
- * inlined so that a write allocates one object less.
  */
 public final class History {
   /** The history of a new store. */

@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  * hub.advance(store.view(), now);
  * while (hub.hasWork()) hub.turn();
  * }</pre>
- *
- * <p>This class is long because all transitions of a watcher depend on the dispatched revision.
  */
 public final class WatchHub {
   /** How many batches may be sent, or looked up for marking, in one turn. */

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread may append and sync while any number of threads read. Appended entries become
  * durable and readable after {@link #sync}. The two steps are separate so that many appends can
  * share one sync.
- *
- * <p>This class is long because it covers the order of writes and syncs that keeps the log
- * recoverable.
  */
 public final class SegmentedLog implements AutoCloseable {
   /*

@@ -34,12 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the start of a log after compaction (§7).
- *
- * <p>This class is long because it covers every way in which a log can start, and which entries
- * remain.
- */
+/** Tests the start of a log after compaction (§7). */
 class LogStartTest {
   private static final int LENGTH = Workload.SNAPSHOT_BYTES;
 

@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes, sends and receives snapshots (§7) and their files, and scrubs durable data, so that this
  * work never delays heartbeats, writes or the state machine.
- *
- * <p>This class is long because it covers all three, and they share one thread and one disk.
  */
 public final class Snapshotter implements Agent {
   /*

@@ -36,11 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the request table of member 1 in a three-member cluster. Times are in milliseconds.
- *
- * <p>This class is long because it covers each way in which a request can complete.
- */
+/** Tests the request table of member 1 in a three-member cluster. Times are in milliseconds. */
 @SuppressWarnings("FutureReturnValueIgnored")
 class OpenRequestsTest {
   private static final long MILLIS = 1_000_000;

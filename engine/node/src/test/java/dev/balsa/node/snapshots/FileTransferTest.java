@@ -42,11 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the transfer of state files between manually stepped members.
- *
- * <p>This class is long because all cases share the members and the network between them.
- */
+/** Tests the transfer of state files between manually stepped members. */
 class FileTransferTest {
   private static final int CHUNK = 1024;
   private static final int FILE = 10 * CHUNK + 7;

@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A reservation that exceeds its client's {@link FairShare} waits. Waiting clients, and the
  * connections of each, are served round-robin. Memory is reclaimed from a connection that stalls
  * while others wait, and from the largest holders when the budget or the JVM runs out.
- *
- * <p>This class is long because granting and reclaiming change the same queues under one lock.
  */
 public final class MemoryBudget {
   /** How long a connection may stall, and another may wait, before memory is reclaimed. */

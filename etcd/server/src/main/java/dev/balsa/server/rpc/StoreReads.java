@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A read that waits, for a thread or for memory, retains neither a view nor a result. It takes
  * the latest view when it runs, which is linearizable if an earlier one was. It may therefore run
  * more than once.
- *
- * <p>This class is long because unary reads, streams and writes share one way to count memory.
  */
 public final class StoreReads {
   /** The number of keys that a read may visit on the event loop. */

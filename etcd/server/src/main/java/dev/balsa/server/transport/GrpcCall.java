@@ -29,11 +29,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A call over gRPC.
- *
- * <p>This class is long because it implements every operation of {@link Call}.
- */
+/** A call over gRPC. */
 final class GrpcCall extends Call {
   private static final Metadata.Key<String> OUTCOME = key(ApiError.OUTCOME_HEADER);
   private static final Metadata.Key<String> ACCEPT_ENCODING = key("grpc-accept-encoding");

@@ -14,11 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the budget with a fake clock.
- *
- * <p>This class is long because each rule of the budget has a case, and all share one fixture.
- */
+/** Tests the budget with a fake clock. */
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
   private static final long CAPACITY = 64 * MIB;

@@ -42,11 +42,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * The attacks. docs/internals/faults.md describes them.
- *
- * <p>This class is long because it is one list, whose entries share their steps.
- */
+/** The attacks. docs/internals/faults.md describes them. */
 final class Attacks {
   private static final int MB = 1_000_000;
   private static final int HOUR_SECONDS = 3600;

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * everything else.
  *
  * <p>One process uses it at a time; {@link #kill} and {@link #cutPower} terminate that process.
- *
- * <p>This class is long because it implements the disk and its files together with their faults.
  */
 public final class SimDisk implements Disk {
   /*

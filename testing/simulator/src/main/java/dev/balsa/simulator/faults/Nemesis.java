@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Injects the faults of a simulation. The plan gives each {@link Fault} a mean time between
  * occurrences, and {@code strike} applies one to a machine, a disk or the network.
- *
- * <p>This class is long because it has a case for every fault.
  */
 public final class Nemesis {
   private static final long MILLI = 1_000_000;

@@ -37,11 +37,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The contracts of {@code java.util.concurrent}, on members and on both kinds of client.
- *
- * <p>This class is long because it applies the same rules to every recipe.
- */
+/** The contracts of {@code java.util.concurrent}, on members and on both kinds of client. */
 @BalsaTest
 @ParameterizedClass
 @EnumSource(ConcurrencyContractsTest.Access.class)
