@@ -6,7 +6,7 @@ import dev.balsa.simulator.mutants.Mutant;
 import dev.balsa.simulator.mutants.MutantLoader;
 import dev.balsa.simulator.mutants.Mutants;
 import dev.balsa.simulator.mutants.MutantsOfStories;
-import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.CampaignOnly;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -18,10 +18,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Checks that each scenario test, and the crash point test, detects the planted bug that it
- * describes. All of them always run, because any change to the core can make a scenario miss its
- * bug. {@code -Dbalsa.mutants=M01,E1} selects specific bugs.
+ * describes. {@code -Dbalsa.mutants=M01,E1} selects specific bugs.
  */
-@FaultsTest
+@CampaignOnly
 class StoriesCanFailTest {
   private record Detection(String mutant, String storyClass, String story) {
     String className() {

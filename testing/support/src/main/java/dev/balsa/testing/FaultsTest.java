@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Assigns a test class or method to the faults tier ({@code -Pfaults}): deterministic tests that
- * need a lot of CPU time, such as simulator seeds, crash points and planted bugs.
+ * need a lot of CPU time, such as simulator seeds and crash points.
  */
 @Tag("faults")
 @Inherited

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.balsa.simulator.explorer.MutantRuns;
+import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Effort;
 import dev.balsa.testing.FaultsTest;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.provider.FieldSource;
  * that {@code docs/internals/mutants.md} lists as found; {@code -Dbalsa.mutants.write=true} writes
  * the results there.
  */
-@FaultsTest
 class ExplorerMutantsTest {
   /** The cost up to which progress is checked. Safety is checked in all runs. */
   static final int PROGRESS_COST_MAX = 2;
@@ -95,6 +95,7 @@ class ExplorerMutantsTest {
 
   @ParameterizedTest
   @FieldSource("REGRESSIONS")
+  @CampaignOnly
   void findsARevertedFix(Regression bug) throws IOException, ReflectiveOperationException {
     Class<?> runs = load(bug.mutant());
     List<String> found = search(runs, List.of(bug.model()));
@@ -108,6 +109,7 @@ class ExplorerMutantsTest {
 
   @ParameterizedTest
   @FieldSource("REGRESSIONS")
+  @FaultsTest
   void theRunOfARevertedFixPassesWithTheFix(Regression bug) {
     assertThat(MutantRuns.replay(bug.model(), bug.scenario())).isEmpty();
   }
@@ -131,12 +133,14 @@ class ExplorerMutantsTest {
           M11 | slow-disks | a healthy cluster makes no progress | timeout 2 isolating [2]
           M23 | unwritten-term | the servers never stop sending | ''
           """)
+  @CampaignOnly
   void eachCheckCanFail(String mutant, String model, String reason, String lines)
       throws IOException, ReflectiveOperationException {
     assertThat(replay(load(mutant), model, lines.replace(';', '\n'))).startsWith(reason);
   }
 
   @TestFactory
+  @CampaignOnly
   Stream<DynamicTest> findsWhatThePageSays() {
     List<String> named = List.of(System.getProperty("balsa.mutants", "").split(",", -1));
     boolean all = Effort.choose(false, false, named.getFirst().isEmpty());

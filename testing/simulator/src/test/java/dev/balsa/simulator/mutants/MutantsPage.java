@@ -154,9 +154,9 @@ final class MutantsPage {
             ./mvnw -pl testing/simulator -am test -Dtest=MutantsTest -Dbalsa.mutants=M05
 
         This prints the change, the seed that detected it, and the violated property. Separate
-        multiple IDs with commas. To run all mutants, pass `-Dbalsa.effort=long` instead. Add
-        `-Dbalsa.mutants.write=true` to update their rows here. The faults tier runs %d quickly
-        detected mutants, selected by a checksum of the sources.
+        multiple IDs with commas. To run all mutants, omit the property. Add
+        `-Dbalsa.mutants.write=true` to update their rows here. Only `bin/campaign mutants` plants
+        bugs routinely, so a refactoring need not repair them before it is merged.
 
         Each search starts at seed %d, and each run injects faults for %d simulated seconds before
         the cluster must recover. A mutant must be detected within %,d seeds, or within %,d if it
@@ -174,7 +174,6 @@ final class MutantsPage {
         or messages, or that break a rule without a consequence. To update the column without
         running seeds, use the same options with `-Dtest=ExplorerMutantsTest`.
         """,
-        MutantsTest.DEFAULT_COUNT,
         MutantSearch.FIRST_SEED,
         MutantSeeds.SAFETY_SECONDS,
         Mutant.SEEDS_USUAL,

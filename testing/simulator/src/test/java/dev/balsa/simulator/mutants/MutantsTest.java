@@ -3,16 +3,12 @@ package dev.balsa.simulator.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.balsa.testing.Effort;
-import dev.balsa.testing.FaultsTest;
-import dev.balsa.testing.Sources;
+import dev.balsa.testing.CampaignOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,17 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Checks that the simulator detects planted bugs. By default it runs a few, selected by a checksum
- * of the sources. {@code -Dbalsa.effort=long} runs all of them, and {@code -Dbalsa.mutants=M01,R3}
- * the named ones. {@code -Dbalsa.mutants.write=true} writes their results to {@code
+ * Checks that the simulator detects planted bugs. {@code -Dbalsa.mutants=M01,R3} selects some of
+ * them. {@code -Dbalsa.mutants.write=true} writes their results to {@code
  * docs/internals/mutants.md}.
  */
+@CampaignOnly
 class MutantsTest {
-  /** The number of mutants that run by default. */
-  static final int DEFAULT_COUNT = 2;
-
-  /** The maximum number of seeds that a mutant may need to be in the default sample. */
-  private static final int QUICK_SEEDS = 10;
 
   private static final int THREADS = 2;
 
@@ -108,8 +99,7 @@ class MutantsTest {
 
   /** Each mutant is a separate test, so that a long run stays within the test timeout. */
   @TestFactory
-  @FaultsTest
-  Stream<DynamicTest> detectsPlantedBugs() throws IOException {
+  Stream<DynamicTest> detectsPlantedBugs() {
     List<Mutant> chosen = chosen();
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<MutantSearch.Caught> detected = new ArrayList<>();
@@ -134,7 +124,7 @@ class MutantsTest {
     return tests.stream().onClose(executor::shutdownNow);
   }
 
-  private static List<Mutant> chosen() throws IOException {
+  private static List<Mutant> chosen() {
     String wanted = System.getProperty("balsa.mutants", "");
     if (!wanted.isEmpty()) {
       List<Mutant> named = named(List.of(wanted.split(",", -1)));
@@ -142,15 +132,7 @@ class MutantsTest {
       return named;
     }
 
-    List<String> quick =
-        new ArrayList<>(
-            MutantsPage.rows().stream()
-                .filter(row -> row.seeds() <= QUICK_SEEDS)
-                .map(MutantsPage.Row::id)
-                .toList());
-    Collections.shuffle(quick, new Random(Sources.checksum()));
-    List<Mutant> sample = named(quick.subList(0, DEFAULT_COUNT));
-    return Effort.choose(sample, sample, Mutants.all());
+    return Mutants.all();
   }
 
   private static List<Mutant> named(List<String> ids) {

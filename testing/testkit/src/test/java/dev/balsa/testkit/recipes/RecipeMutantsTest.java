@@ -2,8 +2,7 @@ package dev.balsa.testkit.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.testing.Effort;
-import dev.balsa.testing.FaultsTest;
+import dev.balsa.testing.CampaignOnly;
 import dev.balsa.testing.Sources;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Plants one bug at a time in the production classes and expects a test to fail with the matching
  * property. The same tests pass without the bug. See docs/library/recipes/tests.md.
  */
+@CampaignOnly
 class RecipeMutantsTest {
   private static final int SEEDS_MAX = 60;
   private static final String LIBRARY = "library/balsa/src/main/java/dev/balsa/";
@@ -199,12 +199,9 @@ class RecipeMutantsTest {
 
   @TempDir Path classes;
 
-  /** Each bug reloads the whole library, so only a long run tests more than two. */
   static Stream<Bug> bugs() {
-    String words =
-        System.getProperty(
-            "balsa.mutants", Effort.choose("ordered by key", "ordered by key", "all"));
-    return BUGS.stream().filter(bug -> words.equals("all") || bug.what.contains(words));
+    String words = System.getProperty("balsa.mutants", "");
+    return BUGS.stream().filter(bug -> bug.what.contains(words));
   }
 
   @Test
@@ -216,7 +213,6 @@ class RecipeMutantsTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
-  @FaultsTest
   void testDetectsBug(Bug bug) throws Exception {
     try (URLClassLoader loader = libraryWith(bug)) {
       for (long seed = 1; seed <= SEEDS_MAX; seed++) {
