@@ -44,10 +44,9 @@ class MemberCommandsTest {
     private final List<Integer> ports = Ports.reserve(2 * SIZE);
     private final Map<Long, Server> running = new TreeMap<>();
 
-    /** Starts the members, passing the given options to the last one. */
-    Group(String... ofTheLast) {
+    Group() {
       for (long id = 1; id < SIZE; id++) {
-        start(id, SIZE - 1, id == SIZE - 1 ? ofTheLast : new String[0]);
+        start(id, SIZE - 1);
       }
     }
 
@@ -116,12 +115,11 @@ class MemberCommandsTest {
   /** Both cases mostly wait, for ten election timeouts, so they run at the same time. */
   @Test
   void membersRejoinAfterDataLoss() throws Exception {
-    try (Group first = new Group("--witness");
+    try (Group first = new Group();
         Group second = new Group();
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
       assertThat(first.run("set", "k", "v").code()).isZero();
       assertThat(second.run("set", "k", "v").code()).isZero();
-      aWitnessIsListedAndServesNoReads(first);
       Future<?> returned =
           thread.submit(() -> {
             aRemovedNumberReturnsWithANewDirectory(first);
@@ -179,15 +177,6 @@ class MemberCommandsTest {
     Run added = group.run("member add 3 " + group.peer(3));
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
-  }
-
-  private void aWitnessIsListedAndServesNoReads(Group group) throws Exception {
-    assertThat(group.run("status").out())
-        .containsPattern(group.client(3) + " +3 +[a-z-]+ \\(witness\\)( +\\S+){5} +- ");
-    Run asked = Run.client("get", "k", "--endpoints", group.client(3));
-    assertThat(asked.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
-    assertThat(asked.err()).contains("member 3 is a witness");
-    assertThat(group.run("explain").out()).contains("This member is a witness");
   }
 
   private void aMemberThatLostItsDataRejoins(Group group) throws Exception {

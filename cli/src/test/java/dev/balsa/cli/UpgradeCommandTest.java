@@ -30,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 class UpgradeCommandTest {
   private static final Build OLD = new Build("1.0.0", ClusterLevel.FIRST);
   private static final Build NEW = new Build("1.1.0", ClusterLevel.TEST);
-  private static final int WITNESS = 3;
 
   @TempDir Path directory;
   private final List<Integer> ports = Ports.reserve(6);
@@ -43,7 +42,7 @@ class UpgradeCommandTest {
 
   /** One test, because a cluster waits 5 to 10 seconds for its first election. */
   @Test
-  void clusterWithAWitnessIsUpgraded() throws Exception {
+  void clusterIsUpgraded() throws Exception {
     IntStream.rangeClosed(1, 3).forEach(id -> restart(id, OLD));
     assertThat(run("put", "k", "v").code()).isZero();
     awaitConnections();
@@ -55,14 +54,14 @@ class UpgradeCommandTest {
 
     restart(2, NEW);
     awaitConnections();
-    running.remove(WITNESS).close();
+    running.remove(3).close();
     awaitConnections();
     Run blocked = run("upgrade", "--yes");
     assertThat(blocked.code()).isOne();
     assertThat(blocked.out()).containsPattern("3 +not connected");
     assertThat(blocked.err()).contains("level: member 3 is not connected. ");
 
-    restart(WITNESS, NEW);
+    restart(3, NEW);
     awaitConnections();
     nothingChangesWithoutConfirmation();
     followerRaisesTheLevel();
@@ -141,7 +140,7 @@ class UpgradeCommandTest {
             "--members=" + members,
             "--client=" + client(id),
             "--data-dir=" + directory.resolve("member-" + id),
-            id == WITNESS ? "--witness" : "--audit-log=" + directory.resolve(id + ".audit"));
+            "--audit-log=" + directory.resolve(id + ".audit"));
     running.put(id, InProcessMember.start(flags, build));
   }
 

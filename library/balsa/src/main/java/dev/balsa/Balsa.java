@@ -361,8 +361,7 @@ public interface Balsa extends AutoCloseable {
   <R extends @Nullable Object> CompletableFuture<R> async(Callable<R> call);
 
   /**
-   * Waits until the cluster serves requests, that is, until a majority has elected a leader. A
-   * witness waits until it knows a leader.
+   * Waits until the cluster serves requests, that is, until a majority has elected a leader.
    *
    * @param timeout the maximum time to wait; zero or less means one second, the time for one check
    * @return true if the cluster is ready; false if the timeout expired or this instance has stopped

@@ -227,12 +227,15 @@ public interface MemberBuilder {
   MemberBuilder rejoin();
 
   /**
-   * Makes this member a witness, which votes and stores the log but applies nothing and rejects all
-   * requests for data. Two full members and a witness tolerate the loss of any one.
+   * Sets this member's priority for leadership. A leader transfers leadership to an up-to-date
+   * member with a higher priority, so lower it on a member that should lead only if no other can,
+   * such as one at a distant site. Such a member still votes, stores all data and serves requests.
    *
+   * @param priority 1 to 10; the default is 10
    * @return this builder
+   * @throws IllegalArgumentException if the priority is out of range
    */
-  MemberBuilder witness();
+  MemberBuilder leaderPriority(int priority);
 
   /**
    * Registers a state machine. Register it on every member.

@@ -229,18 +229,6 @@ class MachineTest {
   }
 
   @Test
-  void witnessDoesNotBlockCommands() throws Exception {
-    MemberConfig cluster = Clusters.of(3).machine(Words::new);
-    try (EmbeddedMember one = cluster.directory(directory.resolve("1")).start(1);
-        EmbeddedMember two = cluster.directory(directory.resolve("2")).start(2);
-        EmbeddedMember witness = cluster.witness().directory(directory.resolve("3")).start(3)) {
-      assertThat(witness.waitUntilReady(Await.TIMEOUT)).isTrue();
-      assertThat(add(one, "a")).isEqualTo(1);
-      assertThat(add(two, "a")).isEqualTo(2);
-    }
-  }
-
-  @Test
   void blockingCallInQueryFails() throws Exception {
     try (EmbeddedMember balsa = alone().machine(Words::new).start(1)) {
       var words = balsa.machine(Words.class);

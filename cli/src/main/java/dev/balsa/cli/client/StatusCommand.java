@@ -87,8 +87,8 @@ public final class StatusCommand implements Callable<Integer> {
                 status.getLastIndex(),
                 status.getCommitIndex(),
                 status.getAppliedIndex(),
-                status.getWitness() ? "-" : status.getStore().getKeys(),
-                status.getWitness() ? "-" : status.getStore().getLeases(),
+                status.getStore().getKeys(),
+                status.getStore().getLeases(),
                 status.getWatchers(),
                 status.getVersion(),
                 level(status),
@@ -108,10 +108,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static String role(MemberStatus status) {
-    if (!status.getPhase().equals("running")) {
-      return status.getPhase();
-    }
-    return status.getWitness() ? status.getRole() + " (witness)" : status.getRole();
+    return status.getPhase().equals("running") ? status.getRole() : status.getPhase();
   }
 
   private static String json(EndpointStatus found) {

@@ -80,12 +80,6 @@ enum Flag {
       "",
       "If this member's data is corrupt, missing or outdated, move it aside and rejoin the "
           + "cluster as its replacement."),
-  WITNESS(
-      GENERAL,
-      "",
-      "",
-      "Vote and keep the log, but keep no state and serve no clients. A cluster of two "
-          + "regular members and a witness tolerates the failure of any one member."),
   VERSION(GENERAL, "", "", "Print version information and exit."),
 
   LISTEN_CLIENT_URLS(PORTS, "URLS", "http://localhost:2379", "URLs to listen on for clients."),

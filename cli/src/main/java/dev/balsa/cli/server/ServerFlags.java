@@ -48,9 +48,6 @@ public final class ServerFlags {
     if (flags.isOn(Flag.REJOIN)) {
       cluster = cluster.rejoining();
     }
-    if (flags.isOn(Flag.WITNESS)) {
-      cluster = cluster.witness();
-    }
     if (flags.has(Flag.AUDIT_LOG)) {
       cluster = cluster.observer(auditLog(flags));
     }

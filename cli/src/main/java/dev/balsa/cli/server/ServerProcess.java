@@ -32,12 +32,8 @@ final class ServerProcess implements Server.Lifecycle {
     observer = server.member().store().observer();
     describe(server.member());
     EtcdDirectory.markAsUsed(flags);
-    boolean isWitness = flags.isOn(Flag.WITNESS);
-    Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").unstarted(server::warmUp);
-    if (!isWitness) {
-      warmUp.start();
-    }
-    boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags) && !isWitness;
+    Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
+    boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags);
     if (!awaitsQuorum) {
       notifySystemd();
     }

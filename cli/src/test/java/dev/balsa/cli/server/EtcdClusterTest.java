@@ -105,6 +105,20 @@ class EtcdClusterTest {
   }
 
   @Test
+  void voterCannotBeRemovedUntilAddedVoterHasStarted() throws Exception {
+    String two = initialCluster(a, b);
+    a.start(two);
+    b.start(two).ready();
+    a.ready();
+    long added = a.add(c.peerUrl(), false).getID();
+    assertThatThrownBy(() -> remove(a, b.id())).hasMessageEndingWith("not enough started members");
+    remove(a, added);
+    assertThat(a.members()).as("the rejected removal has no effect").hasSize(2);
+    remove(a, b.id());
+    assertThat(a.members()).hasSize(1);
+  }
+
+  @Test
   void rejectsInvalidChangesWithEtcdMessages() throws Exception {
     a.start().ready();
     assertThatThrownBy(() -> a.add("localhost:1", false))
@@ -200,17 +214,17 @@ class EtcdClusterTest {
   }
 
   @Test
-  void honorsWitnessLeaderPriorityAndClientRate() throws Exception {
+  void honorsLeaderPriorityAndClientRate() throws Exception {
     String all = initialCluster(a, b, c);
     String timeout = "--election-timeout=200";
     String heartbeat = "--heartbeat-interval=20";
-    c.start(all, timeout, heartbeat, "--witness");
+    c.start(all, timeout, heartbeat, "--leader-priority=1");
     b.start(all, timeout, heartbeat, "--leader-priority=1").ready();
-    b.put("k", "committed by a member and a witness");
+    b.put("k", "committed without the preferred member");
 
     a.start(all, timeout, heartbeat, "--client-rate=1").ready();
     Await.until("the preferred member leads", () -> b.status().getLeader() == a.id());
-    assertThat(b.get("k")).endsWith("witness");
+    assertThat(b.get("k")).startsWith("committed");
     Await.until("the client is limited", () -> a.http("GET /v3/unknown").contains(" 429 "));
   }
 

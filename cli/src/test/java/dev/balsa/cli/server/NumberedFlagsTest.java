@@ -118,14 +118,14 @@ class NumberedFlagsTest {
   @Test
   void bothFormsAcceptTheFlagsOfTheOther() throws Exception {
     String line =
-        "--witness --rejoin --election-timeout 900 --client-rate 50 --client-bytes 1MiB"
+        "--rejoin --election-timeout 900 --client-rate 50 --client-bytes 1MiB"
             + " --scrub-rate 8MiB --scrub-every 90.5 --quota-backend-bytes 16MiB"
             + " --store-memory-bytes 0 --store-cache-bytes 1MiB --quota-memory-bytes 2MiB"
             + " --auto-compaction-retention 1h --keep-history --enable-events";
     for (ServerConfig config : List.of(numbered(line), named(line))) {
       MemberSettings member = config.cluster().memberSettings();
       assertThat(config.cluster().part())
-          .isEqualTo(new MemberConfig.Part(false, true, true, List.of(), Build.current()));
+          .isEqualTo(new MemberConfig.Part(false, true, List.of(), Build.current()));
       assertThat(member.consensus().electionTimeoutMillis()).isEqualTo(900);
       assertThat(member.scrub()).isEqualTo(new ScrubLimits(8 << 20, 90_500));
       assertThat(member.store().storeBytesMax()).isEqualTo(16 << 20);
@@ -169,29 +169,29 @@ class NumberedFlagsTest {
     Path file =
         Files.writeString(
             directory.resolve("balsa.yml"),
-            "id: 2\nmembers: [1=127.0.0.1:1, 2=127.0.0.1:2]\nwitness: true\ndata-dir: " + data());
+            "id: 2\nmembers: [1=127.0.0.1:1, 2=127.0.0.1:2]\nrejoin: true\ndata-dir: " + data());
     ServerConfig fromVariables =
         config(
             "",
             Map.of(
                 "BALSA_ID", "2",
                 "BALSA_MEMBERS", "1=127.0.0.1:1,2=127.0.0.1:2",
-                "BALSA_WITNESS", "true",
+                "BALSA_REJOIN", "true",
                 "BALSA_DATA_DIR", data()));
     assertThat(fromVariables).isEqualTo(config("--config-file " + file, Map.of()));
-    assertThat(fromVariables.cluster().part().witness()).isTrue();
+    assertThat(fromVariables.cluster().part().rejoins()).isTrue();
     assertThat(fromVariables.cluster().network().listen()).isEqualTo("127.0.0.1:2");
   }
 
   @Test
   void etcdVariablesDoNotAffectNumberedMember() throws Exception {
     Map<String, String> variables =
-        Map.of("ETCD_NAME", "a", "ETCD_ID", "7", "ETCD_CLUSTER", "x", "ETCD_WITNESS", "true");
+        Map.of("ETCD_NAME", "a", "ETCD_ID", "7", "ETCD_CLUSTER", "x", "ETCD_REJOIN", "true");
     Flags named = Flags.of(List.of(), variables);
     assertThat(named.isNumbered()).isFalse();
-    assertThat(named.isOn(Flag.WITNESS)).isTrue();
+    assertThat(named.isOn(Flag.REJOIN)).isTrue();
     Flags numbered = Flags.of(words("--id 1 --members 1=127.0.0.1:1 --data-dir d"), variables);
-    assertThat(numbered.isOn(Flag.WITNESS)).isFalse();
+    assertThat(numbered.isOn(Flag.REJOIN)).isFalse();
   }
 
   @Test

@@ -12,8 +12,7 @@ import java.util.function.LongPredicate;
  *
  * <p>A membership change has three phases: staging, in which the new voters catch up and only the
  * old voters count; joint consensus, which requires majorities of both the old and the new voters
- * (C_old,new in the paper); and stable. If one new voter lags far behind the others, the others are
- * promoted first, and the joint phase leads back to staging.
+ * (C_old,new in the paper); and stable.
  *
  * <p>In each list, member IDs are greater than {@link HardState#NONE}, ascending and distinct. The
  * ID of a removed member must not be reused.
@@ -98,6 +97,9 @@ public record Configuration(
         && !(outgoing.isEmpty() && learners.isEmpty() && next.isEmpty() && addresses.isEmpty())) {
       throw new IllegalArgumentException(
           "a cluster must have 1 to " + VOTERS_MAX + " voters, not 0");
+    }
+    if (!next.isEmpty() && !outgoing.isEmpty()) {
+      throw new IllegalArgumentException("a configuration cannot be both staging and joint");
     }
     if (!next.isEmpty() && voters.containsAll(next)) {
       throw new IllegalArgumentException("all target voters are already voters: " + next);

@@ -93,21 +93,16 @@ public sealed interface Event {
    *
    * @param id as in {@link Propose}; returned in {@link Effect.ReadReady} or {@link
    *     Effect.Rejected}
-   * @param byLease whether a valid lease may replace the heartbeat round (dissertation §6.4.1)
    * @param forwarder the member that forwarded the read, or {@link HardState#NONE} for a local
    *     client
    * @param forwarderTerm the forwarder's currentTerm at some time after the read began, or 0. If it
    *     is the leader's term, it counts as that member's confirmation (decision 0088)
    */
-  record Read(long id, boolean byLease, long forwarder, long forwarderTerm) implements FromClient {
-    /** Creates a read from a local client. */
-    public Read(long id, boolean byLease) {
-      this(id, byLease, HardState.NONE, 0);
-    }
+  record Read(long id, long forwarder, long forwarderTerm) implements FromClient {
 
-    /** Creates a read from a local client that is confirmed by a majority. */
+    /** Creates a read from a local client. */
     public Read(long id) {
-      this(id, false);
+      this(id, HardState.NONE, 0);
     }
   }
 

@@ -99,7 +99,6 @@ final class Follower implements Role {
   private void append(Message.AppendEntries request) {
     state.follow(request.from());
     state.leaderHeardAt(state.nowNanos());
-    state.voteWithholding().renew(request.from());
     if (lacksAcknowledged(request)) {
       state.effects().observe(new Effect.EntriesLost(request.matchIndex(), request.from()));
       return;
@@ -202,7 +201,6 @@ final class Follower implements Role {
                 log.termOf(hintIndex),
                 hintIndex,
                 state.diskFull(),
-                state.voteWithholding().millis(),
                 state.settings().priority(),
                 state.diskMillis()));
   }
@@ -212,12 +210,6 @@ final class Follower implements Role {
     commitWithLeader();
     respond();
     if (state.nowNanos() - electionDeadlineNanos < 0) {
-      return this;
-    }
-    if (state.voteWithholding().forbidsVoteFor(state.id())) {
-      // Voting for itself would also violate the promise. Only a restarted sole voter reaches this
-      // point.
-      electionDeadlineNanos = state.voteWithholding().untilNanos();
       return this;
     }
     if (!state.membership().mayCampaign(state.commitIndex())) {
@@ -300,7 +292,6 @@ final class Follower implements Role {
         0,
         0,
         state.diskFull(),
-        state.voteWithholding().millis(),
         state.settings().priority(),
         state.diskMillis());
   }

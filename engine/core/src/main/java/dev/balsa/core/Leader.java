@@ -18,7 +18,6 @@ final class Leader implements Role {
   private final Replication replication;
   private final Reconfiguration change;
   private final ReadQueue reads = new ReadQueue();
-  private final Lease lease;
 
   /** The reads of this turn that show that their forwarders were in this term after they began. */
   private final List<Event.Read> forwardedReads = new ArrayList<>();
@@ -44,7 +43,6 @@ final class Leader implements Role {
   Leader(State state) {
     this.state = state;
     this.log = state.log();
-    this.lease = new Lease(state);
     this.priorityTransfer = new PriorityTransfer(state);
     state.follow(state.id());
     state.leaderHeardAt(state.nowNanos());
@@ -128,21 +126,17 @@ final class Leader implements Role {
   }
 
   private void read(Event.Read read) {
-    if (read.byLease() && !state.settings().leases()) {
-      state.reject(read.id(), Rejection.LEASES_OFF);
-    } else if (read.forwarderTerm() == state.term()) {
+    if (read.forwarderTerm() == state.term()) {
       forwardedReads.add(read);
     } else {
       confirm(read);
     }
   }
 
-  /** Queues a read until a round or the lease confirms it. */
+  /** Queues a read until a round confirms it. */
   private void confirm(Event.Read read) {
-    if (reads.size() + lease.size() >= state.settings().readsMax()) {
+    if (reads.size() >= state.settings().readsMax()) {
       state.reject(read.id(), Rejection.OVERLOADED);
-    } else if (read.byLease() && hasCommittedInTerm()) {
-      lease.add(read.id());
     } else {
       reads.add(read.id());
       if (!hasCommittedInTerm()) {
@@ -209,7 +203,6 @@ final class Leader implements Role {
       return;
     }
     follower.recordResponse(state.nowNanos(), state.commitIndex(), response);
-    lease.promised(follower, response);
     if (response.success()) {
       follower.setPriority(response.priority());
       if (follower.accepted(response.prevLogIndex(), response.matchIndex(), log.start().index())) {
@@ -285,7 +278,6 @@ final class Leader implements Role {
     advanceCommitIndex();
     change.rules();
     serveForwardedReads();
-    lease.serve(followers, reads, readIndex());
     boolean readsWait = hasCommittedInTerm() && reads.needsRound();
     if (readsWait || state.nowNanos() - heartbeatDeadlineNanos >= 0) {
       beginRound();
@@ -295,7 +287,7 @@ final class Leader implements Role {
     // (dissertation §4.2.2).
     boolean isOver = change.isLeaderRemoved();
     replication.replicate(followers, round, isOver);
-    state.transfer().sendTimeoutNow(followers, round, lease);
+    state.transfer().sendTimeoutNow(followers, round);
     reads.confirmed(followers.quorumRound(round), state.effects());
     return isOver ? stepDown(Mark.LEADER_LEFT) : this;
   }
@@ -353,7 +345,6 @@ final class Leader implements Role {
   private void beginRound() {
     round++;
     heartbeatDeadlineNanos = state.nowNanos() + state.timeouts().heartbeatNanos();
-    lease.roundBegins(round);
     if (hasCommittedInTerm()) {
       reads.roundBegins(round, readIndex());
       priorityTransfer.evaluate(followers);
@@ -384,7 +375,6 @@ final class Leader implements Role {
   @Override
   public void leave() {
     forwardedReads.forEach(read -> reads.add(read.id()));
-    lease.moveTo(reads);
     reads.rejectAll(state);
   }
 }

@@ -18,7 +18,6 @@ public enum Mark {
   CAMPAIGN_WITHOUT_VOTE("election started by a non-voter"),
   CANDIDATE_STEPPED_DOWN("candidate stepped down for the leader of its term"),
   CHANGE_CAUGHT_UP("new voters caught up, joint consensus begins"),
-  CHANGE_IN_PART("change continues without lagging voters"),
   CHANGE_REPLACED("change replaced while its voters caught up"),
   CHANGE_TAKEN_OVER("leader resumed a change in progress"),
   CHANGE_WAITS("change waits, too few of its voters respond"),
@@ -44,15 +43,10 @@ public enum Mark {
   LEADER_LEFT("leader stepped down, it is no longer a voter"),
   LEADER_WAITS_FOR_DISK("leader waits for its disk, too many entries are not synced"),
   LEADER_WITHOUT_MAJORITY("leader stepped down, no majority responds"),
-  LEASE_MISSING("no lease, read waits for a round"),
-  /** A read was served without contacting a majority. */
-  LEASE_READ("read granted by a lease"),
   LOG_DISCARDED("log discarded up to a snapshot"),
   PREFERRED("leadership goes to a member of higher priority"),
   /** A pre-vote request was ignored because there is an active leader. */
   PRE_VOTE_IGNORED("pre-vote ignored, a leader is alive"),
-  /** A pre-vote request was ignored because a leader may hold a lease. */
-  PRE_VOTE_IGNORED_BY_PROMISE("pre-vote ignored, a leader may hold a lease"),
   PRE_VOTE_OF_REMOVED("pre-vote of a removed member"),
   PRE_VOTE_REJECTED_LOG("pre-vote rejected, the candidate's log is behind"),
   PRE_VOTE_REJECTED_TERM("pre-vote rejected, the candidate's term is behind"),
@@ -84,8 +78,6 @@ public enum Mark {
   VOTE_BY_TRANSFER("vote request handled for a leadership transfer"),
   /** A vote request was ignored because there is an active leader. */
   VOTE_IGNORED("vote request ignored, a leader is alive"),
-  /** A vote request was ignored because a leader may hold a lease. */
-  VOTE_IGNORED_BY_PROMISE("vote request ignored, a leader may hold a lease"),
   VOTE_REJECTED_LOG("vote rejected, the candidate's log is behind"),
   VOTE_REJECTED_TAKEN("vote rejected, already granted to another candidate"),
   /**

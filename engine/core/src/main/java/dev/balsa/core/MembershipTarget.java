@@ -144,20 +144,6 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
         : step(now, old, List.of(), voters);
   }
 
-  /**
-   * Returns the joint configuration that removes the voters that this target drops but the change
-   * in progress keeps, so that their removal does not wait for catch-up. Returns the current
-   * configuration if there are none.
-   */
-  Configuration removal(Configuration now) {
-    List<Long> left = new ArrayList<>(now.voters());
-    left.removeIf(member -> now.next().contains(member) && !voters.contains(member));
-    boolean onlyRemoves = now.next().containsAll(voters) && !now.voters().containsAll(voters);
-    return onlyRemoves && !left.isEmpty() && left.size() < now.voters().size()
-        ? step(now, left, now.voters(), voters)
-        : now;
-  }
-
   private Configuration step(
       Configuration now, List<Long> newVoters, List<Long> outgoing, List<Long> next) {
     Configuration bare =
@@ -165,41 +151,18 @@ public record MembershipTarget(List<Long> voters, List<Long> learners, List<Addr
     TreeMap<Long, Address> known = new TreeMap<>();
     now.addresses().forEach(each -> known.put(each.member(), each));
     addresses.forEach(each -> known.put(each.member(), each));
-    return withAddresses(bare, List.copyOf(known.values()));
-  }
-
-  /**
-   * Returns the joint configuration that follows a staging one.
-   *
-   * @param newVoters the target voters, or an intermediate set if some are still catching up
-   */
-  static Configuration joint(Configuration staging, List<Long> newVoters) {
-    List<Long> next = newVoters.containsAll(staging.next()) ? List.of() : staging.next();
+    known.keySet().retainAll(bare.members());
     return new Configuration(
-        newVoters,
-        staging.voters(),
-        staging.learners(),
-        next,
-        staging.addresses(),
-        staging.level());
+        newVoters, outgoing, learners, next, List.copyOf(known.values()), now.level());
   }
 
-  /**
-   * Returns the configuration that follows a joint one: stable, or staging if some voters are still
-   * catching up.
-   */
+  /** Returns the joint configuration that follows a staging one. */
+  static Configuration joint(Configuration staging) {
+    return from(staging).step(staging, staging.next(), staging.voters(), List.of());
+  }
+
+  /** Returns the stable configuration that follows a joint one. */
   static Configuration afterJoint(Configuration joint) {
-    Configuration bare =
-        new Configuration(
-            joint.voters(), List.of(), joint.learners(), joint.next(), List.of(), joint.level());
-    return withAddresses(bare, joint.addresses());
-  }
-
-  /** Adds the known addresses of the configuration's members. */
-  private static Configuration withAddresses(Configuration bare, List<Address> known) {
-    List<Address> left = new ArrayList<>(known);
-    left.removeIf(each -> !bare.isMember(each.member()));
-    return new Configuration(
-        bare.voters(), bare.outgoing(), bare.learners(), bare.next(), left, bare.level());
+    return from(joint).step(joint, joint.voters(), List.of(), List.of());
   }
 }

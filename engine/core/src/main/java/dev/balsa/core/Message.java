@@ -184,8 +184,6 @@ public sealed interface Message {
    *     there is none
    * @param hintIndex on rejection, the highest index at which the logs can match
    * @param diskFull whether the follower's disk has no space for more entries
-   * @param promiseMillis how long after receiving {@code round} the follower will not vote for
-   *     another server, except in a leadership transfer; 0 for no promise (dissertation §6.4.1)
    * @param priority the follower's {@link Settings#priority()}
    * @param diskMillis the follower's disk write latency
    */
@@ -200,11 +198,10 @@ public sealed interface Message {
       long hintTerm,
       long hintIndex,
       boolean diskFull,
-      int promiseMillis,
       int priority,
       int diskMillis)
       implements Message {
-    /** Creates a response with the default priority, zero disk latency and no promise. */
+    /** Creates a response with the default priority and zero disk latency. */
     public AppendEntriesResponse(
         long from,
         long to,
@@ -226,7 +223,6 @@ public sealed interface Message {
           hintTerm,
           hintIndex,
           false,
-          0,
           Settings.PRIORITY_MAX,
           0);
     }

@@ -45,7 +45,6 @@ final class Progress {
   private long resumedRound = -1;
 
   private long diskNanos;
-  private long promisedNanos;
   private int priority;
   private long echoedRound;
   private long sentRound;
@@ -73,7 +72,6 @@ final class Progress {
     this.member = member;
     this.nextIndex = nextIndex;
     this.contactNanos = nowNanos;
-    this.promisedNanos = nowNanos;
     this.windowBytesMax = windowBytesMax;
   }
 
@@ -108,20 +106,6 @@ final class Progress {
   /** Returns whether the follower has not responded for at least the given duration. */
   boolean isUnresponsive(long nowNanos, long nanos) {
     return nowNanos - contactNanos >= nanos;
-  }
-
-  /**
-   * Returns the time, on the leader's clock, until which the follower will not vote for another
-   * server.
-   */
-  long promisedNanos() {
-    return promisedNanos;
-  }
-
-  void promised(long untilNanos) {
-    if (untilNanos - promisedNanos > 0) {
-      promisedNanos = untilNanos;
-    }
   }
 
   /** Returns the follower's priority, or 0 if it has not reported one. */

@@ -224,12 +224,6 @@ final class ProgressTracker {
     return now + reached(follower -> follower.contactNanos() - now, 0);
   }
 
-  /** Returns how much longer a quorum, including this server, will not vote for another server. */
-  long quorumPromisedNanos() {
-    long now = state.nowNanos();
-    return reached(follower -> follower.promisedNanos() - now, Long.MAX_VALUE);
-  }
-
   /**
    * Returns the highest value that a majority has reached; during joint consensus, a majority of
    * each configuration (§6).

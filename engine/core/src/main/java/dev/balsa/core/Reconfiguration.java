@@ -1,9 +1,7 @@
 package dev.balsa.core;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
@@ -20,10 +18,6 @@ final class Reconfiguration {
    *
    * During staging, only the old voters count, and another change may replace the current one.
    * Otherwise, a new voter that never catches up would block all membership changes.
-   *
-   * A slow new voter does not delay the others. Those that have caught up are promoted an
-   * election timeout later, in a separate joint phase, and the change continues with the rest. In
-   * the meantime, a departing voter is retained if the cluster would otherwise shrink.
    */
   private final State state;
   private final Leader leader;
@@ -31,8 +25,6 @@ final class Reconfiguration {
   private final DiskSpaceRules space;
   private final List<CatchUp> catchingUp = new ArrayList<>();
   private long catchingUpIndex = -1;
-  private boolean someAreReady;
-  private long someReadySinceNanos;
   private boolean waitNoted;
 
   Reconfiguration(State state, Leader leader, ProgressTracker followers, DiskSpaceRules space) {
@@ -61,14 +53,12 @@ final class Reconfiguration {
       return;
     }
     MembershipTarget change = event.change();
-    Configuration removal = change.removal(now);
-    boolean removes = !removal.equals(now) && hasResponsiveMajority(removal.voters());
-    Configuration first = removes ? removal : change.firstStep(now);
+    Configuration first = change.firstStep(now);
     if (first.equals(now)) {
       state.reject(event.id(), Rejection.NO_CHANGE);
       return;
     }
-    // The required later steps of a change are no larger than the first.
+    // The later steps of a change are no larger than the first.
     if (!fits(first)) {
       state.reject(event.id(), Rejection.TOO_LARGE);
       return;
@@ -138,27 +128,19 @@ final class Reconfiguration {
     if (now.isStable()) {
       return;
     }
-    List<Long> voters = now.isJoint() ? now.voters() : votersOfNextStep(now);
-    boolean isReady = !voters.isEmpty() && !isLeaderRemoved();
+    boolean isReady = now.isJoint() || newVotersHaveCaughtUp(now);
     if (!isReady || !isCommitted() || !leader.hasCommittedInTerm() || leader.isWriteStalled()) {
       return;
     }
     if (now.isJoint()) {
       leader.append(MembershipTarget.afterJoint(now));
-      return;
-    }
-    Configuration joint = MembershipTarget.joint(now, voters);
-    if (hasResponsiveMajority(voters) && fits(joint)) {
-      state.note(joint.isStaging() ? Mark.CHANGE_IN_PART : Mark.CHANGE_CAUGHT_UP);
-      leader.append(joint);
+    } else if (isMajority(now.next(), followers::isResponsive)) {
+      state.note(Mark.CHANGE_CAUGHT_UP);
+      leader.append(MembershipTarget.joint(now));
     } else if (!waitNoted) {
       waitNoted = true;
       state.note(Mark.CHANGE_WAITS);
     }
-  }
-
-  private boolean hasResponsiveMajority(List<Long> voters) {
-    return isMajority(voters, followers::isResponsive);
   }
 
   private static boolean isMajority(List<Long> voters, LongPredicate counts) {
@@ -171,30 +153,12 @@ final class Reconfiguration {
     return 2 * count > voters.size();
   }
 
-  /** Returns the target voters or an intermediate set, or an empty list if the change must wait. */
-  private List<Long> votersOfNextStep(Configuration staging) {
-    List<Long> behind = notCaughtUp(staging);
-    if (behind.isEmpty()) {
-      return staging.next();
-    }
-    boolean wereReady = someAreReady;
-    someAreReady = behind.size() < catchingUp.size();
-    if (someAreReady && !wereReady) {
-      someReadySinceNanos = state.nowNanos();
-    }
-    return someAreReady
-            && state.nowNanos() - someReadySinceNanos >= state.timeouts().electionNanos()
-        ? votersWithout(behind, staging)
-        : List.of();
-  }
-
-  private List<Long> notCaughtUp(Configuration staging) {
+  private boolean newVotersHaveCaughtUp(Configuration staging) {
     long lastIndex = state.log().lastIndex();
     long nowNanos = state.nowNanos();
     if (catchingUpIndex != state.log().configurations().latestIndex()) {
       catchingUpIndex = state.log().configurations().latestIndex();
       catchingUp.clear();
-      someAreReady = false;
       for (long member : staging.next()) {
         Progress follower = staging.votes(member) ? null : followers.find(member);
         if (follower != null) {
@@ -202,32 +166,12 @@ final class Reconfiguration {
         }
       }
     }
-    List<Long> behind = new ArrayList<>();
+    boolean allReady = true;
     for (CatchUp each : catchingUp) {
-      if (!each.isReady(lastIndex, nowNanos, state.timeouts().electionNanos())) {
-        behind.add(each.member());
-      }
+      // Every member must be asked, because the call also starts its next round.
+      allReady &= each.isReady(lastIndex, nowNanos, state.timeouts().electionNanos());
     }
-    return behind;
-  }
-
-  /**
-   * Returns the target voters except the lagging ones, plus enough departing voters to maintain the
-   * cluster size.
-   */
-  private List<Long> votersWithout(List<Long> behind, Configuration staging) {
-    TreeSet<Long> step = new TreeSet<>(staging.next());
-    behind.forEach(step::remove);
-    List<Long> leaving = new ArrayList<>(staging.voters());
-    leaving.removeAll(step);
-    // Prefer to retain the leader, because removing it causes an election.
-    leaving.sort(
-        Comparator.comparing(followers::isResponsive)
-            .thenComparing(id -> id == state.id())
-            .reversed());
-    int least = Math.min(staging.voters().size(), staging.next().size());
-    step.addAll(leaving.subList(0, Math.max(0, least - step.size())));
-    return List.copyOf(step);
+    return allReady;
   }
 
   /** Returns whether a committed, non-joint configuration excludes this leader from the voters. */

@@ -32,8 +32,6 @@ public enum Rejection {
   NO_SUCH_TARGET,
   /** The transfer target has not responded within an election timeout. */
   TARGET_SILENT,
-  /** Leases are disabled: {@link Settings#leaseDriftPermille()} is 0. */
-  LEASES_OFF,
   /** This server's state machine could not decode the command. */
   UNREADABLE
 }

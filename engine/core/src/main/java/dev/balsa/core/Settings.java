@@ -18,12 +18,9 @@ package dev.balsa.core;
  *     used if no follower lags. {@code appendBytesMax} to 4 GiB; the default is 64 MiB
  * @param readsMax the maximum number of reads awaiting confirmation. 1 to 1,000,000; the default is
  *     100,000
- * @param priority this member's leadership priority. 0 to {@value #PRIORITY_MAX}; the default is
+ * @param priority this member's leadership priority. 1 to {@value #PRIORITY_MAX}; the default is
  *     {@value #PRIORITY_MAX}. A member with a lower priority has a longer election timeout and
  *     transfers leadership to an up-to-date member with a higher one, but can still be elected
- * @param leaseDriftPermille the maximum error of any member's clock rate, in thousandths. 1 to
- *     {@value #LEASE_DRIFT_PERMILLE_MAX} enables leases; the default, 0, disables them. If a clock
- *     drifts by more, lease reads may be stale
  * @param unsyncedBytesMax the size of the entries that are not yet on a leader's own disk, above
  *     which it waits for that disk before it applies committed entries (dissertation §10.2.1). 0 to
  *     1 GiB; the default is 8 MiB. With 0, it always waits
@@ -38,13 +35,9 @@ public record Settings(
     long recentBytesMax,
     int readsMax,
     int priority,
-    int leaseDriftPermille,
     long unsyncedBytesMax) {
   /** The highest priority, which is also the default. */
   public static final int PRIORITY_MAX = 10;
-
-  /** The maximum configurable clock drift, in thousandths. */
-  public static final int LEASE_DRIFT_PERMILLE_MAX = 500;
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -69,14 +62,13 @@ public record Settings(
     Check.range("uncommittedBytesMax", uncommittedBytesMax, commandBytesMax, 4 * GIB);
     Check.range("recentBytesMax", recentBytesMax, appendBytesMax, 4 * GIB);
     Check.range("readsMax", readsMax, 1, 1_000_000);
-    Check.range("priority", priority, 0, PRIORITY_MAX);
-    Check.range("leaseDriftPermille", leaseDriftPermille, 0, LEASE_DRIFT_PERMILLE_MAX);
+    Check.range("priority", priority, 1, PRIORITY_MAX);
     Check.range("unsyncedBytesMax", unsyncedBytesMax, 0, GIB);
   }
 
   /**
-   * Creates settings that follow Figure 2: the default priority, no leases, and a leader that
-   * applies only what is on its own disk.
+   * Creates settings that follow Figure 2: the default priority, and a leader that applies only
+   * what is on its own disk.
    */
   public Settings(
       int electionTimeoutMillis,
@@ -97,13 +89,7 @@ public record Settings(
         recentBytesMax,
         readsMax,
         PRIORITY_MAX,
-        0,
         0);
-  }
-
-  /** Returns whether leases are enabled. */
-  public boolean leases() {
-    return leaseDriftPermille > 0;
   }
 
   /** Returns a copy with the given priority. */
@@ -118,23 +104,6 @@ public record Settings(
         recentBytesMax,
         readsMax,
         newPriority,
-        leaseDriftPermille,
-        unsyncedBytesMax);
-  }
-
-  /** Returns a copy with the given maximum clock drift. A value of 0 disables leases. */
-  public Settings withLeases(int driftPermille) {
-    return new Settings(
-        electionTimeoutMillis,
-        heartbeatMillis,
-        commandBytesMax,
-        appendBytesMax,
-        windowBytesMax,
-        uncommittedBytesMax,
-        recentBytesMax,
-        readsMax,
-        priority,
-        driftPermille,
         unsyncedBytesMax);
   }
 
@@ -150,7 +119,6 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        leaseDriftPermille,
         newUnsyncedBytesMax);
   }
 
@@ -185,7 +153,6 @@ public record Settings(
         recent,
         readsMax,
         priority,
-        leaseDriftPermille,
         unsyncedBytesMax);
   }
 
@@ -201,7 +168,6 @@ public record Settings(
         recentBytesMax,
         readsMax,
         priority,
-        leaseDriftPermille,
         unsyncedBytesMax);
   }
 }

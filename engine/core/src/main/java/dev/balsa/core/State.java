@@ -15,7 +15,6 @@ final class State {
   private final RaftLog log;
   private final EffectCollector effects = new EffectCollector();
   private final Membership membership;
-  private final VoteWithholding voteWithholding;
   private final Transfer transfer;
 
   private long term;
@@ -59,7 +58,6 @@ final class State {
     this.nowNanos = nowNanos;
     this.leaderContactNanos = nowNanos;
     this.membership = new Membership(id, log.configurations(), effects, committedHereIndex);
-    this.voteWithholding = new VoteWithholding(this);
     this.transfer = new Transfer(this);
   }
 
@@ -95,10 +93,6 @@ final class State {
 
   EffectCollector effects() {
     return effects;
-  }
-
-  VoteWithholding voteWithholding() {
-    return voteWithholding;
   }
 
   Transfer transfer() {

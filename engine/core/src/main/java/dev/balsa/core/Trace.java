@@ -40,7 +40,6 @@ public final class Trace {
       case Event.Read read ->
           "read #"
               + read.id()
-              + (read.byLease() ? " by-lease" : "")
               + (read.forwarder() == HardState.NONE
                   ? ""
                   : " from=" + member(read.forwarder()) + " term=" + read.forwarderTerm());
@@ -149,7 +148,6 @@ public final class Trace {
               + " round="
               + m.round()
               + (m.diskFull() ? " disk-full" : "")
-              + (m.promiseMillis() == 0 ? "" : " promise=" + m.promiseMillis())
               + (m.priority() == Settings.PRIORITY_MAX ? "" : " priority=" + m.priority())
               + disk(m.diskMillis());
     };
@@ -261,7 +259,6 @@ public final class Trace {
       case HANDING_OVER -> "handing-over";
       case NO_SUCH_TARGET -> "no-such-target";
       case TARGET_SILENT -> "target-silent";
-      case LEASES_OFF -> "leases-off";
       case UNREADABLE -> "unreadable";
     };
   }

@@ -120,13 +120,12 @@ final class Transfer {
    * Sends TimeoutNow once the target has the entire log, which it needs to win the election.
    * Repeats it in each round in case it is lost.
    */
-  void sendTimeoutNow(ProgressTracker followers, long round, Lease lease) {
+  void sendTimeoutNow(ProgressTracker followers, long round) {
     Progress follower = isInProgress() ? followers.find(target) : null;
     if (follower != null
         && follower.matchIndex() == state.log().lastIndex()
         && timeoutNowRound < round) {
       timeoutNowRound = round;
-      lease.giveUp();
       state.effects().send(new Message.TimeoutNow(state.id(), target, state.term()));
     }
   }

@@ -41,19 +41,17 @@ final class Voting {
 
   /**
    * Returns whether to ignore a request in order to protect an active leader from disruption
-   * (dissertation §4.2.3) or to protect its lease (§6.4.1).
+   * (dissertation §4.2.3).
    */
   static boolean ignores(State state, Message.RequestVote request) {
-    boolean alive = state.hasActiveLeaderOtherThan(request.from());
-    boolean promised = state.voteWithholding().forbidsVoteFor(request.from());
-    if (!alive && !promised) {
+    if (!state.hasActiveLeaderOtherThan(request.from())) {
       return false;
     }
     if (request.byTransfer()) {
       state.note(Mark.VOTE_BY_TRANSFER);
       return false;
     }
-    state.note(alive ? Mark.VOTE_IGNORED : Mark.VOTE_IGNORED_BY_PROMISE);
+    state.note(Mark.VOTE_IGNORED);
     return true;
   }
 
@@ -71,11 +69,6 @@ final class Voting {
       state.note(Mark.PRE_VOTE_REJECTED_TERM);
     } else if (state.hasActiveLeaderOtherThan(request.from())) {
       state.note(Mark.PRE_VOTE_IGNORED);
-      if (absentSince == 0) {
-        return;
-      }
-    } else if (state.voteWithholding().forbidsVoteFor(request.from())) {
-      state.note(Mark.PRE_VOTE_IGNORED_BY_PROMISE);
       if (absentSince == 0) {
         return;
       }

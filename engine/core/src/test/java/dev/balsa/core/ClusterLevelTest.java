@@ -81,10 +81,8 @@ class ClusterLevelTest {
     Configuration stable = new Configuration(THREE).withLevel(5);
     MembershipTarget target = MembershipTarget.from(stable).replacing(3, 4, "host:1");
     Configuration staging = target.firstStep(stable);
-    Configuration joint = MembershipTarget.joint(staging, target.voters());
-    Configuration removal = target.without(2).removal(staging);
-    assertThat(removal.isJoint()).isTrue();
-    assertThat(List.of(staging, joint, removal, MembershipTarget.afterJoint(joint)))
+    Configuration joint = MembershipTarget.joint(staging);
+    assertThat(List.of(staging, joint, MembershipTarget.afterJoint(joint)))
         .allMatch(step -> step.level() == 5);
   }
 

@@ -76,9 +76,9 @@ class CommitPropagationTest {
     server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
     server.receive(
         new Message.AppendEntriesResponse(
-            3, 1, 1, 1, matches, 2, matches ? 1 : 0, 1, 1, diskFull, 0, 0, diskMillis));
+            3, 1, 1, 1, matches, 2, matches ? 1 : 0, 1, 1, diskFull, 0, diskMillis));
     assertThat(server.persisted()).isEmpty();
-    assertThat(server.on(new Event.Read(2, false, 3, 1))).contains("read-ready #2 at=1");
+    assertThat(server.on(new Event.Read(2, 3, 1))).contains("read-ready #2 at=1");
   }
 
   @Test
@@ -104,7 +104,7 @@ class CommitPropagationTest {
     server.elapse(1);
     server.on(new Event.Propose(1, List.of(Bytes.utf8("x")), 3));
     server.persisted();
-    assertThat(server.on(new Event.Read(2, false, 2, 1)))
+    assertThat(server.on(new Event.Read(2, 2, 1)))
         .contains(
             "send AppendEntries 1->2 term=1 prev=2/1 commit=1 round=1 match=1 durable=2",
             "read-ready #2 at=2");

@@ -39,10 +39,7 @@ class ConfigurationTest {
     assertThat(demotes.votes(3)).isFalse();
     assertThat(demotes.members()).containsExactly(1L, 2L, 3L);
     assertThat(demotes.targetVoters()).containsExactly(1L, 3L);
-    Configuration inPart = of(List.of(1L, 3L), List.of(1L, 2L), NONE, List.of(1L, 3L, 4L));
-    assertThat(inPart.isJoint() && inPart.isStaging()).isTrue();
-    assertThat(inPart.votes(4)).isFalse();
-    assertThat(inPart.members()).containsExactly(1L, 2L, 3L, 4L);
+    rejected(() -> of(List.of(1L, 3L), List.of(1L, 2L), NONE, List.of(1L, 3L, 4L)));
   }
 
   @Test

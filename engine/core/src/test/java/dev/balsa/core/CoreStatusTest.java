@@ -25,7 +25,7 @@ class CoreStatusTest {
 
   private static Message full(long round, long match) {
     return new Message.AppendEntriesResponse(
-        2, 1, 1, round, true, match, match, 0, 0, true, 0, Settings.PRIORITY_MAX, 0);
+        2, 1, 1, round, true, match, match, 0, 0, true, Settings.PRIORITY_MAX, 0);
   }
 
   @Test

@@ -16,7 +16,7 @@ class DiskFullTest {
 
   private static Message full(long from, long term, long round, long prev, long match) {
     return new Message.AppendEntriesResponse(
-        from, 1, term, round, true, prev, match, 0, 0, true, 0, Settings.PRIORITY_MAX, 0);
+        from, 1, term, round, true, prev, match, 0, 0, true, Settings.PRIORITY_MAX, 0);
   }
 
   @Test

@@ -113,9 +113,8 @@ class ReconfigurationTest {
         .contains("proposed #2 at=2/1");
   }
 
-  /** A failed voter is removed first; a healthy one remains until enough new voters are ready. */
   @Test
-  void caughtUpVoterReplacesUnresponsiveVoter() {
+  void changeWaitsForAllNewVoters() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, List.of(1L, 4L, 5L), NONE);
     server.persisted();
@@ -124,8 +123,7 @@ class ReconfigurationTest {
       server.elapse(20);
       server.receive(ok(3, 1, i, 2, 2), ok(5, 1, i, 2, 2));
     }
-    assertThat(server.raft().configuration().voters()).containsExactly(1L, 3L, 5L);
-    assertThat(server.raft().configuration().outgoing()).containsExactly(1L, 2L, 3L);
+    assertThat(server.raft().configuration().voters()).isEqualTo(THREE);
     assertThat(server.raft().configuration().next()).containsExactly(1L, 4L, 5L);
   }
 
@@ -158,16 +156,15 @@ class ReconfigurationTest {
   }
 
   @Test
-  void removalWaitsForNewVotersIfQuorumWouldBeLost() {
+  void removalDuringStagingWaitsForNewVoters() {
     OneServer server = OneServer.of(3).settled();
     server.change(1, FOUR, NONE);
     server.persisted();
     for (int i = 2; i < 9; i++) {
       server.elapse(20);
-      server.receive(ok(2, 1, i, 2, 2));
+      server.receive(ok(2, 1, i, 2, 2), ok(3, 1, i, 2, 2));
     }
     assertThat(server.change(2, List.of(1L, 3L, 4L), NONE))
-        .as("3 is unresponsive")
         .contains("configuration at=3 voters=[1, 2, 3] next=[1, 3, 4]");
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SlowDiskTest {
   private static Message response(long from, long round, int diskMillis) {
     return new Message.AppendEntriesResponse(
-        from, 1, 1, round, true, 1, 1, 0, 0, false, 0, Settings.PRIORITY_MAX, diskMillis);
+        from, 1, 1, round, true, 1, 1, 0, 0, false, Settings.PRIORITY_MAX, diskMillis);
   }
 
   private static Message wouldVote(long from, int diskMillis) {

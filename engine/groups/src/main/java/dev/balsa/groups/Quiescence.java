@@ -95,7 +95,7 @@ public final class Quiescence implements ConsensusCore, IdlePolicy {
    */
   static @Nullable Quiescence of(
       Raft raft, NodeSettings settings, HostLimits limits, Transport transport) {
-    if (limits.quietMillis() == 0 || settings.consensus().leases()) {
+    if (limits.quietMillis() == 0) {
       return null;
     }
     return new Quiescence(

@@ -4,18 +4,10 @@ import static dev.balsa.node.Requests.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Configuration;
-import dev.balsa.core.Raft;
-import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
-import dev.balsa.core.Settings;
-import dev.balsa.node.MemoryNetwork;
-import dev.balsa.node.NodeSettings;
 import dev.balsa.node.NodeStatus;
 import dev.balsa.node.PeerMessage;
-import dev.balsa.node.Transport;
 import dev.balsa.node.driver.SteppedCluster;
-import dev.balsa.node.turns.DedicatedThreads;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -234,19 +226,6 @@ class QuiescenceTest {
                     .allMatch(each -> each.machine().applied().equals(leaders)));
       }
     }
-  }
-
-  @Test
-  void neverQuiescesWithLeasesOrWithoutHost() {
-    Configuration voters = new Configuration(List.of(1L, 2L, 3L));
-    NodeSettings usual = NodeSettings.of(1, voters, 1);
-    NodeSettings leases = usual.withConsensus(Settings.DEFAULT.withLeases(10));
-    Transport transport = new MemoryNetwork().transport(1);
-    Raft raft = new Raft(1, voters, Settings.DEFAULT, 1, Recovered.NOTHING, 0);
-    assertThat(Quiescence.of(raft, usual, LIMITS, transport)).isNotNull();
-    assertThat(Quiescence.of(raft, leases, LIMITS, transport)).isNull();
-    assertThat(Quiescence.of(raft, usual, LIMITS.withQuiescence(0, 100), transport)).isNull();
-    assertThat(new DedicatedThreads(1).core(usual, raft, transport)).isSameAs(raft);
   }
 
   @Test

@@ -49,12 +49,12 @@ public final class RandomMessages {
           consensus(
               new AppendEntriesResponse(
                   member(), member(), count(), count(), bool(), count(), count(), count(), count(),
-                  bool(), size(), size(), size()));
+                  bool(), size(), size()));
       case 6 -> new PeerMessage.ForwardedProposal(random.nextLong(), commands());
       case 7 ->
           new PeerMessage.ForwardedProposalResponse(
               random.nextLong(), rejection(), count(), count(), count());
-      case 8 -> new PeerMessage.ForwardedRead(random.nextLong(), count(), bool());
+      case 8 -> new PeerMessage.ForwardedRead(random.nextLong(), count());
       case 9 ->
           new PeerMessage.ForwardedReadResponse(
               random.nextLong(), rejection(), count(), count(), count());
@@ -68,7 +68,7 @@ public final class RandomMessages {
                   new StateHash(count(), random.nextLong())));
       case 14 -> stateDiffers();
       case 15 -> new PeerMessage.Quiesce(count(), count());
-      case 16 -> new PeerMessage.SnapshotRequest(count(), bool());
+      case 16 -> new PeerMessage.SnapshotRequest(count());
       case 17 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),

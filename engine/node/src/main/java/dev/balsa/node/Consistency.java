@@ -11,14 +11,6 @@ public sealed interface Consistency {
   Consistency LINEARIZABLE = new Linearizable();
 
   /**
-   * Like {@link #LINEARIZABLE}, but skips the majority round while the leader holds a lease
-   * (dissertation §6.4.1). Relies on clock drift staying within {@link
-   * dev.balsa.core.Settings#leaseDriftPermille()}. If that setting is 0 (the default), the read is
-   * rejected.
-   */
-  Consistency LEASE = new Lease();
-
-  /**
    * The result reflects the state that this member has applied, which is committed but may be
    * stale. No other member is contacted.
    */
@@ -39,9 +31,6 @@ public sealed interface Consistency {
 
   /** The type of {@link #LINEARIZABLE}. */
   record Linearizable() implements Consistency {}
-
-  /** The type of {@link #LEASE}. */
-  record Lease() implements Consistency {}
 
   /** The type of {@link #LOCAL}. */
   record Local() implements Consistency {}

@@ -21,8 +21,6 @@ import java.util.Map;
  * @param pendingVotesMillis while there is no leader, how long this member has been waiting for
  *     each voter to respond to its vote requests; otherwise empty
  * @param messagesDropped the number of peer messages dropped because the queue was full
- * @param witness whether this member is a {@link Witness}, which keeps no state and serves no
- *     clients
  * @param paused whether the state machine applies no entries until its files have been written; see
  *     {@link FileState.Need#PAUSE}
  * @param repairing whether the state has a corrupt file, and is not used until another member's
@@ -38,7 +36,6 @@ public record NodeStatus(
     Map<Long, Long> followersMillis,
     Map<Long, Long> pendingVotesMillis,
     long messagesDropped,
-    boolean witness,
     boolean paused,
     boolean repairing,
     Levels levels) {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * The rule by which a leader decides whether the cluster level can be raised.
  *
  * @param level the current level
- * @param members all members, including learners and witnesses
+ * @param members all members, including learners
  * @param builds the builds of the members that are connected, and of the member that checks
  */
 public record UpgradeCheck(int level, List<Long> members, Map<Long, Build> builds) {

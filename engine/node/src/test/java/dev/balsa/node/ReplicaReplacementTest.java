@@ -108,7 +108,6 @@ class ReplicaReplacementTest {
             0,
             false,
             false,
-            false,
             new NodeStatus.Levels(1, Build.current(), Map.of()));
     replacement.joinRequested(
         status,

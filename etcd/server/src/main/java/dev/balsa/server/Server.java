@@ -106,10 +106,7 @@ public final class Server implements AutoCloseable {
   public static Server start(ServerConfig config) {
     MemberConfig cluster = config.cluster();
     MemberSettings settings = cluster.memberSettings();
-    // A witness has no user database, so it cannot check who may read the keys in its log.
-    EventHub events =
-        new EventHub(
-            config.member(), cluster.part().witness() ? command -> "" : CommandText::summary);
+    EventHub events = new EventHub(config.member(), CommandText::summary);
     EmbeddedMember member =
         cluster
             .settings(settings.with(OpenFiles.fit(settings.net(), OpenFiles.free())))
@@ -188,11 +185,11 @@ public final class Server implements AutoCloseable {
    * Waits until a linearizable read has succeeded, the {@link Advertisement} is published, and the
    * member is a voter or a learner.
    *
-   * @return false if the member stopped first or is a witness, which never serves clients
+   * @return false if the member stopped first
    */
   public boolean awaitReady() throws InterruptedException {
     String logged = "";
-    while (!config.cluster().part().witness() && isRunning()) {
+    while (isRunning()) {
       try {
         if (checkReady()) {
           return true;

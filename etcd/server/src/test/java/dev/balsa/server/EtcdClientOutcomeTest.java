@@ -78,7 +78,7 @@ class EtcdClientOutcomeTest {
       assertThat(status.getRole()).isEqualTo("leader");
       assertThat(status.getLinks(0).getLastError()).isEqualTo("the \"other\" cluster");
       assertThat(served.get("/balsa/status").body())
-          .contains("\"member\":\"1\"", "\"lastContactMillis\":\"0\"", "\"witness\":false");
+          .contains("\"member\":\"1\"", "\"lastContactMillis\":\"0\"", "\"diskFull\":false");
       assertThat(served.get("/metrics").body())
           .contains("\"Status\",grpc_service=\"balsa.Admin\",grpc_type=\"unary\"} 2\n");
     }

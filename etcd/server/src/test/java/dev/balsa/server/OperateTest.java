@@ -3,7 +3,6 @@ package dev.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.Build;
-import dev.balsa.server.stepped.SteppedCluster.Kind;
 import dev.balsa.testing.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,24 +81,6 @@ class OperateTest {
       assertThat(alone.status()).isEqualTo(503);
       assertThat(alone.body()).contains("no quorum", "etcdserver: no leader");
       assertThat(get(http, "/livez").status()).isEqualTo(200);
-    }
-  }
-
-  @Test
-  void witnessIsLiveButNeverReady() {
-    try (TestServer served = new TestServer(TestServer.ledByMember2(Kind.WITNESS, 1, 2));
-        RawHttp http = new RawHttp(served.address())) {
-      assertThat(get(http, "/livez").status()).isEqualTo(200);
-      RawHttp.Reply ready = get(http, "/readyz");
-      assertThat(ready.status()).isEqualTo(503);
-      assertThat(ready.body())
-          .contains(
-              "[-]linearizable_read failed: this member is a witness and does not "
-                  + "serve clients\n");
-      assertThat(get(http, "/balsa/explain").body()).contains("This member is a witness");
-      assertThat(get(http, "/balsa/status").json().get("witness").booleanValue()).isTrue();
-      assertThat(http.post("/v3/kv/range", "{\"key\":\"YQ==\",\"serializable\":true}").body())
-          .contains("witness");
     }
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class SeedsTest {
   private static final int ENOUGH = 40;
 
-  /** The marks of leadership transfers, priorities and leases. */
+  /** The marks of leadership transfers and priorities. */
   private static final List<String> OF_LEADERSHIP =
       List.of(
           "timeout-now request started an election",
@@ -24,11 +24,7 @@ final class SeedsTest {
           "leadership transfer done",
           "leadership transfer ended with a third member leading",
           "leadership transfer timed out",
-          "no lease, read waits for a round",
-          "pre-vote ignored, a leader may hold a lease",
           "proposal rejected, a leadership transfer is in progress",
-          "read granted by a lease",
-          "vote request ignored, a leader may hold a lease",
           "vote request handled for a leadership transfer",
           "timeout-now request ignored");
 
@@ -37,7 +33,6 @@ final class SeedsTest {
       EnumSet.of(
           Mark.CAMPAIGN_WITHOUT_VOTE,
           Mark.CHANGE_CAUGHT_UP,
-          Mark.CHANGE_IN_PART,
           Mark.CHANGE_REPLACED,
           Mark.CHANGE_TAKEN_OVER,
           Mark.CHANGE_WAITS,
@@ -93,7 +88,7 @@ final class SeedsTest {
   void seedsReachNearlyAllCoreMarks() {
     Set<String> all = texts(EnumSet.allOf(Mark.class));
     Set<String> missed = new TreeSet<>(all);
-    // This run has no snapshots, membership changes, full disks, leadership transfers or leases.
+    // This run has no snapshots, membership changes, full disks or leadership transfers.
     missed.removeIf(mark -> mark.contains("snapshot"));
     assertThat(all).containsAll(OF_LEADERSHIP);
     missed.removeAll(OF_LEADERSHIP);

@@ -58,9 +58,6 @@ final class LibraryScript {
         new SchemaAnnouncement(
                 new SchemaAnnouncement.Subject("Ledger", 1), Ledger.TYPE.schema().encoded())
             .encode());
-    log.add(
-        "announce a witness",
-        new SchemaAnnouncement(new SchemaAnnouncement.Subject("Ledger", 3), utf8("*")).encode());
     log.add("deposit", command(new Ledger.Deposit("ann", 150)));
     for (Ledger.Outcome outcome : Ledger.Outcome.values()) {
       log.add(

@@ -35,11 +35,11 @@ import java.util.TreeMap;
 final class MessageSamples {
   private MessageSamples() {}
 
-  /** Returns a configuration in which every list has members. */
+  /** Returns a staging configuration with a learner and addresses. */
   static Configuration configuration(int level) {
     return new Configuration(
         List.of(1L, 2L),
-        List.of(1L, 3L),
+        List.of(),
         List.of(4L),
         List.of(1L, 5L),
         List.of(new Configuration.Address(1, "a:2380"), new Configuration.Address(5, "[::1]:1")),
@@ -56,7 +56,7 @@ final class MessageSamples {
           "ForwardedProposalResponse " + rejection,
           new ForwardedProposalResponse(1, rejection, 0, 3, 4));
     }
-    all.put("ForwardedRead", new ForwardedRead(1, 2, true));
+    all.put("ForwardedRead", new ForwardedRead(1, 2));
     all.put("ForwardedReadResponse", new ForwardedReadResponse(1, null, 2, 3, 4));
     all.put(
         "ForwardedReadResponse NOT_LEADER",
@@ -67,18 +67,16 @@ final class MessageSamples {
     for (ForwardedChangeResponse.Outcome outcome : ForwardedChangeResponse.Outcome.values()) {
       all.put("ForwardedChangeResponse " + outcome, new ForwardedChangeResponse(1, outcome, "é"));
     }
+    Configuration joint =
+        new Configuration(List.of(1L, 2L), List.of(1L, 3L), List.of(), List.of(), List.of(), level);
     all.put(
         "SnapshotChunk",
         new SnapshotChunk(
-            3,
-            new SnapshotMeta(1, 2, configuration(level)),
-            new SnapshotSizes(600, 40, 50),
-            4,
-            utf8("chunk")));
+            3, new SnapshotMeta(1, 2, joint), new SnapshotSizes(600, 40, 50), 4, utf8("chunk")));
     all.put(
         "SnapshotChunkResponse",
         new SnapshotChunkResponse(1, 2, 3, List.of(new ByteRange(4, 5)), true));
-    all.put("SnapshotRequest", new SnapshotRequest(2, true));
+    all.put("SnapshotRequest", new SnapshotRequest(2));
     all.put("StateHashes", new PeerMessage.StateHashes(List.of(new StateHash(1000, -2))));
     var hashes = new TreeMap<>(Map.of(1L, -5L, 2L, 6L));
     all.put("StateDiffers", new StateDiffers(new Divergence(3, 4, hashes, 6L)));
@@ -103,10 +101,10 @@ final class MessageSamples {
     all.put("AppendEntries", new Message.AppendEntries(1, 2, 5, 10, 3, entries, 6, 7, 8, 9));
     all.put(
         "AppendEntriesResponse",
-        new Message.AppendEntriesResponse(1, 2, 3, 4, true, 5, 6, 7, 8, false, 9, 10, 11));
+        new Message.AppendEntriesResponse(1, 2, 3, 4, true, 5, 6, 7, 8, false, 10, 11));
     all.put(
         "AppendEntriesResponse with a full disk",
-        new Message.AppendEntriesResponse(1, 2, 3, 4, false, 5, 6, 7, 8, true, 9, 10, 11));
+        new Message.AppendEntriesResponse(1, 2, 3, 4, false, 5, 6, 7, 8, true, 10, 11));
     return all;
   }
 }

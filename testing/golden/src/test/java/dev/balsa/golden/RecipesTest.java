@@ -141,7 +141,7 @@ final class RecipesTest {
                 PutRequest.of(utf8(key.replace(LEASED, "")), value)
                     .withLease(key.endsWith(LEASED) ? LEASE : 0)));
     for (Request request : requests) {
-      var _ = member.raftNode().proposeWithoutResult(Commands.encode(request, Script.LIMITS));
+      var _ = member.raftNode().propose(Commands.encode(request, Script.LIMITS));
     }
     cluster.advance(Duration.ofSeconds(1));
   }

@@ -38,7 +38,7 @@ final class SettledFiles {
       }
       machine.stateFiles().compare();
       Incarnation process = machine.process();
-      if (process != null && !process.isWitness()) {
+      if (process != null) {
         TableClients.readAll(world, process, process.store().view());
       }
     }
@@ -65,7 +65,7 @@ final class SettledFiles {
       }
     }
     Incarnation process = machine.process();
-    if (process == null || process.isWitness()) {
+    if (process == null) {
       return null;
     }
     long bytes = listed.stream().mapToLong(ListedFile::sizeBytes).sum();

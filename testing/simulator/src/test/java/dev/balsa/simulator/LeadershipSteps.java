@@ -5,22 +5,11 @@ import dev.balsa.kv.requests.RangeRequest;
 import dev.balsa.node.Consistency;
 import dev.balsa.simulator.machine.Incarnation;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
-/** Scenario steps for leadership transfers and lease reads. */
+/** Scenario steps for leadership transfers and reads. */
 public final class LeadershipSteps {
-  private static final long SEEDS = 5;
 
   private LeadershipSteps() {}
-
-  /** Runs a scenario with leases that tolerate a clock drift of 10%. */
-  public static void playWithLeases(int members, Consumer<Scenario> story) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      Scenario scenario = Scenario.withLeases(seed, members);
-      story.accept(scenario);
-      scenario.finish();
-    }
-  }
 
   /** Starts a read with the given consistency. */
   public static CompletableFuture<String> get(

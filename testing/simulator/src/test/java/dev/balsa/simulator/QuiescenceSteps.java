@@ -16,7 +16,7 @@ public final class QuiescenceSteps {
 
   /** Runs a scenario whose group quiesces after five idle election timeouts, with several seeds. */
   public static void play(int members, Consumer<Scenario> story) {
-    LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 0, 0, 0, 0, QUIET_TIMEOUTS);
+    LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 0, QUIET_TIMEOUTS);
     for (long seed = 1; seed <= SEEDS; seed++) {
       Scenario scenario =
           Scenario.of(

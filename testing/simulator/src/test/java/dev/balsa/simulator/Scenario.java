@@ -114,12 +114,6 @@ public final class Scenario {
         seed, members, CalmPlan.CALM, segmentBytes, SnapshotLimits.DEFAULT, LeadershipPlan.PLAIN);
   }
 
-  /** Creates a scenario with leases enabled. */
-  static Scenario withLeases(long seed, int members) {
-    LeadershipPlan leadership = new LeadershipPlan(List.of(), 0, 100, 0, 0, 0, 0);
-    return new Scenario(seed, members, CalmPlan.CALM, 16_384, SnapshotLimits.DEFAULT, leadership);
-  }
-
   static Scenario of(Plan plan) {
     return new Scenario(plan);
   }

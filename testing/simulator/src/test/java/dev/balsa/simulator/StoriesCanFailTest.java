@@ -52,7 +52,6 @@ class StoriesCanFailTest {
           new Detection("G2", "SlowLink", "pausedFollowerReceivesNoDuplicates"),
           new Detection("G3", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
           new Detection("Y7", "Durability", "followerAcknowledgesOnlyInDurableTerm"),
-          new Detection("Y4", "Leadership", "newSoleVoterKeepsLeasePromise"),
           new Detection("Y5", "SlowLink", "lossResendsAtMostOneWindow"),
           new Detection("Y6", "SlowLink", "slowSnapshotChunksAreNotResent"),
           new Detection("E2", "Durability", "b47LogOpensAfterPowerFailureDuringWrites"),
@@ -75,7 +74,6 @@ class StoriesCanFailTest {
           new Detection("E1", CRASHES, "everyCrashPointRecovers"),
           new Detection("E2", CRASHES, "everyCrashPointRecovers"),
           new Detection("M49", CRASHES, "everyCrashPointRecovers"),
-          new Detection("V1", "Witness", "witnessRejectsReadsAndWrites"),
           new Detection("Y8", "Upgrade", "learnerWithOlderBuildPreventsRaise"),
           new Detection(
               "Y9", "Upgrade", "olderBuildThatMissedRaiseStopsAndRunsAgainWithNewerBuild"),

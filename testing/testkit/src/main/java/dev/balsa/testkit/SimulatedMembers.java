@@ -96,14 +96,13 @@ final class SimulatedMembers {
       var builder = new EmbeddedMemberBuilder(base);
       configuration.accept(builder);
       MemberConfig config = builder.config();
-      if (config.part().witness()
-          || config.part().joins()
+      if (config.part().joins()
           || config.part().rejoins()
           || !config.members().equals(base.members())
           || config.memberSettings().consensus().commandBytesMax()
               > Settings.DEFAULT.commandBytesMax()) {
         throw new IllegalArgumentException(
-            "a test cluster does not support members(), join(), rejoin(), witness() or a larger"
+            "a test cluster does not support members(), join(), rejoin() or a larger"
                 + " maxRequestBytes()");
       }
       return config;

@@ -65,8 +65,8 @@ public final class TestCluster implements AutoCloseable {
    * @param seed the source of all randomness, such as network delays
    * @param configuration configures each member, as in {@code b -> b.machine(Bank::new)}. It may be
    *     called many times. Options for IDs, directories and TLS have no effect
-   * @throws IllegalArgumentException if the configuration sets the members, makes a member join,
-   *     rejoin or act as a witness, or raises the maximum request size
+   * @throws IllegalArgumentException if the configuration sets the members, makes a member join or
+   *     rejoin, or raises the maximum request size
    */
   public TestCluster(int members, long seed, Consumer<MemberBuilder> configuration) {
     this(

@@ -153,8 +153,8 @@ class TestClusterTest {
   @Test
   void rejectsOptionsThatCannotBeSimulated() {
     assertThatExceptionOfType(IllegalArgumentException.class)
-        .isThrownBy(() -> new TestCluster(3, 1, builder -> builder.witness()))
-        .withMessageContaining("witness()");
+        .isThrownBy(() -> new TestCluster(3, 1, builder -> builder.rejoin()))
+        .withMessageContaining("rejoin()");
   }
 
   @Test

@@ -222,8 +222,8 @@ class Dissertation310Test {
 
   @Test
   void priority_lowPriorityMemberWaitsLongerButCanBeElected() {
-    OneServer server = OneServer.with(OneServer.SETTINGS.withPriority(0), 3);
-    server.elapse(299);
+    OneServer server = OneServer.with(OneServer.SETTINGS.withPriority(1), 3);
+    server.elapse(279);
     assertThat(server.raft().role()).isEqualTo(RoleName.FOLLOWER);
     server.elapse(101);
     assertThat(server.raft().role()).isEqualTo(RoleName.PRE_CANDIDATE);
@@ -235,6 +235,6 @@ class Dissertation310Test {
 
   private static Message preferring(long from, long round, int priority) {
     return new Message.AppendEntriesResponse(
-        from, 1, 1, round, true, 1, 1, 0, 0, false, 0, priority, 0);
+        from, 1, 1, round, true, 1, 1, 0, 0, false, priority, 0);
   }
 }

@@ -38,12 +38,12 @@ class Dissertation64Test {
   @Test
   void dissertation64_forwarderConfirmsItsReadOnlyInTheTermOfTheLeader() {
     OneServer server = OneServer.of(3, 1).settled();
-    assertThat(server.on(new Event.Read(1, false, 2, 2)))
+    assertThat(server.on(new Event.Read(1, 2, 2)))
         .containsExactly(
             "noted read confirmed by the follower that forwarded it",
             "send AppendEntries 1->2 term=2 prev=2/2 commit=2 round=1",
             "read-ready #1 at=2");
-    assertThat(server.on(new Event.Read(2, false, 2, 1), new Event.Read(3, false, 2, 3)))
+    assertThat(server.on(new Event.Read(2, 2, 1), new Event.Read(3, 2, 3)))
         .allMatch(line -> line.endsWith("round=2"))
         .hasSize(2);
   }
@@ -52,7 +52,7 @@ class Dissertation64Test {
   @Test
   void dissertation64_forwardedReadIsNotServedInTheTurnThatEndsTheTerm() {
     OneServer server = OneServer.of(3).settled();
-    assertThat(server.on(new Event.Read(1, false, 2, 1), new Event.Received(ok(3, 2, 0, 0, 0))))
+    assertThat(server.on(new Event.Read(1, 2, 1), new Event.Received(ok(3, 2, 0, 0, 0))))
         .anyMatch(line -> line.startsWith("refused #1"))
         .noneMatch(line -> line.startsWith("read-ready"));
   }

@@ -20,8 +20,7 @@ public record Chaos(
     int commandBytesMax,
     double disksFilledPerSecond,
     double transfersPerSecond,
-    boolean unequal,
-    int leaseDriftPermille) {
+    boolean unequal) {
   private static final Settings SETTINGS =
       new Settings(100, 20, 4096, 1024, 3000, 20_000, 2000, 50);
 
@@ -35,8 +34,8 @@ public record Chaos(
   }
 
   Settings settings(SplittableRandom random) {
-    int priority = unequal ? random.nextInt(Settings.PRIORITY_MAX + 1) : Settings.PRIORITY_MAX;
-    return SETTINGS.withPriority(priority).withLeases(leaseDriftPermille);
+    int priority = unequal ? random.nextInt(1, Settings.PRIORITY_MAX + 1) : Settings.PRIORITY_MAX;
+    return SETTINGS.withPriority(priority);
   }
 
   static Chaos draw(SplittableRandom random) {
@@ -59,7 +58,6 @@ public record Chaos(
         1 + random.nextInt(random.nextInt(2) == 0 ? 20 : 1500),
         random.nextInt(2) * random.nextDouble() * 4,
         random.nextInt(2) * random.nextDouble() * 10,
-        random.nextInt(4) == 0,
-        random.nextInt(2) * 10);
+        random.nextInt(4) == 0);
   }
 }

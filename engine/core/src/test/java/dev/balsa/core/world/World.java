@@ -170,10 +170,9 @@ public final class World {
     if (server.isUp()) {
       long id = ++requestNumber;
       invariants.readIssued(id);
-      boolean byLease = chaos.leaseDriftPermille() > 0 && random.nextBoolean();
       SimServer from = pick();
       long term = from.isUp() && from.id() != server.id() ? from.raft().term() : 0;
-      deliver(server.id(), new Event.Read(id, byLease, from.id(), term));
+      deliver(server.id(), new Event.Read(id, from.id(), term));
     }
   }
 

@@ -58,7 +58,7 @@ final class ConsensusCodec {
             }
             yield sum;
           }
-          case AppendEntriesResponse m -> 5 * 8 + 1 + 3 * 4;
+          case AppendEntriesResponse m -> 5 * 8 + 1 + 2 * 4;
         };
   }
 
@@ -93,7 +93,6 @@ final class ConsensusCodec {
         out.writeLong(m.matchIndex());
         out.writeLong(m.hintTerm());
         out.writeLong(m.hintIndex());
-        out.writeInt(m.promiseMillis());
         out.writeInt(m.priority());
         out.writeInt(m.diskMillis());
       }
@@ -192,7 +191,6 @@ final class ConsensusCodec {
         in.count("hintTerm"),
         in.count("hintIndex"),
         (flags & DISK_FULL) != 0,
-        in.size("promiseMillis"),
         in.size("priority"),
         in.size("diskMillis"));
   }

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 
 /** Encodes and decodes forwarded reads and their responses. */
 final class ReadCodec {
-  static final int REQUEST_BYTES = 2 * 8 + 1;
+  static final int REQUEST_BYTES = 2 * 8;
   static final int RESPONSE_BYTES = 8 + 1 + 3 * 8;
 
   private ReadCodec() {}
@@ -15,7 +15,6 @@ final class ReadCodec {
   static void encode(ForwardedRead m, ByteBuf out) {
     out.writeLong(m.id());
     out.writeLong(m.term());
-    out.writeBoolean(m.byLease());
   }
 
   static void encode(ForwardedReadResponse m, ByteBuf out) {
@@ -27,7 +26,7 @@ final class ReadCodec {
   }
 
   static ForwardedRead request(ByteReader in) {
-    return new ForwardedRead(in.anyLong("id"), in.count("term"), in.bool("byLease"));
+    return new ForwardedRead(in.anyLong("id"), in.count("term"));
   }
 
   static ForwardedReadResponse response(ByteReader in) {

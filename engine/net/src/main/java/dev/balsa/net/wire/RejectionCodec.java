@@ -24,8 +24,7 @@ final class RejectionCodec {
       case HANDING_OVER -> 10;
       case NO_SUCH_TARGET -> 11;
       case TARGET_SILENT -> 12;
-      case LEASES_OFF -> 13;
-      case UNREADABLE -> 14;
+      case UNREADABLE -> 13;
     };
   }
 

@@ -183,8 +183,8 @@ public class MessageCodecTest {
     rejected("63", "message kind 99 is unknown at level 1");
     rejected("22" + "0102", "a message of 3 bytes is truncated in id, at byte 1");
     rejected(
-        "22" + "0000000000000001".repeat(2) + "00" + "00",
-        "a message of 19 bytes has 1 trailing bytes, at byte 18");
+        "22" + "0000000000000001".repeat(2) + "00",
+        "a message of 18 bytes has 1 trailing bytes, at byte 17");
     rejected("04" + "0000000000000000", "from is 0; member IDs must be positive");
     rejected(
         "04" + "0000000000000001" + "0000000000000002" + "FFFFFFFFFFFFFFFF",

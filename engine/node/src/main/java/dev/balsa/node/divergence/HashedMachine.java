@@ -5,10 +5,8 @@ import dev.balsa.core.ClusterLevel;
 import dev.balsa.core.Entry;
 import dev.balsa.node.FileState;
 import dev.balsa.node.FrozenState;
-import dev.balsa.node.NodeSettings;
 import dev.balsa.node.StateHash;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.Witness;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -53,16 +51,6 @@ public final class HashedMachine implements StateMachine {
     this.machine = machine;
     this.every = every;
     this.hashes = hashes;
-  }
-
-  /**
-   * Wraps a state machine so that its state is compared with that of other members. Returns a
-   * witness unchanged, because it has no state.
-   */
-  public static StateMachine of(NodeSettings settings, StateMachine machine, StateHashes hashes) {
-    return machine instanceof Witness
-        ? machine
-        : new HashedMachine(machine, settings.entriesBetweenHashes(), hashes);
   }
 
   @Override

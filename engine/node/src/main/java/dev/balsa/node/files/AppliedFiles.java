@@ -11,7 +11,6 @@ import dev.balsa.node.FileState;
 import dev.balsa.node.NanoClock;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.Witness;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.FileTask;
 import dev.balsa.node.turns.Mailbox;
@@ -99,7 +98,7 @@ public final class AppliedFiles {
    */
   public void restore(SnapshotReader reader) throws IOException {
     if (state == null) {
-      if (reader.hasFiles() && !(machine instanceof Witness)) {
+      if (reader.hasFiles()) {
         throw new IOException("it has state files, which this state machine does not support");
       }
       machine.restore(reader.content());

@@ -110,29 +110,27 @@ final class OpenChanges {
   }
 
   /**
-   * Added members make a cluster look larger than it is, so an operator may remove a voter without
+   * Learners make a cluster look larger than it is, so an operator may remove a voter without
    * noticing that one copy of the data remains. A replacement needs no check: the old voter stays
    * until the new one has caught up.
    */
   private void checkCopies(MembershipTarget change) {
     Configuration now = members.configuration();
-    long remaining = now.voters().stream().filter(change.voters()::contains).count();
-    boolean onlyRemoves =
-        now.targetVoters().containsAll(change.voters())
-            && now.voters().stream()
-                .anyMatch(id ->
-                    now.targetVoters().contains(id)
-                        && !change.voters().contains(id)
-                        && !change.learners().contains(id));
-    boolean hasAddedMembers = change.voters().size() + change.learners().size() > remaining;
-    if (onlyRemoves
-        && remaining == 1
-        && hasAddedMembers
+    boolean removesVoter =
+        now.voters().stream()
+            .anyMatch(id ->
+                now.targetVoters().contains(id)
+                    && !change.voters().contains(id)
+                    && !change.learners().contains(id));
+    if (removesVoter
+        && change.voters().size() == 1
+        && now.voters().containsAll(change.voters())
+        && !change.learners().isEmpty()
         && change.learners().stream().noneMatch(transport::isConnected)) {
       throw new NotDone(
           NotDone.Risk.SINGLE_COPY,
-          "this removal would leave a single copy of the data, because the added members are not"
-              + " running or have not caught up; start them and wait, or remove them first");
+          "this removal would leave a single copy of the data, because the learners are not"
+              + " running; start them, or remove them first");
     }
   }
 

@@ -11,7 +11,6 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.ReadResult;
 import dev.balsa.node.RequestException.NotDone;
 import dev.balsa.node.StateMachine;
-import dev.balsa.node.Witness;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
@@ -73,12 +72,11 @@ public final class RequestIntake {
 
   /** Implements {@link RaftNode#propose}. */
   public CompletableFuture<Bytes> propose(Bytes command) {
-    return propose(command, true);
-  }
-
-  /** Implements {@link RaftNode#proposeWithoutResult}. */
-  public CompletableFuture<?> proposeWithoutResult(Bytes command) {
-    return propose(command, false);
+    CompletableFuture<Bytes> result = admit(command);
+    if (result instanceof Proposal proposal) {
+      submit(mailboxes.consensus(), proposal);
+    }
+    return result;
   }
 
   /** Implements {@link RaftNode#proposeAll}. */
@@ -86,7 +84,7 @@ public final class RequestIntake {
     List<CompletableFuture<Bytes>> results = new ArrayList<>(commands.size());
     Proposal last = null;
     for (Bytes command : commands) {
-      results.add(admit(command, true));
+      results.add(admit(command));
       if (results.getLast() instanceof Proposal proposal
           && enqueue(mailboxes.consensus(), proposal)) {
         last = proposal;
@@ -98,18 +96,10 @@ public final class RequestIntake {
     return results;
   }
 
-  private CompletableFuture<Bytes> propose(Bytes command, boolean needsState) {
-    CompletableFuture<Bytes> result = admit(command, needsState);
-    if (result instanceof Proposal proposal) {
-      submit(mailboxes.consensus(), proposal);
-    }
-    return result;
-  }
-
   /**
    * Returns a {@link Proposal} if the command is within the limits, or a failed future otherwise.
    */
-  private CompletableFuture<Bytes> admit(Bytes command, boolean needsState) {
+  private CompletableFuture<Bytes> admit(Bytes command) {
     int bytesMax = settings.consensus().commandBytesMax();
     if (command.length() > bytesMax) {
       return reject(
@@ -135,7 +125,7 @@ public final class RequestIntake {
               + proposalBytes.limit()
               + "; retry later");
     }
-    return new Proposal(command, needsState, deadlineNanos(), proposalBytes);
+    return new Proposal(command, deadlineNanos(), proposalBytes);
   }
 
   /** Implements {@link RaftNode#read}. */
@@ -154,7 +144,6 @@ public final class RequestIntake {
     LongFunction<ReadResult<T>> reader = stale -> new ReadResult<>(query.get(), stale);
     return switch (consistency) {
       case Consistency.Linearizable all -> submitRead(mailboxes.consensus(), consistency, reader);
-      case Consistency.Lease all -> submitRead(mailboxes.consensus(), consistency, reader);
       case Consistency.Bounded some -> submitRead(mailboxes.applier(), consistency, reader);
       case Consistency.Local some -> submitRead(mailboxes.applier(), consistency, reader);
     };
@@ -225,7 +214,7 @@ public final class RequestIntake {
               clock.nanos(),
               deadlineNanos(),
               readsOpen);
-      submit(mailboxes.consensus(), query.withoutState());
+      submit(mailboxes.consensus(), query);
       read = query;
     } else {
       read = tooManyReads();
@@ -274,10 +263,6 @@ public final class RequestIntake {
   }
 
   private <R extends Request<?>> boolean enqueue(Mailbox<? super R> mailbox, R request) {
-    if (stateMachine instanceof Witness && request.needsState()) {
-      request.fail(witnessRejection(request));
-      return false;
-    }
     switch (mailbox.enqueue(Mailbox.Lane.CLIENT, request, request.cost())) {
       case ACCEPTED -> {
         return true;
@@ -306,12 +291,5 @@ public final class RequestIntake {
 
   private long deadlineNanos() {
     return clock.nanos() + settings.limits().timeouts().requestTimeoutMillis() * 1_000_000L;
-  }
-
-  private NotDone witnessRejection(Request<?> request) {
-    boolean snapshot = request instanceof Request.TakeSnapshot;
-    return new NotDone(
-        snapshot ? NotDone.Reason.REJECTED : NotDone.Reason.NOT_LEADER,
-        "member " + settings.member() + " is a witness and has no state; try another member");
   }
 }

@@ -33,7 +33,6 @@ public final class StalenessTracker {
       case Consistency.Bounded bounded ->
           known && nowNanos - asOfNanos <= bounded.maxStalenessMillis() * NANOS_PER_MILLI;
       case Consistency.Linearizable never -> false;
-      case Consistency.Lease never -> false;
     };
   }
 
@@ -41,7 +40,6 @@ public final class StalenessTracker {
   public long staleMillis(Query<?> query, long nowNanos) {
     return switch (query.consistency()) {
       case Consistency.Linearizable fresh -> 0;
-      case Consistency.Lease fresh -> 0;
       case Consistency.Local local -> staleMillis(nowNanos);
       case Consistency.Bounded bounded -> staleMillis(nowNanos);
     };

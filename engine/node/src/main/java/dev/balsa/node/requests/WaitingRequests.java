@@ -4,7 +4,6 @@ import dev.balsa.core.Bytes;
 import dev.balsa.core.Event;
 import dev.balsa.core.HardState;
 import dev.balsa.node.CommandClass;
-import dev.balsa.node.Consistency;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.PeerMessage.ForwardedRead;
@@ -144,8 +143,9 @@ final class WaitingRequests {
     if (!writeInFlight) {
       propose(nowNanos, to, isLeader, events);
     }
-    read(false, to, term, isLeader, events);
-    read(true, to, term, isLeader, events);
+    if (!reads.isEmpty()) {
+      read(to, term, isLeader, events);
+    }
   }
 
   private void propose(long nowNanos, long to, boolean isLeader, List<Event> events) {
@@ -191,18 +191,13 @@ final class WaitingRequests {
     return batches;
   }
 
-  private void read(boolean byLease, long to, long term, boolean isLeader, List<Event> events) {
-    List<Query<?>> batch = new ArrayList<>();
-    reads.removeIf(
-        each -> each.consistency() instanceof Consistency.Lease == byLease && batch.add(each));
-    if (batch.isEmpty()) {
-      return;
-    }
-    long id = ids.applyAsLong(new Reads(to, batch));
+  private void read(long to, long term, boolean isLeader, List<Event> events) {
+    long id = ids.applyAsLong(new Reads(to, new ArrayList<>(reads)));
+    reads.clear();
     if (isLeader) {
-      events.add(new Event.Read(id, byLease));
+      events.add(new Event.Read(id));
     } else {
-      transport.send(to, new ForwardedRead(id, term, byLease));
+      transport.send(to, new ForwardedRead(id, term));
     }
   }
 }

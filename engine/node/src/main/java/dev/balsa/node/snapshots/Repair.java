@@ -144,7 +144,7 @@ public final class Repair {
           new Request.TransferLeadership(HardState.NONE, nowNanos + retryNanos, transfers);
       context.mailboxes().consensus().add(transfer);
     }
-    PeerMessage.SnapshotRequest request = new PeerMessage.SnapshotRequest(index - 1, true);
+    PeerMessage.SnapshotRequest request = new PeerMessage.SnapshotRequest(index - 1);
     context.mailboxes().snapshotter().add(new SnapshotterMessage.Fetch(others, request));
   }
 

@@ -310,7 +310,7 @@ public final class Snapshotter implements Agent {
     SnapshotMeta newest = snapshots.newest();
     if (newest != null && newest.index() > request.afterIndex()) {
       begin(to);
-    } else if (request.force() && wanted == null && writing == null && spilling == null) {
+    } else if (wanted == null && writing == null && spilling == null) {
       applier.add(new ApplierMessage.SnapshotRequested(request.afterIndex()));
     }
   }

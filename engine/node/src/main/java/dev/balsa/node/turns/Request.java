@@ -36,11 +36,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     return deadlineNanos;
   }
 
-  /** Returns whether the request requires a member that has state. */
-  public boolean needsState() {
-    return true;
-  }
-
   /** Returns the amount of quota that the request holds. */
   public long cost() {
     return cost;
@@ -78,29 +73,13 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
   /** A command that is waiting to be applied. */
   public static final class Proposal extends Request<Bytes> {
     private final Bytes command;
-    private final boolean needsState;
     private long term;
     private @Nullable Proposal next;
     private @Nullable CommandClass batchClass;
 
     public Proposal(Bytes command, long deadlineNanos, Quota quota) {
-      this(command, true, deadlineNanos, quota);
-    }
-
-    /**
-     * Creates a proposal.
-     *
-     * @param needsState whether the client needs the state machine's result
-     */
-    public Proposal(Bytes command, boolean needsState, long deadlineNanos, Quota quota) {
       super(deadlineNanos, quota, costBytes(command));
       this.command = command;
-      this.needsState = needsState;
-    }
-
-    @Override
-    public boolean needsState() {
-      return needsState;
     }
 
     @Override
@@ -159,11 +138,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     public long to() {
       return to;
     }
-
-    @Override
-    public boolean needsState() {
-      return false;
-    }
   }
 
   /** A request for a membership change; completes with the new members when they are committed. */
@@ -177,11 +151,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
 
     public UnaryOperator<MembershipTarget> change() {
       return change;
-    }
-
-    @Override
-    public boolean needsState() {
-      return false;
     }
   }
 
@@ -205,11 +174,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     public boolean isForwarded() {
       return isForwarded;
     }
-
-    @Override
-    public boolean needsState() {
-      return false;
-    }
   }
 
   /** A request to take a snapshot now; completes with the index of its last entry. */
@@ -232,7 +196,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
     private final Consistency consistency;
     private final long requestedNanos;
     private final LongFunction<T> reader;
-    private boolean needsState = true;
 
     /**
      * Creates a read.
@@ -249,17 +212,6 @@ public abstract sealed class Request<T extends @Nullable Object> extends Complet
       this.consistency = consistency;
       this.reader = reader;
       this.requestedNanos = requestedNanos;
-    }
-
-    /** Marks this read as one that does not use the state machine, so a witness can serve it. */
-    public Query<T> withoutState() {
-      needsState = false;
-      return this;
-    }
-
-    @Override
-    public boolean needsState() {
-      return needsState;
     }
 
     public Consistency consistency() {

@@ -19,11 +19,6 @@ public final class RequestErrors {
   public static @Nullable NotDone ofCommandOrRead(Rejection rejection) {
     return switch (rejection) {
       case NOT_LEADER, LEADERSHIP_LOST, HANDING_OVER -> null;
-      case LEASES_OFF ->
-          rejected(
-              "leases are disabled on the leader (leaseDriftPermille is 0); use "
-                  + "linearizable reads, or set it on every member to that member's clock "
-                  + "drift");
       case OVERLOADED ->
           new NotDone(
               Reason.OVERLOADED,

@@ -206,7 +206,6 @@ class ConsensusLoopTest {
     assertThat(woken).hasPositiveValue();
   }
 
-  /** A lease may expire while this thread is stalled, so a read must not use an earlier time. */
   @Test
   void neverBackdatesMessageThatArrivesAfterClockRead() {
     lead();
@@ -264,7 +263,7 @@ class ConsensusLoopTest {
   @Test
   void rejectionIncludesLeaderHint() {
     arrive(3, new ForwardedProposal(77, List.of(Bytes.utf8("a"))));
-    arrive(3, new ForwardedRead(78, 4, false));
+    arrive(3, new ForwardedRead(78, 4));
     turn(
         new Effect.Rejected(1, Rejection.NOT_LEADER, 2),
         new Effect.Rejected(2, Rejection.NOT_LEADER, 2));
@@ -276,9 +275,9 @@ class ConsensusLoopTest {
 
   @Test
   void respondsToForwardedRead() {
-    arrive(3, new ForwardedRead(78, 4, false));
+    arrive(3, new ForwardedRead(78, 4));
     turn();
-    assertThat(core.lastTurn()).containsExactly(new Event.Read(1, false, 3, 4));
+    assertThat(core.lastTurn()).containsExactly(new Event.Read(1, 3, 4));
     clock.advanceMillis(50);
     turn(new Effect.ReadReady(1, 12));
     assertThat(transport.taken())

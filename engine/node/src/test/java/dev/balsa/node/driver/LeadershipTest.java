@@ -166,18 +166,6 @@ class LeadershipTest {
   }
 
   @Test
-  void rejectsLeaseReadsByDefault() {
-    try (SteppedCluster cluster = cluster(3)) {
-      CompletableFuture<?> atLeader = read(cluster.leader(), Consistency.LEASE);
-      CompletableFuture<?> atFollower = read(cluster.follower(), Consistency.LEASE);
-      cluster.settle();
-      assertNotDone(atLeader, Reason.REJECTED);
-      assertNotDone(atFollower, Reason.REJECTED);
-      assertThat(Await.failure(atFollower)).hasMessageContaining("leaseDriftPermille is 0");
-    }
-  }
-
-  @Test
   void linearizableReadIsNotStale() {
     try (SteppedCluster cluster = cluster(3)) {
       var read = read(cluster.follower(), Consistency.LINEARIZABLE);

@@ -118,7 +118,7 @@ final class MixedCluster implements AutoCloseable {
 
   void write(Member at, int count) {
     for (int i = 0; i < count; i++) {
-      assertThat(await(at.node().proposeWithoutResult(Bytes.utf8("x".repeat(200))))).isCompleted();
+      assertThat(await(at.node().propose(Bytes.utf8("x".repeat(200))))).isCompleted();
     }
   }
 

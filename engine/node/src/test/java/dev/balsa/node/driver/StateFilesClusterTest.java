@@ -189,28 +189,6 @@ class StateFilesClusterTest {
   }
 
   @Test
-  void witnessFetchesEachFileOnceAndRepairsIt() throws IOException {
-    start(3, LIMITS);
-    long id = cluster.follower().id();
-    cluster.kill(id);
-    cluster.witnesses.add(id);
-    Member witness = cluster.start(id);
-    for (int i = 0; i < 3; i++) {
-      write(10);
-      cluster.advance(1_500);
-    }
-    assertThat(indexesSent).hasSizeGreaterThan(2);
-    assertThat(witness.log().start().index()).isGreaterThan(20);
-    assertThat(fileBytesSent).isEqualTo(list(witness).sizeBytes());
-    Path file = firstFile(witness);
-    byte[] intact = Files.readAllBytes(file);
-    corrupt(file);
-    cluster.until("a repair starts", () -> witness.node().count(Counter.STATE_REPAIRS) > 0);
-    cluster.until("the repair ends", () -> !witness.node().status().repairing());
-    assertThat(file).hasBinaryContent(intact);
-  }
-
-  @Test
   void scrubFindsCorruptFileAndOnlyThatFileIsFetched() throws IOException {
     start(3, LIMITS);
     Member follower = followerWithFilesOfLeader();

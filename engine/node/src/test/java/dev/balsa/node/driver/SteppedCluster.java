@@ -20,7 +20,6 @@ import dev.balsa.node.ScrubLimits;
 import dev.balsa.node.SnapshotLimits;
 import dev.balsa.node.TestClock;
 import dev.balsa.node.Transport;
-import dev.balsa.node.Witness;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.Scheduler;
@@ -65,9 +64,6 @@ public final class SteppedCluster implements AutoCloseable {
   public final Random random;
   public final Map<Long, Member> members = new TreeMap<>();
   public final Configuration configuration;
-
-  /** The members that run as witnesses from their next start. */
-  final Set<Long> witnesses = new HashSet<>();
 
   /** The build of each member from its next start; the default is the current one. */
   final Map<Long, Build> builds = new TreeMap<>();
@@ -216,13 +212,11 @@ public final class SteppedCluster implements AutoCloseable {
       SegmentedLog log = SegmentedLog.open(disk, LOG);
       log.recordLevelIn(levels.getOrDefault(id, RecordedLevel.NONE));
       Build build = builds.getOrDefault(id, Build.current());
-      boolean witness = witnesses.contains(id);
-      Settings times = witness ? TIMES.withPriority(0) : TIMES;
       NodeSettings settings =
           new NodeSettings(
                   id,
                   began,
-                  times,
+                  TIMES,
                   LIMITS,
                   snapshots,
                   random.nextLong(),
@@ -233,13 +227,7 @@ public final class SteppedCluster implements AutoCloseable {
       Transport transport = network.transport(id, build);
       ManualScheduler turned = new ManualScheduler(clock, cores);
       RaftNode node =
-          RaftNode.start(
-              settings,
-              log,
-              transport,
-              witness ? new Witness() : new Sessions(machine),
-              List.of(),
-              turned);
+          RaftNode.start(settings, log, transport, new Sessions(machine), List.of(), turned);
       Member member = new Member(id, node, turned, machine, disk, log, transport);
       members.put(id, member);
       return member;

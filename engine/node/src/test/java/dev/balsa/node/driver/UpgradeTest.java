@@ -133,21 +133,6 @@ class UpgradeTest {
   }
 
   @Test
-  void witnessCountsAndCanUpgrade() {
-    try (MixedCluster cluster = MixedCluster.updated(directory)) {
-      Member leader = cluster.stepped.leader();
-      long witness = others(leader).getFirst();
-      cluster.stepped.witnesses.add(witness);
-      cluster.restart(witness, OLD);
-      assertRejected(cluster, leader, "member " + witness + " runs version 1.0.0");
-      assertThat(cluster.await(cluster.restart(witness, NEW).node().upgrade()))
-          .isCompletedWithValue(2);
-      cluster.write(30);
-      cluster.assertLevel(2);
-    }
-  }
-
-  @Test
   void connectedMemberWithAnOldBuildIsNotAdded() {
     try (MixedCluster cluster = MixedCluster.updated(directory)) {
       RaftNode leader = cluster.stepped.leader().node();

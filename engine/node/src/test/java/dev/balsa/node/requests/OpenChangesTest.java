@@ -34,7 +34,6 @@ class OpenChangesTest {
 
   @Test
   void rejectsRemovalThatLeavesSingleCopy() {
-    assertThat(rejection(STAGED, now -> now.without(2))).hasMessageContaining("single copy");
     assertThat(rejection(LEARNER, now -> now.without(2))).isNull();
     transport.unreachable.add(3L);
     assertThat(rejection(LEARNER, now -> now.without(2))).hasMessageContaining("single copy");
@@ -43,6 +42,7 @@ class OpenChangesTest {
   @Test
   void otherChangesAreAllowed() {
     transport.unreachable.add(3L);
+    assertThat(rejection(STAGED, now -> now.without(2))).as("it waits for member 3").isNull();
     assertThat(rejection(STAGED, now -> now.without(3))).isNull();
     assertThat(rejection(STAGED, now -> now.replacing(2, 4, "d:1"))).isNull();
     assertThat(rejection(LEARNER, now -> now.without(2).without(3))).isNull();

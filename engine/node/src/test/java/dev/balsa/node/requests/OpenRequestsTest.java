@@ -161,7 +161,7 @@ class OpenRequestsTest {
     leader(0, 2);
     Query<String> a = read("a", 5000);
     dispatch(1);
-    assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1, 5, false)));
+    assertThat(transport.taken()).containsExactly(new Sent(2, new ForwardedRead(1, 5)));
     requests.handleResponse(2 * MILLIS, new ForwardedProposalResponse(1, null, 10, 5, 0));
     assertThat(toApplier).as("after a response of another kind").isEmpty();
     requests.handleResponse(2 * MILLIS, new ForwardedReadResponse(1, null, 10, 6, 0));
@@ -190,7 +190,7 @@ class OpenRequestsTest {
     leader(2, 3);
     dispatch(2);
     assertThat(transport.taken())
-        .containsExactly(forwarded(3, 1, "a"), new Sent(3, new ForwardedRead(2, 5, false)));
+        .containsExactly(forwarded(3, 1, "a"), new Sent(3, new ForwardedRead(2, 5)));
   }
 
   @Test
@@ -256,7 +256,7 @@ class OpenRequestsTest {
     requests.messageReceived(3 * MILLIS, 2);
     dispatch(3);
     assertThat(transport.taken())
-        .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4, 5, false)));
+        .containsExactly(forwarded(2, 3, "b"), new Sent(2, new ForwardedRead(4, 5)));
     assertThat(b).isNotDone();
   }
 
@@ -281,7 +281,7 @@ class OpenRequestsTest {
     leader(3, 3);
     assertEndedUnknown(a);
     dispatch(3);
-    assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3, 5, false)));
+    assertThat(transport.taken()).containsExactly(new Sent(3, new ForwardedRead(3, 5)));
   }
 
   @Test
@@ -395,7 +395,7 @@ class OpenRequestsTest {
     requests.rejected(1 * MILLIS, 2, Rejection.LEADERSHIP_LOST, 3);
     dispatch(2);
     assertThat(transport.taken())
-        .containsExactly(forwarded(3, 3, "a"), new Sent(3, new ForwardedRead(4, 5, false)));
+        .containsExactly(forwarded(3, 3, "a"), new Sent(3, new ForwardedRead(4, 5)));
     assertThat(toApplier).isEmpty();
   }
 

@@ -94,11 +94,6 @@ final class Diagnosis {
           "This member applies no entries until it has written its recent changes to tables. If "
               + "this lasts, its disk is too slow or full, or a snapshot fails; see its log.");
     }
-    if (status.witness()) {
-      lines.add(
-          "This member is a witness: it votes and stores the log, but has no state "
-              + "machine. Send requests to another member.");
-    }
     leader();
     if (status.role() == RoleName.LEADER) {
       commit();
@@ -290,7 +285,7 @@ final class Diagnosis {
       lines.add(
           "A membership change is in progress: "
               + joining
-              + " must catch up before voting, which does not delay other members. To "
+              + " must catch up before the voters change. To "
               + "cancel the change, use 'balsa member remove'.");
       if (status.role() == RoleName.LEADER) {
         joining.forEach(id -> lines.add("Member " + MemberId.text(id) + describeLag(id)));

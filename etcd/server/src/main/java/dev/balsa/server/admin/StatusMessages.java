@@ -50,7 +50,6 @@ final class StatusMessages {
         .setLastContactMillis(status.role() == RoleName.LEADER ? 0 : status.lastContactMillis())
         .setSnapshotIndex(status.snapshotIndex())
         .setDiskFull(status.diskFull())
-        .setWitness(status.witness())
         .addAllFollowers(status.followers().stream().map(each -> follower(status, each)).toList())
         .setMembers(membership(status.members()))
         .setStore(store(member.store().view()))

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes membership changes on the leader, one at a time. Thread-safe. */
 final class LeaderChanges {
-  /** How long to wait for the previous change, and for a learner to catch up. */
+  /** How long to wait for the previous change, and for a new member to catch up. */
   private static final long WAIT_MILLIS = 1_000;
 
   /** How long to wait for a promotion that has started. It continues afterward. */
@@ -103,6 +103,15 @@ final class LeaderChanges {
     if (change.kind() == ClusterChange.Kind.PROMOTE
         && !await(() -> hasCaughtUp(change.id(), status.commitIndex()), WAIT_MILLIS)) {
       return new ChangeOutcome.Rejected(ClusterChange.LEARNER_NOT_READY);
+    }
+    if (change.kind() == ClusterChange.Kind.REMOVE
+        && members.configuration().isStaging()
+        && members.configuration().votes(change.id())) {
+      // The voter could leave only together with the arrival of the new ones, which may never
+      // start.
+      return await(() -> !node.status().members().configuration().isStaging(), WAIT_MILLIS)
+          ? new ChangeOutcome.Retry()
+          : new ChangeOutcome.Rejected(ClusterChange.NOT_ENOUGH_STARTED);
     }
     if (change.kind() == ClusterChange.Kind.REMOVE && change.id() == status.member()) {
       // A leader that removed itself would stop before it could respond.

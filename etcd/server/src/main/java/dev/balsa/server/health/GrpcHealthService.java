@@ -36,7 +36,7 @@ public final class GrpcHealthService {
   private static HealthCheckResponse health(HealthCheckRequest request, RaftNode node) {
     NodeStatus status = node.status();
     ServingStatus serving =
-        status.phase() == NodeStatus.Phase.RUNNING && !status.witness()
+        status.phase() == NodeStatus.Phase.RUNNING
             ? ServingStatus.SERVING
             : ServingStatus.NOT_SERVING;
     return HealthCheckResponse.newBuilder()

@@ -148,11 +148,7 @@ public final class HealthService {
       // is loading.
       case SERIALIZABLE_READ ->
           failsIf(status.phase() != NodeStatus.Phase.RUNNING, "this member has stopped");
-      case LINEARIZABLE_READ ->
-          status.witness()
-              ? CompletableFuture.completedFuture(
-                  "this member is a witness and does not serve clients")
-              : linearizableRead("no quorum, or this member is lagging: ");
+      case LINEARIZABLE_READ -> linearizableRead("no quorum, or this member is lagging: ");
       case NON_LEARNER ->
           failsIf(
               status.members().configuration().learners().contains(status.member()),

@@ -79,7 +79,7 @@ public final class MaintenanceService {
     NodeStatus status = member.node().status();
     boolean full =
         status.diskFull() || status.followers().stream().anyMatch(FollowerStatus::diskFull);
-    if (!full || status.witness() || status.appliedIndex() == 0) {
+    if (!full || status.appliedIndex() == 0) {
       call.respond(DefragmentResponse.getDefaultInstance());
     } else {
       call.when(

@@ -78,12 +78,8 @@ public final class CallGate implements Interceptor, AutoCloseable {
 
   /** Starts to observe the member in the background, until the gate is closed. */
   public void start() {
-    // A witness has no state to load, and its node rejects all reads and writes.
-    loaded = node.isWitness();
-    if (!loaded) {
-      awaitLoaded();
-      checkAvailability();
-    }
+    awaitLoaded();
+    checkAvailability();
   }
 
   private void later(int millis, Runnable task) {

@@ -49,7 +49,6 @@ public final class StoreAccess {
       ApiError.of(ApiError.DATA_LOSS, "etcdserver: corrupt cluster");
 
   private final ServedMember member;
-  private final boolean witness;
   private final CompletableFuture<?> terminated;
   private final Map<Executor, RequestBatch> batches = new ConcurrentHashMap<>();
   private final WriteAdmission admission;
@@ -66,7 +65,6 @@ public final class StoreAccess {
     this.tracker = tracker;
     this.admission = new WriteAdmission(member, settings.services().writeWindowBytes(), tracker);
     this.reserve = new DiskReserveGate(member, tracker);
-    this.witness = member.node().isWitness();
     this.terminated = member.node().terminated();
   }
 
@@ -313,7 +311,7 @@ public final class StoreAccess {
    * need not queue behind the applier. A node without a usable state supplies the error.
    */
   private CompletableFuture<StoreView> localView() {
-    return witness || terminated.isDone()
+    return terminated.isDone()
         ? member.node().readLocal(member.store()::view)
         : CompletableFuture.completedFuture(member.store().view());
   }

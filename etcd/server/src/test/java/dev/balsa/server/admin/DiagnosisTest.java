@@ -57,7 +57,7 @@ class DiagnosisTest {
             diskFull,
             followers);
     return new NodeStatus(
-        1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, false, LEVELS);
+        1, Phase.RUNNING, core, 100, 40, heard, Map.of(), 0, false, false, LEVELS);
   }
 
   private static PeerConnectionStatus link(long member, boolean up) {
@@ -107,8 +107,7 @@ class DiagnosisTest {
   void reportsPause() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus paused =
-        new NodeStatus(
-            1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, false, true, false, LEVELS);
+        new NodeStatus(1, Phase.RUNNING, core, 90, 40, Map.of(), Map.of(), 0, true, false, LEVELS);
 
     assertThat(Diagnosis.lines(paused, List.of()).getFirst())
         .startsWith("This member applies no entries until");
@@ -119,8 +118,7 @@ class DiagnosisTest {
     CoreStatus core = status(RoleName.PRE_CANDIDATE, 0, THREE, false).core();
     Map<Long, Long> pending = Map.of(2L, 4_000L, 3L, 4_000L);
     NodeStatus partitioned =
-        new NodeStatus(
-            1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, false, LEVELS);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), pending, 0, false, false, LEVELS);
 
     List<String> lines = Diagnosis.lines(partitioned, List.of(link(2, true), link(3, true)));
 
@@ -134,7 +132,7 @@ class DiagnosisTest {
     var levels = new NodeStatus.Levels(level, new Build("1.1.0", 2), peers);
     NodeStatus status =
         new NodeStatus(
-            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, false, levels);
+            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, levels);
     return Diagnosis.lines(status, List.of()).stream().skip(1).toList();
   }
 
@@ -162,8 +160,7 @@ class DiagnosisTest {
   void reportsRepair() {
     CoreStatus core = status(RoleName.FOLLOWER, 2, THREE, false).core();
     NodeStatus repairing =
-        new NodeStatus(
-            1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, false, true, LEVELS);
+        new NodeStatus(1, Phase.RUNNING, core, 100, 40, Map.of(), Map.of(), 0, false, true, LEVELS);
     assertThat(Diagnosis.lines(repairing, List.of()).getFirst())
         .startsWith("A state file is corrupt or missing");
   }

@@ -33,11 +33,10 @@ public final class SteppedCluster {
   private static final NodeLimits LIMITS =
       NodeLimits.DEFAULT.withTimeouts(REQUEST_TIMEOUT_MILLIS, REQUEST_TIMEOUT_MILLIS);
 
-  /** A member's election priority, or that it is a witness. */
+  /** A member's election priority. */
   public enum Kind {
     HIGH_PRIORITY,
-    LOW_PRIORITY,
-    WITNESS
+    LOW_PRIORITY
   }
 
   private final Map<Long, SteppedMember> members = new TreeMap<>();
@@ -78,13 +77,12 @@ public final class SteppedCluster {
         switch (kind) {
           case HIGH_PRIORITY -> Settings.PRIORITY_MAX;
           case LOW_PRIORITY -> 1;
-          case WITNESS -> 0;
         };
     NodeSettings settings =
         NodeSettings.of(id, initial.isMember(id) ? initial : Configuration.NONE, id)
             .withConsensus(CONSENSUS.withPriority(priority))
             .withLimits(LIMITS);
-    members.put(id, new SteppedMember(this, settings, log, kind == Kind.WITNESS, store));
+    members.put(id, new SteppedMember(this, settings, log, store));
     runUntilIdle();
     return member(id);
   }

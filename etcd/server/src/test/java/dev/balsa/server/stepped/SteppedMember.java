@@ -19,7 +19,6 @@ import dev.balsa.node.NodeSettings;
 import dev.balsa.node.PeerMessage;
 import dev.balsa.node.StateMachine;
 import dev.balsa.node.Transport;
-import dev.balsa.node.Witness;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.node.turns.Agent;
@@ -73,11 +72,7 @@ public final class SteppedMember {
   private volatile Consumer<Bytes> beforeProposal = command -> {};
 
   SteppedMember(
-      SteppedCluster cluster,
-      NodeSettings settings,
-      LogSettings log,
-      boolean witness,
-      @Nullable Store manual) {
+      SteppedCluster cluster, NodeSettings settings, LogSettings log, @Nullable Store manual) {
     store = manual != null ? manual : newStore();
     fileState = manual != null ? null : store.fileState();
     sessions = new Sessions(new ObservedStore());
@@ -88,7 +83,7 @@ public final class SteppedMember {
               settings,
               SegmentedLog.open(new HeapDisk(), log),
               new DirectTransport(settings.member()),
-              witness ? new Witness() : sessions,
+              sessions,
               List.of(),
               new SteppingScheduler());
     } catch (IOException e) {

@@ -325,7 +325,7 @@ public sealed class MapRecipe<K, V> implements DistributedMap<K, V> permits Near
     if (requests.cluster().isInTransaction()) {
       throw new IllegalStateException("cannot listen within a transaction, which may be retried");
     }
-    // Fails on a witness or without permission, where a watch would never report a change.
+    // Fails without permission, where a watch would never report a change.
     revision(new ReadMode.AtLeast(0));
     KeyRange range = all.keys();
     return MapSubscription.start(

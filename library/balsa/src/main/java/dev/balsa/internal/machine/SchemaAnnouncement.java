@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The log entry in which a member publishes the commands that it can decode. It is not a write to
  * the store, because a client that could change it could admit a command that stops the member.
  *
- * @param schema an encoded {@link CommandSchema}, or a witness's wildcard
+ * @param schema an encoded {@link CommandSchema}
  */
 public record SchemaAnnouncement(Subject subject, Bytes schema) {
   static final CommandHeader HEADER = new CommandHeader(0xf7, "a schema announcement");

@@ -201,9 +201,7 @@ final class CommandGate {
     }
     deadlines.remove(key);
     String mismatch =
-        announced.equals(type.schema().encoded()) || announced.equals(SchemaAnnouncer.EVERYTHING)
-            ? null
-            : mismatch(key, announced, type, command);
+        announced.equals(type.schema().encoded()) ? null : mismatch(key, announced, type, command);
     return mismatch == null
         ? null
         : new Obstacle(

@@ -245,13 +245,6 @@ public final class EmbeddedMember extends BalsaInstance implements BalsaMember {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long deadlineNanos = threads.nanos() + timeoutNanos;
     for (long left = timeoutNanos; left > 0; left = deadlineNanos - threads.nanos()) {
-      if (member.node().isWitness()) {
-        if (leader().isPresent()) {
-          return true;
-        }
-        threads.await(new CompletableFuture<>(), READY_POLL_NANOS / 10);
-        continue;
-      }
       CompletableFuture<Object> response = member.node().read(Object::new);
       boolean ended = threads.await(response, Math.min(left, READY_POLL_NANOS));
       if (ended && !response.isCompletedExceptionally()) {

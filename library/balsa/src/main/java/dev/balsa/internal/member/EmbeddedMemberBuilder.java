@@ -8,6 +8,7 @@ import dev.balsa.Machine;
 import dev.balsa.Member;
 import dev.balsa.MemberBuilder;
 import dev.balsa.core.Check;
+import dev.balsa.core.Settings;
 import dev.balsa.kv.StoreLimits;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.log.directory.Volume;
@@ -199,8 +200,10 @@ public final class EmbeddedMemberBuilder implements MemberBuilder {
   }
 
   @Override
-  public MemberBuilder witness() {
-    return set(config.witness());
+  public MemberBuilder leaderPriority(int priority) {
+    Check.range("leaderPriority", priority, 1, Settings.PRIORITY_MAX);
+    MemberSettings settings = config.memberSettings();
+    return set(config.settings(settings.with(settings.consensus().withPriority(priority))));
   }
 
   @Override

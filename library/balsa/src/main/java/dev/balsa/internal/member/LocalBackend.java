@@ -147,7 +147,6 @@ public final class LocalBackend implements Backend {
     StoreView local = store.view();
     if (mode instanceof ReadMode.AtLeast(long revision)
         && local.revision() >= revision
-        && !node.isWitness()
         && !stopped.isDone()) {
       return reads.execute(local, ranges);
     }

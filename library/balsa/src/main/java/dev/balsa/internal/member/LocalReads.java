@@ -51,12 +51,11 @@ final class LocalReads implements Replica {
     long nowNanos = threads.nanos();
     boolean isFresh =
         staleMillisMax == ANY_AGE
-            ? !node.isWitness()
-            : freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax);
+            || freshNanos.get() >= nowNanos - TimeUnit.MILLISECONDS.toNanos(staleMillisMax);
     if (isFresh && !watches.isClosed()) {
       return readers.read(store.view(), view -> view.range(range));
     }
-    // The node rejects the read if it is a witness or has stopped.
+    // The node rejects the read if it has stopped.
     Consistency level =
         staleMillisMax == ANY_AGE ? Consistency.LOCAL : Consistency.bounded(staleMillisMax);
     return node.read(level, store::view)

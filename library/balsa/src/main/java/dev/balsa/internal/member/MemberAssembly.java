@@ -30,7 +30,6 @@ import dev.balsa.node.EntriesLostException;
 import dev.balsa.node.NodeObserver;
 import dev.balsa.node.NodeSettings;
 import dev.balsa.node.Transport;
-import dev.balsa.node.Witness;
 import dev.balsa.node.driver.RaftNode;
 import dev.balsa.node.sessions.Sessions;
 import java.io.IOException;
@@ -104,7 +103,7 @@ public record MemberAssembly(
               nodeSettings(cluster, directory.identity().memberId(), opened.initial(cluster)),
               log,
               through,
-              cluster.part().witness() ? new Witness() : sessions,
+              sessions,
               observers.toArray(NodeObserver[]::new));
       replacementHandler.of(node);
       memberLog.of(node::status);
@@ -278,10 +277,7 @@ public record MemberAssembly(
   private static NodeSettings nodeSettings(
       MemberConfig cluster, long member, Configuration initial) {
     return NodeSettings.of(member, initial, new SecureRandom().nextLong())
-        .withConsensus(
-            cluster.part().witness()
-                ? cluster.memberSettings().consensus().withPriority(0)
-                : cluster.memberSettings().consensus())
+        .withConsensus(cluster.memberSettings().consensus())
         .withLimits(cluster.memberSettings().node())
         .withSnapshots(cluster.memberSettings().snapshots())
         .withBuild(cluster.part().build())

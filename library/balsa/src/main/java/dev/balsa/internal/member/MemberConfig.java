@@ -57,13 +57,9 @@ public record MemberConfig(
 
   /** How a member takes part in the cluster. */
   public record Part(
-      boolean joins,
-      boolean rejoins,
-      boolean witness,
-      List<MachineType<?, ?, ?>> machines,
-      Build build) {
-    /** An initial member that stores the full state. */
-    static final Part DEFAULT = new Part(false, false, false, List.of(), Build.current());
+      boolean joins, boolean rejoins, List<MachineType<?, ?, ?>> machines, Build build) {
+    /** An initial member without custom state machines. */
+    static final Part DEFAULT = new Part(false, false, List.of(), Build.current());
   }
 
   /** Creates an observer for a member that is about to start. */
@@ -190,28 +186,24 @@ public record MemberConfig(
    * with its number, it is fenced, and joins as that directory's replacement on its next start.
    */
   public MemberConfig joining() {
-    return part(new Part(true, part.rejoins(), part.witness(), part.machines(), part.build()));
+    return part(new Part(true, part.rejoins(), part.machines(), part.build()));
   }
 
   /** Returns a copy for a member that replaces a lost directory; see docs/server/repair.md. */
   public MemberConfig rejoining() {
-    return part(new Part(part.joins(), true, part.witness(), part.machines(), part.build()));
-  }
-
-  public MemberConfig witness() {
-    return part(new Part(part.joins(), part.rejoins(), true, part.machines(), part.build()));
+    return part(new Part(part.joins(), true, part.machines(), part.build()));
   }
 
   /** Returns a copy with an additional state machine; see {@link dev.balsa.MemberBuilder}. */
   public <C, R extends @Nullable Object, S> MemberConfig machine(
       Supplier<? extends Machine<C, R, S>> factory) {
     var machines = MachineTypes.with(part.machines(), MachineTypes.of(factory));
-    return part(new Part(part.joins(), part.rejoins(), part.witness(), machines, part.build()));
+    return part(new Part(part.joins(), part.rejoins(), machines, part.build()));
   }
 
   /** Returns a copy for a member that acts as another build, for tests of upgrades. */
   public MemberConfig build(Build build) {
-    return part(new Part(part.joins(), part.rejoins(), part.witness(), part.machines(), build));
+    return part(new Part(part.joins(), part.rejoins(), part.machines(), build));
   }
 
   private MemberConfig part(Part newPart) {

@@ -7,7 +7,6 @@ import dev.balsa.internal.machine.SchemaAnnouncement.Subject;
 import dev.balsa.log.directory.MemberId;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +16,6 @@ import java.util.concurrent.TimeUnit;
  * if a delayed announcement from its previous run replaces them.
  */
 final class SchemaAnnouncer {
-  /** The announcement of a witness, which applies nothing and so supports every command. */
-  static final Bytes EVERYTHING = Bytes.utf8("*");
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -58,14 +55,12 @@ final class SchemaAnnouncer {
   /** The first write does not depend on a read, so a member announces before it has caught up. */
   private void announce(MachineType<?, ?, ?> type) throws InterruptedException {
     Subject subject = new Subject(type.name(), MemberId.number(member.identity().memberId()));
-    boolean isWitness = member.node().isWitness();
-    Bytes schema = isWitness ? EVERYTHING : type.schema().encoded();
-    if (announced.contains(type.name())
-        && (isWitness || Objects.equals(schema, member.machines().schema(subject)))) {
+    Bytes schema = type.schema().encoded();
+    if (announced.contains(type.name()) && schema.equals(member.machines().schema(subject))) {
       return;
     }
     CompletableFuture<?> write =
-        member.node().proposeWithoutResult(new SchemaAnnouncement(subject, schema).encode());
+        member.node().propose(new SchemaAnnouncement(subject, schema).encode());
     if (member.threads().await(write, Long.MAX_VALUE) && !write.isCompletedExceptionally()) {
       announced.add(type.name());
     }

@@ -35,7 +35,7 @@ class EmbeddedMemberBuilderTest {
         .maxRequestBytes(4 << 20)
         .join()
         .rejoin()
-        .witness();
+        .leaderPriority(3);
 
     MemberConfig config = builder.config();
     MemberSettings settings = config.memberSettings();
@@ -43,7 +43,8 @@ class EmbeddedMemberBuilderTest {
         .containsExactly(new Member(1, "a", 1), new Member(4, "b", 2), new Member(5, "::1", 3));
     assertThat(config.name()).isEqualTo("orders");
     assertThat(config.network().listen()).isEqualTo("0.0.0.0:1");
-    assertThat(config.part()).matches(part -> part.joins() && part.rejoins() && part.witness());
+    assertThat(config.part()).matches(part -> part.joins() && part.rejoins());
+    assertThat(settings.consensus().priority()).isEqualTo(3);
     assertThat(settings.consensus().electionTimeoutMillis()).isEqualTo(2000);
     assertThat(settings.consensus().heartbeatMillis()).isEqualTo(500);
     assertThat(settings.node().timeouts().requestTimeoutMillis()).isEqualTo(7000);

@@ -102,7 +102,7 @@ class SingleStepBacktrackingTest {
   void forwardsOtherMessagesUnchanged() {
     PeerMessage success =
         new PeerMessage.Consensus(new Message.AppendEntriesResponse(3, 1, 7, 4, true, 3, 10, 0, 0));
-    PeerMessage read = new PeerMessage.ForwardedRead(5, 1, false);
+    PeerMessage read = new PeerMessage.ForwardedRead(5, 1);
     wire.receiver.received(3, success);
     wire.receiver.received(3, read);
     wire.receiver.disconnected(2);

@@ -43,7 +43,7 @@ class RecordJsonTest {
             new Event.Received(new Message.TimeoutNow(1, 2, 4)),
             new Event.Propose(Long.MAX_VALUE, List.of(Bytes.wrap(all), Bytes.EMPTY)),
             new Event.ChangeMembership(5, MembershipTarget.from(THREE).withLearner(4, "host:1")),
-            new Event.Read(6, true),
+            new Event.Read(6),
             new Event.TransferLeadership(7, 0),
             new Event.Persisted(8),
             new Event.DiskFull(0),

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @FaultsTest
 @ExtendWith(Interleavings.class)
 class OutboxInterleavingsTest {
-  private static final PeerMessage MESSAGE = new PeerMessage.SnapshotRequest(0, false);
+  private static final PeerMessage MESSAGE = new PeerMessage.SnapshotRequest(0);
 
   @Test
   void everyMessageIsDrainedOnceAndInOrderAfterAWakeUp() {

@@ -1,10 +1,8 @@
 package dev.balsa.simulator.faults;
 
-import dev.balsa.core.Configuration;
 import dev.balsa.core.MembershipTarget;
 import dev.balsa.log.directory.MemberId;
 import dev.balsa.node.MembershipView;
-import dev.balsa.node.NodeStatus;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
@@ -73,7 +71,7 @@ public final class MemberChanges {
         process
             .node()
             .changeMembers(now -> {
-              MembershipTarget change = new Draw(now, asked, own).change(process.node().status());
+              MembershipTarget change = new Draw(now, asked, own).change();
               world.trace(asked, "requests a change from " + now + " to " + change);
               return change;
             });
@@ -150,46 +148,11 @@ public final class MemberChanges {
     }
 
     /** Returns the next change, which never leaves the intact members without a majority. */
-    MembershipTarget change(NodeStatus leader) {
+    MembershipTarget change() {
       MembershipTarget drawn = drawn();
       return world.atlas().mayDecide(drawn.voters())
-              && !reliesOnHiddenLoss(drawn, leader)
-              && !promotesLostMember(drawn, leader)
           ? drawn
           : new MembershipTarget(now.voters(), now.learners(), List.of());
-    }
-
-    /**
-     * Returns whether a removal, which does not wait for staged voters, would leave a majority that
-     * depends on a lost member that still responds to the leader. If that member is unresponsive,
-     * the core itself must avoid such a step.
-     */
-    private boolean reliesOnHiddenLoss(MembershipTarget drawn, NodeStatus leader) {
-      Configuration inForce = leader.members().configuration();
-      List<Long> left =
-          inForce.voters().stream()
-              .filter(id -> drawn.voters().contains(id) || !inForce.next().contains(id))
-              .toList();
-
-      return inForce.next().containsAll(drawn.voters())
-          && left.stream().anyMatch(id -> !world.atlas().isGood(id) && hears(leader, id))
-          && !world.atlas().mayDecide(left);
-    }
-
-    /**
-     * Returns whether a lost member could become a voter in a partial step that has no majority
-     * without it. Such a step leaves out late members, and may have as few voters as there are now.
-     */
-    private boolean promotesLostMember(MembershipTarget drawn, NodeStatus leader) {
-      List<Long> voters = leader.members().configuration().voters();
-      List<Long> lost = drawn.voters().stream().filter(id -> !world.atlas().isGood(id)).toList();
-      return !voters.containsAll(lost) && lost.size() > (voters.size() - 1) / 2;
-    }
-
-    private boolean hears(NodeStatus leader, long id) {
-      long millis = leader.millisSinceResponse(id);
-      return id == asked
-          || (millis >= 0 && millis <= world.plan().consensus().electionTimeoutMillis());
     }
 
     private MembershipTarget drawn() {

@@ -48,7 +48,6 @@ public final class Nemesis {
   private final SeededRandom memberCuts;
   private final SeededRandom fullDisks;
   private final SeededRandom handOvers;
-  private final SeededRandom leases;
   private final DataLosses losses;
   private final TableCorruptions tables;
   private final Upgrades upgrades;
@@ -63,7 +62,6 @@ public final class Nemesis {
     this.memberCuts = random.fork("member cuts");
     this.fullDisks = random.fork("full disks");
     this.handOvers = random.fork("hand-overs");
-    this.leases = random.fork("leases");
     this.electionNanos = world.plan().electionNanos();
     this.losses = new DataLosses(world, this);
     this.tables = new TableCorruptions(world, this);
@@ -310,7 +308,6 @@ public final class Nemesis {
       world.mark(SimMarks.ONE_WAY);
     }
     cut(cut, until);
-    LeaseReads.askSoon(world, machine, leases);
     if (own.below(SUCCESSION_ONE_IN) == 0) {
       appendAlone(machine);
       succeed(machine, own, cut, SUCCESSION_LOOKS);
@@ -369,9 +366,6 @@ public final class Nemesis {
   }
 
   private void partial(SeededRandom own, long until) {
-    if (LeaseVoterRestarts.tryStart(world, leases)) {
-      return;
-    }
     double share = own.nextDouble();
     boolean oneWay = own.below(2) == 0;
     List<long[]> cut = new ArrayList<>();

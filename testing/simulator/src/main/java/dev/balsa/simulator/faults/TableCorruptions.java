@@ -52,7 +52,7 @@ public final class TableCorruptions {
       open.add(new Corruption(machine, machine.member(), table, file));
       Incarnation process = machine.process();
       // Otherwise, a job or the scrubber finds the corruption.
-      if (process != null && !process.isWitness() && own.below(2) == 0) {
+      if (process != null && own.below(2) == 0) {
         TableClients.readAll(world, process, process.store().view());
       }
     } else if (tried < TRIES_MAX) {
@@ -62,12 +62,11 @@ public final class TableCorruptions {
     }
   }
 
-  /** A witness does not count as intact, because it cannot take a snapshot for a repair. */
   private boolean admits(Machine machine) {
     removeHealed();
     long intact =
         world.machines().stream()
-            .filter(each -> each != machine && !world.plan().isWitness(each.id()))
+            .filter(each -> each != machine)
             .filter(each -> open.stream().noneMatch(corruption -> corruption.machine == each))
             .count();
     return intact > world.size() / 2;

@@ -14,9 +14,6 @@ final class EqualStates implements Property {
   @Override
   public void restoring(Member member, SnapshotMeta meta, long stateHash) {
     int at = (int) meta.index() - 1;
-    if (member.keepsNoState) {
-      return;
-    }
     if (at >= hashes.size() || hashes.get(at) != stateHash) {
       throw new InvariantViolation(
           "equal logs produce equal states",
@@ -28,9 +25,6 @@ final class EqualStates implements Property {
 
   @Override
   public void applying(Member member, Entry entry, long stateHash) {
-    if (member.keepsNoState) {
-      return;
-    }
     int at = (int) entry.index() - 1;
     if (at == hashes.size()) {
       hashes.add(stateHash);

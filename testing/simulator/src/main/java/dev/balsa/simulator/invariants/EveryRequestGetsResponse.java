@@ -51,9 +51,7 @@ final class EveryRequestGetsResponse implements Property {
             case Effect.Noted note ->
                 note.mark() == Mark.VOTE_IGNORED
                     || note.mark() == Mark.VOTE_REPEATED
-                    || note.mark() == Mark.PRE_VOTE_IGNORED
-                    || note.mark() == Mark.VOTE_IGNORED_BY_PROMISE
-                    || note.mark() == Mark.PRE_VOTE_IGNORED_BY_PROMISE;
+                    || note.mark() == Mark.PRE_VOTE_IGNORED;
             case Effect.EntriesLost lost -> true;
             default -> false;
           };

@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -65,18 +64,9 @@ public final class InvariantChecker {
    *
    * @param machines the maximum number of members, which are numbered from 1
    * @param electionNanos the minimum election timeout
-   * @param driftPermille the clock drift that leases tolerate
-   * @param clocks returns the time on a member's clock
    */
-  public InvariantChecker(
-      Configuration configuration,
-      int machines,
-      long electionNanos,
-      int driftPermille,
-      LongUnaryOperator clocks) {
-    this(
-        new ObservedCluster(configuration, machines),
-        c -> Rules.of(c, electionNanos, driftPermille, clocks));
+  public InvariantChecker(Configuration configuration, int machines, long electionNanos) {
+    this(new ObservedCluster(configuration, machines), c -> Rules.of(c, electionNanos));
   }
 
   private InvariantChecker(
@@ -201,11 +191,6 @@ public final class InvariantChecker {
   /** Called when a member stops or crashes. */
   public void ended(long id) {
     cluster.member(id).role = RoleName.FOLLOWER;
-  }
-
-  /** Marks a member as a witness, which has no state machine. */
-  public void keepsNoState(long id) {
-    cluster.member(id).keepsNoState = true;
   }
 
   /** Called when a member's disk is corrupted. */

@@ -38,9 +38,6 @@ public final class Member {
   long commitIndex;
   long appliedIndex;
 
-  /** True if the member is a witness, which has no state machine. */
-  boolean keepsNoState;
-
   /** Whether the next restore is a repair, which may be at the applied index. */
   boolean hasCorruptFile;
 

@@ -4,8 +4,8 @@ import dev.balsa.core.Entry;
 import dev.balsa.core.EntryKind;
 
 /**
- * A leader raises the cluster level only if every member, including learners and witnesses, is
- * connected to it with a build that supports the new level.
+ * A leader raises the cluster level only if every member, including learners, is connected to it
+ * with a build that supports the new level.
  */
 final class RaiseIsSupported implements Property {
   static final String NAME = "every member supports a raised level";

@@ -48,7 +48,7 @@ final class ReadsAreConfirmed implements Property {
 
   @Override
   public void asking(Member member, Event request) {
-    if (request instanceof Event.Read read && !read.byLease()) {
+    if (request instanceof Event.Read read) {
       Leadership leader = leaders.of(member);
       leader.asked.put(read.id(), new Asked(read, leader.sentRound));
     }

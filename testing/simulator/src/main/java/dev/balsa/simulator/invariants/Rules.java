@@ -1,15 +1,13 @@
 package dev.balsa.simulator.invariants;
 
 import java.util.List;
-import java.util.function.LongUnaryOperator;
 
 /** The rules of the paper, each of which is required for safety or liveness. */
 final class Rules {
   private Rules() {}
 
   /** Returns all rules; see {@link InvariantChecker} for the parameters. */
-  static List<Property> of(
-      ObservedCluster cluster, long electionNanos, int driftPermille, LongUnaryOperator clocks) {
+  static List<Property> of(ObservedCluster cluster, long electionNanos) {
     return List.of(
         new TermsBeginWithElections(),
         new EntersHigherTerms(),
@@ -28,8 +26,6 @@ final class Rules {
         new NoEarlyCampaign(electionNanos),
         new TransferRequiresTimeoutNow(),
         new TransferIsBounded(electionNanos),
-        new LeasesHold(cluster, electionNanos, clocks),
-        new LeaseAllowsForDrift(cluster, electionNanos, driftPermille),
         new OneChangeAtATime(cluster),
         new ConfigurationsOverlap(cluster),
         new ConfigurationMatchesLog(cluster),

@@ -54,10 +54,6 @@
  * §4.2.3</td><td>TransferRequiresTimeoutNow</td></tr>
  * <tr><td>a transfer finishes within an election timeout, and blocks
  *     proposals</td><td>dissertation §3.10</td><td>TransferIsBounded</td></tr>
- * <tr><td>a leaseholder cannot be replaced; a promised vote is given to no other server; a
- *     transferring leader has no lease</td><td>dissertation §6.4.1</td><td>LeasesHold</td></tr>
- * <tr><td>a lease tolerates clock drift</td><td>dissertation
- * §6.4.1</td><td>LeaseAllowsForDrift</td></tr>
  * <tr><td>one membership change at a time, and not before an entry of the term is
  * committed</td><td>dissertation §4.1, Ongaro's correction of
  * 2015</td><td>OneChangeAtATime</td></tr>

@@ -46,16 +46,8 @@ public final class FaultAtlas {
 
   private static boolean leavesMajority(Configuration configuration, Set<Long> lost) {
     LongPredicate left = id -> !lost.contains(id);
-    if (!configuration.isStaging()) {
-      return configuration.isQuorum(left);
-    }
-    // If some new voters are late, the change passes through a mix of old and new voters.
-    int fewest = Math.min(configuration.voters().size(), configuration.next().size());
-    long lostVoters =
-        lost.stream()
-            .filter(id -> configuration.votes(id) || configuration.next().contains(id))
-            .count();
-    return configuration.isQuorum(left) && lostVoters <= (fewest - 1) / 2;
+    return configuration.isQuorum(left)
+        && new Configuration(configuration.targetVoters()).isQuorum(left);
   }
 
   /** Returns whether this member's disk may be corrupted now; each is corrupted at most once. */

@@ -73,13 +73,7 @@ final class LevelCheck implements RecordedLevel {
 
   /** Called when entries are written to the log. */
   void writes(List<Entry> entries) {
-    if (!isBeforeRaise()) {
-      return;
-    }
-    // A witness stores commands without a state machine that could tell their level, or read them.
-    if (world.plan().isWitness(machine.id())) {
-      checkCluster("writes a command", level(entries));
-    } else {
+    if (isBeforeRaise()) {
       writes("writes a command", level(entries));
     }
   }

@@ -1,22 +1,15 @@
 package dev.balsa.simulator.machine;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
-import dev.balsa.core.RoleName;
-import dev.balsa.core.SnapshotMeta;
 import dev.balsa.kv.Store;
 import dev.balsa.kv.StoreView;
 import dev.balsa.kv.table.BlockCache;
 import dev.balsa.kv.table.TableSettings;
-import dev.balsa.node.StateMachine;
-import dev.balsa.node.Witness;
 import dev.balsa.node.sessions.Sessions;
 import dev.balsa.simulator.disk.SeededRandom;
 import dev.balsa.simulator.invariants.InvariantViolation;
-import dev.balsa.simulator.marks.SimMarks;
 import dev.balsa.simulator.plan.TablePlan;
-import java.util.List;
 
 /** The state machine of one process. */
 final class SimStateMachine {
@@ -27,10 +20,8 @@ final class SimStateMachine {
   final TablePlan tables;
   final Sessions sessions;
   final CorruptedStateMachine corrupted;
-  final StateMachine machine;
   private final World world;
   private final BlockCache cache;
-  private long snapshotIndex;
 
   SimStateMachine(World world, Machine host, SeededRandom tableIds) {
     this.world = world;
@@ -41,16 +32,6 @@ final class SimStateMachine {
     this.store = new Store(settings);
     this.sessions = new Sessions(world.program().apply(host.id(), store));
     this.corrupted = new CorruptedStateMachine(sessions, world.corruption(), host);
-    boolean witness = world.plan().isWitness(host.id());
-    this.machine = witness ? new Witness() : corrupted;
-    if (witness) {
-      world.checker().keepsNoState(host.id());
-    }
-  }
-
-  /** Returns whether this is a witness, which keeps no state. */
-  boolean witnesses() {
-    return machine instanceof Witness;
   }
 
   /** Returns the number of blocks and values that the store has read from its tables. */
@@ -74,39 +55,16 @@ final class SimStateMachine {
     }
     ModelStore model = world.model();
     model.apply(entry);
-    if (!witnesses()) {
-      model.checkResult(member, entry, result);
-      long added =
-          model.at(entry.index()).changesInMemory() - model.at(entry.index() - 1).changesInMemory();
-      long before = store.view().changesInMemory() - added;
-      if (added > 0 && store.view().hasTables() && before >= SPILLS_MAX * tables.spillChanges()) {
-        throw new InvariantViolation(
-            "memory is bounded",
-            "member %d applies entry %d with %d changes in memory"
-                .formatted(member, entry.index(), before));
-      }
+    model.checkResult(member, entry, result);
+    long added =
+        model.at(entry.index()).changesInMemory() - model.at(entry.index() - 1).changesInMemory();
+    long before = store.view().changesInMemory() - added;
+    if (added > 0 && store.view().hasTables() && before >= SPILLS_MAX * tables.spillChanges()) {
+      throw new InvariantViolation(
+          "memory is bounded",
+          "member %d applies entry %d with %d changes in memory"
+              .formatted(member, entry.index(), before));
     }
     return model.at(entry.index());
-  }
-
-  /** Called when a snapshot is durable. */
-  void snapshot(SnapshotMeta meta, long commitIndex) {
-    if (witnesses() && meta.index() > snapshotIndex && meta.index() <= commitIndex) {
-      snapshotIndex = meta.index();
-      world.mark(SimMarks.WITNESS_GOT_SNAPSHOT);
-    }
-  }
-
-  /** Called after each turn of the core. */
-  void turned(List<Effect> effects) {
-    if (!witnesses()) {
-      return;
-    }
-    for (int i = 0; i < effects.size(); i++) {
-      if (effects.get(i) instanceof Effect.RoleChanged changed
-          && changed.role() == RoleName.LEADER) {
-        world.mark(SimMarks.WITNESS_LEADS);
-      }
-    }
   }
 }

@@ -37,10 +37,9 @@ final class StoreCalls {
         });
   }
 
-  /** Returns the process on a random machine, or null if it is down or a witness. */
+  /** Returns the process on a random machine, or null if it is down. */
   @Nullable Incarnation process() {
-    Incarnation process = random.pick(world.machines()).process();
-    return process == null || process.isWitness() ? null : process;
+    return random.pick(world.machines()).process();
   }
 
   void propose(Request request) {

@@ -156,17 +156,7 @@ final class Cluster {
     if (++deliveries > DELIVERIES_MAX) {
       throw failure(new Violation("the servers never stop sending messages"));
     }
-    Delivery delivery = take();
-    boolean led = server(delivery.to()).leads();
-    long elapsedNanos = turn(delivery);
-    if (elapsedNanos > 0 && model.hasLeases()) {
-      for (long id = 1; id <= servers.size(); id++) {
-        if (id != delivery.to()) {
-          long nanos = Model.driftedNanos(elapsedNanos, led, server(id).leads());
-          turn(Delivery.local(id, new Input.Elapse(nanos)));
-        }
-      }
-    }
+    turn(take());
   }
 
   private Delivery take() {
@@ -174,8 +164,8 @@ final class Cluster {
     return queue.remove();
   }
 
-  /** Gives a server an input, and returns the time that passed on its clock. */
-  private long turn(Delivery delivery) {
+  /** Gives a server an input. */
+  private void turn(Delivery delivery) {
     ServerState before = server(delivery.to());
     try {
       Step.Turn turn = states.turn(before, delivery);
@@ -189,7 +179,6 @@ final class Cluster {
         stalled &= ~(1 << delivery.to());
       }
       turn.outputs().forEach(this::enqueue);
-      return turn.elapsedNanos();
     } catch (Violation violation) {
       throw failure(violation);
     }

@@ -70,7 +70,6 @@ record Delivery(long from, long to, Input input, String label, long fingerprint)
     return switch (input) {
       case Input.Notify notify -> Trace.line(notify.event()).replaceAll("x{40}…\\(.*?\\)", "x");
       case Input.Install install -> Trace.line(new Event.SnapshotReceived(install.meta()));
-      case Input.Elapse elapse -> elapse.nanos() / 1_000_000 + " ms pass";
       case Input.Batched batched -> "in its next turn, " + describe(batched.input());
       case Input.Action action -> action.name().toLowerCase(Locale.ROOT);
     };

@@ -94,17 +94,12 @@ record Disturbance(Kind kind, Delivery delivery, int occurrence, int isolated) i
       case SNAPSHOT ->
           when(server.appliedIndex() > server.log().startIndex(), Input.Action.SNAPSHOT);
       case PROPOSE -> when(server.leads(), new Event.Propose(0, List.of(Model.COMMAND)));
-      case READ ->
-          when(server.leads(), new Event.Read(cluster.commitIndex(), cluster.model().hasLeases()));
+      case READ -> when(server.leads(), new Event.Read(cluster.commitIndex()));
       case FORWARD_WRITE ->
           forwarded(server, cluster, by -> new Event.Propose(0, List.of(Model.COMMAND), by.id()));
       case FORWARD_READ ->
           forwarded(
-              server,
-              cluster,
-              by ->
-                  new Event.Read(
-                      cluster.commitIndex(), cluster.model().hasLeases(), by.id(), by.term()));
+              server, cluster, by -> new Event.Read(cluster.commitIndex(), by.id(), by.term()));
       case TRANSFER ->
           server.configuration().voters().stream()
               .filter(to -> server.leads() && to != server.id())

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Searches the models. {@code -Dbalsa.models=reads,leases} selects some of them, and {@code
+ * Searches the models. {@code -Dbalsa.models=reads,transfer} selects some of them, and {@code
  * -Dbalsa.cost=5} replaces their costs.
  */
 class ExplorerTest {
@@ -108,7 +108,7 @@ class ExplorerTest {
 
   @Test
   void theSeedGivesTheTimeoutThatTheClocksAssume() {
-    Raft core = Models.named("leases").newCore(1, Recovered.NOTHING, 0);
+    Raft core = Models.named("reads").newCore(1, Recovered.NOTHING, 0);
     assertThat((double) core.deadlineNanos() / Model.ELECTION_NANOS).isBetween(1.06, 1.15);
   }
 

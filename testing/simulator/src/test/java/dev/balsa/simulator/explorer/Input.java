@@ -16,9 +16,6 @@ sealed interface Input {
     }
   }
 
-  /** Time that passes without a turn. */
-  record Elapse(long nanos) implements Input {}
-
   /** An input whose event waits for the server's next turn, which then has several events. */
   record Batched(Input input) implements Input {}
 

@@ -24,7 +24,7 @@ final class Model {
 
   /**
    * Makes the first randomized timeout of a turn 1.1 times the minimum. A follower can then grant a
-   * vote before its own timer expires, and elections happen almost as early as leases allow.
+   * vote before its own timer expires.
    */
   static final long SEED = 189;
 
@@ -33,8 +33,6 @@ final class Model {
    * the new leader's no-op, and Figure 8 could not happen.
    */
   static final Bytes COMMAND = Bytes.utf8("x".repeat(990));
-
-  private static final int DRIFT_PERMILLE = 200;
 
   /** Two commands fit in the window and may be uncommitted or unsynced; one fits in the cache. */
   private static final Settings SETTINGS =
@@ -47,7 +45,6 @@ final class Model {
   private Configuration configuration;
   private int servers;
   private String start = "";
-  private Settings settings = SETTINGS;
   private int firstPriority = Settings.PRIORITY_MAX;
   private int cost;
 
@@ -70,12 +67,6 @@ final class Model {
   Model withTarget(long... voters) {
     targets.add(new MembershipTarget(Arrays.stream(voters).boxed().toList(), List.of(), List.of()));
     servers = Math.max(servers, (int) voters[voters.length - 1]);
-    return this;
-  }
-
-  /** Enables leases. Reads then use them, and time passes on all clocks together. */
-  Model withLeases() {
-    settings = settings.withLeases(DRIFT_PERMILLE);
     return this;
   }
 
@@ -109,21 +100,8 @@ final class Model {
   }
 
   Raft newCore(long id, Recovered recovered, long nowNanos) {
-    Settings own = id == 1 ? settings.withPriority(firstPriority) : settings;
+    Settings own = id == 1 ? SETTINGS.withPriority(firstPriority) : SETTINGS;
     return new Raft(id, configuration(id), own, SEED, recovered, nowNanos);
-  }
-
-  /**
-   * Returns the time that passes on another clock while the given time passes on a server's. Clocks
-   * drift in the way that is worst for a lease: a leader's is as slow as allowed, and the clock of
-   * a server that times out is as fast as allowed. The others are slightly slower than that, so
-   * that their promises expire but their timers do not.
-   */
-  static long driftedNanos(long nanos, boolean serverLeads, boolean otherLeads) {
-    long slowest = 1000 - DRIFT_PERMILLE;
-    long fastest = 1000 + DRIFT_PERMILLE;
-    long otherRate = otherLeads ? slowest : fastest * 95 / 100;
-    return Math.ceilDiv(nanos * otherRate, serverLeads ? slowest : fastest);
   }
 
   /** Returns the initial configuration of the cluster. */
@@ -151,10 +129,6 @@ final class Model {
 
   int servers() {
     return servers;
-  }
-
-  boolean hasLeases() {
-    return settings.leases();
   }
 
   List<MembershipTarget> targets() {

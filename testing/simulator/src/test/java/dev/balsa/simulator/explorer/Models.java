@@ -167,19 +167,17 @@ final class Models {
               .allowing(HEARTBEAT, TRANSFER, PROPOSE, TIMEOUT, HOLD)
               .reaching(Mark.PREFERRED, Mark.TRANSFER_DONE, Mark.TRANSFER_TIMED_OUT)
               .upTo(3),
-          new Model("leases", 3)
-              .withLeases()
+          new Model("disconnects", 3)
               .startingWith(ONE_LEADER)
               .allowing(READ, HEARTBEAT, TIMEOUT, TRANSFER, RESTART, DISCONNECT, HOLD)
-              .reaching(Mark.LEASE_READ, Mark.LEASE_MISSING, Mark.PRE_VOTE_IGNORED_BY_PROMISE)
+              .reaching(Mark.TRANSFER_DONE, Mark.READS_LOST)
               .upTo(3),
           new Model("sole-voter", 2)
-              .withLeases()
               .withTarget(1)
               .withTarget(2)
               .startingWith(ONE_LEADER)
               .allowing(CHANGE, READ, TIMEOUT, RESTART, LOSE)
-              .reaching(Mark.LEASE_READ, Mark.LEADER_LEFT, Mark.CAMPAIGN_WITHOUT_VOTE)
+              .reaching(Mark.LEADER_LEFT, Mark.CAMPAIGN_WITHOUT_VOTE)
               .upTo(5),
           new Model("full-disks", 3)
               .startingWith(ONE_LEADER)
@@ -190,12 +188,6 @@ final class Models {
               .startingWith(ONE_LEADER + "propose 1")
               .allowing(READ, TIMEOUT, LOSE)
               .reaching(Mark.READS_HELD, Mark.LEADER_INHERITED_TAIL)
-              .upTo(3),
-          new Model("promises", 3)
-              .withLeases()
-              .startingWith(ONE_LEADER + "heartbeat 1 isolating [3]\n".repeat(3))
-              .allowing(READ, TIMEOUT, RESTART)
-              .reaching(Mark.LEASE_READ, Mark.PRE_VOTE_IGNORED, Mark.PRE_VOTE_IGNORED_BY_PROMISE)
               .upTo(3),
           new Model("forwarded-reads", 3)
               .withLearner()
@@ -209,10 +201,9 @@ final class Models {
               .reaching(Mark.FOLLOWER_COMMITTED_FIRST, Mark.READ_CONFIRMED_BY_FORWARDER)
               .upTo(3),
           new Model("unknown-commit", 3)
-              .withLeases()
               .startingWith(UNKNOWN_COMMIT)
               .allowing(READ, FORWARD_READ, HEARTBEAT, TIMEOUT, RESTART, STALL)
-              .reaching(Mark.LEASE_READ, Mark.READ_CONFIRMED_BY_FORWARDER, Mark.LEADER_DEPOSED)
+              .reaching(Mark.READ_CONFIRMED_BY_FORWARDER, Mark.LEADER_DEPOSED)
               .upTo(3),
           new Model("forwarded-figure-8", 3)
               .startingWith(TWO_LEADERS + "timeout 1 isolating [2]")

@@ -96,10 +96,6 @@ final class Server {
         output(install.outcome(id, stored));
         return stored;
       }
-      case Input.Elapse elapse -> {
-        nowNanos += elapse.nanos();
-        return false;
-      }
       case Input.Batched batched -> {
         prepare(batched.input());
         return false;
@@ -117,12 +113,11 @@ final class Server {
   }
 
   /**
-   * Lets a follower consider every vote request. Without leases, clocks are unrelated, so its
-   * leader may always have been silent for long enough; and an ignored request equals a lost one.
+   * Lets a follower consider every vote request. Clocks are unrelated, so its leader may always
+   * have been silent for long enough; and an ignored request equals a lost one.
    */
   private void expireLeaderContactBefore(Event event) {
-    if (!model.hasLeases()
-        && core.role() == RoleName.FOLLOWER
+    if (core.role() == RoleName.FOLLOWER
         && core.leader() != HardState.NONE
         && event instanceof Event.Received(Message message)
         && (message instanceof Message.PreVote
@@ -167,7 +162,7 @@ final class Server {
     }
   }
 
-  /** The snapshot may include unsynced entries, as one that a witness has fetched does. */
+  /** The snapshot may include unsynced entries, as one that was fetched for a repair does. */
   private void takeSnapshot() {
     Configuration members = log.configuration(appliedIndex, model.configuration());
     SnapshotMeta meta = new SnapshotMeta(appliedIndex, log.term(appliedIndex), members);

@@ -61,7 +61,6 @@ final class ServerStates {
 
   private Step.Turn run(ServerState state, Delivery delivery) {
     Server server = serverIn(state);
-    long startNanos = server.nowNanos();
     try {
       server.accept(delivery.input());
       server.checkHonesty();
@@ -75,9 +74,7 @@ final class ServerStates {
       Delivery caused = Delivery.of(output.from(), output.to(), output.input());
       outputs.add(deliveries.computeIfAbsent(caused.fingerprint(), _ -> caused));
     }
-    long elapsedNanos = server.nowNanos() - startNanos;
-    return new Step.Turn(
-        delivery, next, List.copyOf(outputs), elapsedNanos, List.copyOf(server.marks()));
+    return new Step.Turn(delivery, next, List.copyOf(outputs), List.copyOf(server.marks()));
   }
 
   private Server serverIn(ServerState state) {

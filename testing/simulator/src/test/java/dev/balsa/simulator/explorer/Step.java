@@ -7,15 +7,9 @@ sealed interface Step permits Disturbance, Step.Turn, Step.Heal {
   /**
    * One input to a server, and its results.
    *
-   * @param elapsedNanos the time that passed on the server's clock
    * @param marks see {@link Server#marks}
    */
-  record Turn(
-      Delivery delivery,
-      ServerState next,
-      List<Delivery> outputs,
-      long elapsedNanos,
-      List<String> marks)
+  record Turn(Delivery delivery, ServerState next, List<Delivery> outputs, List<String> marks)
       implements Step {
     @Override
     public String toString() {

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 class MembershipRulesTest {
   private static final Configuration BEGAN = new Configuration(List.of(1L, 2L, 3L));
 
-  private InvariantChecker checker = new InvariantChecker(BEGAN, 5, 1_000, 0, member -> 0);
+  private InvariantChecker checker = new InvariantChecker(BEGAN, 5, 1_000);
   private int writes;
 
   @BeforeEach
   void start() {
-    checker = new InvariantChecker(BEGAN, 5, 1_000, 0, member -> 0);
+    checker = new InvariantChecker(BEGAN, 5, 1_000);
     writes = 0;
     for (long id = 1; id <= 5; id++) {
       checker.started(id, HardState.INITIAL, List.of());

@@ -27,13 +27,12 @@ import org.junit.jupiter.api.Test;
  */
 class RulesTest {
   private InvariantChecker checker =
-      new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 3, 1_000, 0, member -> 0);
+      new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 3, 1_000);
   private int writes;
 
   @BeforeEach
   void start() {
-    checker =
-        new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 3, 1_000, 0, member -> 0);
+    checker = new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 3, 1_000);
     writes = 0;
     for (long id = 1; id <= 3; id++) {
       checker.started(id, HardState.INITIAL, List.of());
@@ -302,7 +301,7 @@ class RulesTest {
 
   @Test
   void soleVoterConfirmsItsOwnReads() {
-    checker = new InvariantChecker(new Configuration(List.of(1L)), 1, 1_000, 0, member -> 0);
+    checker = new InvariantChecker(new Configuration(List.of(1L)), 1, 1_000);
     checker.started(1, HardState.INITIAL, List.of());
     turn(1, becomes(RoleName.CANDIDATE, 1));
     turn(1, becomes(RoleName.LEADER, 1), write(noOp(1, 1)));

@@ -30,8 +30,7 @@ class FaultAtlasTest {
 
   @Test
   void leavesMajorityInEveryPendingConfiguration() {
-    InvariantChecker checker =
-        new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 4, 1, 0, id -> 0);
+    InvariantChecker checker = new InvariantChecker(new Configuration(List.of(1L, 2L, 3L)), 4, 1);
     FaultAtlas atlas = FaultAtlas.ofChanging(checker.cluster());
     assertThat(atlas.admits(4)).as("not a member").isFalse();
     assertThat(atlas.admits(1)).isTrue();

@@ -50,7 +50,7 @@ class ExplorerMutantsTest {
                   "forwarded-writes",
                   "forwarded-figure-8",
                   "forwarded-changes")),
-          Map.entry("Leadership", List.of("leases", "transfer", "promises")),
+          Map.entry("Leadership", List.of("disconnects", "transfer")),
           Map.entry("Membership", List.of("membership", "joint")),
           Map.entry("Cluster levels", List.of("membership")),
           Map.entry("Full disks", List.of("full-disks")),
@@ -80,17 +80,6 @@ class ExplorerMutantsTest {
               snapshot 4
               restart 4
               heartbeat 2 isolating [1, 3]
-              """),
-          new Regression(
-              "Y4",
-              "sole-voter",
-              "a read misses a committed entry",
-              """
-              change 1 to [2]
-              lose AppendEntriesResponse 2->1 #2
-              restart 2
-              timeout 2
-              read 1
               """));
 
   @ParameterizedTest
@@ -120,7 +109,7 @@ class ExplorerMutantsTest {
       delimiter = '|',
       textBlock =
           """
-          M01 | leases | a vote is sent before it is durable | timeout 1
+          M01 | disconnects | a vote is sent before it is durable | timeout 1
           R2b | two-candidates | a vote is changed | release RequestVote 1->2 isolating [1]; restart 2
           M09 | election | a leader lacks the durable votes | timeout 1; stall disk 2; \
             timeout 1 isolating [1, 2]; sync disk 2

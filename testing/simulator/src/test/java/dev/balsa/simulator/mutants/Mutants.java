@@ -17,7 +17,6 @@ public final class Mutants {
     groups.put("Reads", MutantsOfReads.ALL);
     groups.put("Leadership", MutantsOfLeadership.ALL);
     groups.put("Membership", MutantsOfMembers.ALL);
-    groups.put("Witnesses", MutantsOfWitnesses.ALL);
     groups.put("Data loss and rejoining", MutantsOfRejoin.ALL);
     groups.put("Node", MutantsOfNode.ALL);
     groups.put("Client port", MutantsOfPort.ALL);
@@ -36,6 +35,7 @@ public final class Mutants {
   /** Returns the known bugs that are not planted, with the reasons. */
   static Map<String, String> notPlanted() {
     Map<String, String> reason = new LinkedHashMap<>();
+    reason.put("M44", "no linearizable read depends on a clock");
     reason.put("R5", "same as M10");
     reason.put("R6", "same as M09");
     reason.put("E3", "same as M25");

@@ -143,8 +143,8 @@ final class MutantsOfMembers {
               "C6",
               "new members vote before they have caught up",
               CORE + "Reconfiguration.java",
-              "now.isJoint() ? now.voters() : votersOfNextStep(now);",
-              "now.isJoint() ? now.voters() : now.next();"),
+              "now.isJoint() || newVotersHaveCaughtUp(now);",
+              "true;"),
           usual(
               "C7",
               "only the new half of a joint configuration counted",

@@ -55,12 +55,6 @@ final class MutantsOfReads {
               "reads.roundBegins(round, readIndex());",
               "reads.roundBegins(round, state.commitIndex());"),
           usual(
-              "FC2",
-              "a lease's read index omits what a follower has committed",
-              CORE + "Leader.java",
-              "lease.serve(followers, reads, readIndex());",
-              "lease.serve(followers, reads, state.commitIndex());"),
-          usual(
               "FC3",
               "a forwarded read omits what a follower has committed",
               CORE + "Leader.java",

@@ -32,12 +32,6 @@ public final class MutantsOfStories {
               "if (lacksAcknowledged(request)) {",
               "if (request.term() < 0) {"),
           usual(
-              "Y4",
-              "sole voter votes for itself despite its promise",
-              CORE + "Follower.java",
-              "if (state.voteWithholding().forbidsVoteFor(state.id())) {",
-              "if (state.term() < 0) {"),
-          usual(
               "Y5",
               "every rejection after a lost message causes a resend",
               CORE + "Progress.java",

@@ -99,15 +99,6 @@ final class MutantsOfTests {
               "writeFromBeforeResetMakesNoEntryDurable"),
           new Tested(
               usual(
-                  "U5",
-                  "response one round older than the tracked rounds extends the lease",
-                  CORE + "Lease.java",
-                  "response.round() >= ROUNDS",
-                  "response.round() > ROUNDS"),
-              "engine/core/src/test/java/dev/balsa/core/paper/Dissertation641Test.java",
-              "dissertation641_ignoresPromiseFromOldRound"),
-          new Tested(
-              usual(
                   "U6",
                   "member that never responded to the new leader counts as alive",
                   CORE + "ProgressTracker.java",

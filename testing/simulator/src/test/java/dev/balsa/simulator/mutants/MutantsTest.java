@@ -29,16 +29,12 @@ class MutantsTest {
   private static final int THREADS = 2;
 
   @Test
-  void everyMutantStillApplies() throws IOException {
-    List<String> ids = new ArrayList<>();
+  void everyMutantStillApplies() {
     List<Mutant> all = new ArrayList<>(Mutants.all());
     all.addAll(MutantsOfStories.ALL);
     MutantsOfTests.ALL.forEach(tested -> all.add(tested.mutant()));
-    for (Mutant mutant : all) {
-      assertThat(mutant.source()).as(mutant.id()).isNotEmpty();
-      ids.add(mutant.id());
-    }
-    assertThat(ids).doesNotHaveDuplicates();
+    assertThat(all).allSatisfy(mutant -> assertThat(mutant.source()).isNotEmpty());
+    assertThat(all).extracting(Mutant::id).doesNotHaveDuplicates();
   }
 
   @Test

@@ -24,7 +24,6 @@ class LevelPlanTest {
             plan -> plan.membership().any(),
             plan -> plan.membership().rejoins(),
             plan -> plan.faults().containsKey(Fault.OLD_DIRECTORY),
-            plan -> plan.isWitness(plan.leadership().witness()) && plan.leadership().witness() > 0,
             Plan::journals);
     assertThat(kinds).allSatisfy(kind -> assertThat(MIXED).anyMatch(kind));
   }

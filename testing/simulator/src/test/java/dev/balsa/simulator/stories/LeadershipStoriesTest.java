@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.Consistency;
 import dev.balsa.node.RequestException;
 import dev.balsa.simulator.LeadershipSteps;
-import dev.balsa.simulator.MembershipSteps;
 import dev.balsa.simulator.Scenario;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -91,39 +90,6 @@ class LeadershipStoriesTest {
         });
   }
 
-  /** Known bug: a paused leader served reads on an expired lease. */
-  @Test
-  void pausedLeaderDoesNotUseExpiredLease() {
-    LeadershipSteps.playWithLeases(
-        3,
-        s -> {
-          long old = s.leader();
-          s.write(old, "x", "old");
-          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("old");
-          s.pause(old, 6);
-          s.await("another leader", () -> s.leader() != old);
-          s.write(s.leader(), "x", "new");
-          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
-        });
-  }
-
-  /** Known bug: the old leader served lease reads after a transfer. */
-  @Test
-  void transferRevokesLease() {
-    LeadershipSteps.playWithLeases(
-        3,
-        s -> {
-          long old = s.leader();
-          long next = s.others(old).getFirst();
-          s.write(old, "x", "old");
-          s.holdUp(next, old, 0.8);
-          var _ = LeadershipSteps.transfer(s, old, next);
-          s.await("the next leader", () -> s.leads(next));
-          s.write(next, "x", "new");
-          assertThat(LeadershipSteps.read(s, old, Consistency.LEASE, "x")).isEqualTo("new");
-        });
-  }
-
   /** Known bug: every read waited for one lagging or distant follower. */
   @Test
   void oneSlowFollowerDoesNotSlowReads() {
@@ -165,31 +131,6 @@ class LeadershipStoriesTest {
               .isInstanceOf(RequestException.NotDone.class);
           s.join();
           assertThat(LeadershipSteps.read(s, cut, Consistency.bounded(1), "x")).isEqualTo("new");
-        });
-  }
-
-  /** Known bug: a sole voter campaigned right after a restart, during its former leader's lease. */
-  @Test
-  void newSoleVoterKeepsLeasePromise() {
-    LeadershipSteps.playWithLeases(
-        2,
-        s -> {
-          long leader = MembershipSteps.leader(s);
-          long voter = s.others(leader).getFirst();
-          s.write(leader, "x", "old");
-          var _ = MembershipSteps.change(s, leader, members -> members.without(leader));
-          s.awaitExactly("one voter", () -> !MembershipSteps.members(s, voter).isMember(leader));
-          s.cut(leader, voter);
-          s.run(0.05);
-          s.kill(voter);
-          s.start(voter);
-          s.write(voter, "x", "new");
-
-          CompletableFuture<String> read = LeadershipSteps.get(s, leader, Consistency.LEASE, "x");
-          s.run(0.1);
-          assertThat(read).isNotCompleted();
-          s.join();
-          s.kill(leader);
         });
   }
 }
