@@ -68,7 +68,13 @@ final class MessageSamples {
       all.put("ForwardedChangeResponse " + outcome, new ForwardedChangeResponse(1, outcome, "é"));
     }
     Configuration joint =
-        new Configuration(List.of(1L, 2L), List.of(1L, 3L), List.of(), List.of(), List.of(), level);
+        new Configuration(
+            List.of(1L, 2L),
+            List.of(1L, 3L),
+            List.of(),
+            List.of(),
+            List.of(new Configuration.Address(3, "c:2380")),
+            level);
     all.put(
         "SnapshotChunk",
         new SnapshotChunk(
