@@ -317,7 +317,7 @@ public final class LabCommand implements Callable<Integer> {
     return DirectoryCommands.runReportingErrors(() -> {
       if (Files.exists(directory.resolve(Student.FILE))
           && new ProcessRegistry(directory).alive().isEmpty()
-          && Inspection.ofDirectory(directory, true).passed()) {
+          && Inspection.ofDirectory(directory).passed()) {
         System.err.println(
             directory
                 + " contains your finished run, which this command would delete. Use another"

@@ -14,8 +14,6 @@ import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.mirror.MirrorSettings;
 import dev.balsa.lab.mirror.Mirrors;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.lab.transcript.CoreBuild;
-import dev.balsa.lab.transcript.Line;
 import dev.balsa.lab.transcript.Recorder;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.log.snapshots.SnapshotReader;
@@ -27,22 +25,17 @@ import dev.balsa.node.driver.SnapshotContent;
 import dev.balsa.node.sessions.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mirrors and the console log of a node. They start only after the node's log has been opened,
- * so a node that fails to start modifies no file. Thread-safe.
+ * The mirrors, the console log and the transcript of a node. They start only after the node's log
+ * has been opened, so a node that fails to start modifies no file. Thread-safe.
  */
 final class NodeMirrors implements MemberConfig.Observing, NodeObserver, AutoCloseable {
   private static final int READ_BYTES_MAX = 1 << 20;
-
-  /** Enough for more than three hours as the leader of an idle cluster. */
-  private static final long TRANSCRIPT_BYTES_MAX = 64 << 20;
 
   private static final RangeRequest EVERYTHING =
       RangeRequest.range(KeyRange.NO_END, KeyRange.NO_END);
@@ -134,47 +127,24 @@ final class NodeMirrors implements MemberConfig.Observing, NodeObserver, AutoClo
 
   @Override
   public void on(NodeEvent event) {
+    // Record first, so that an event precedes anything that is done on seeing it in the files.
+    Recorder writing = recorder;
+    if (writing != null) {
+      writing.on(event);
+    }
     console().on(event);
     Objects.requireNonNull(narrator, "not started").on(event);
     mirrors().on(event);
     switch (event) {
-      case NodeEvent.Started started -> record(started);
-      case NodeEvent.TurnEnded turn -> {
-        Recorder writing = recorder;
-        if (writing != null) {
-          writing.recordTurn(turn.nowNanos(), turn.events(), turn.effects());
-        }
-      }
+      case NodeEvent.Started _ -> startRecorder();
       case NodeEvent.Restored restored -> restored(restored.meta());
       default -> {}
     }
   }
 
-  /**
-   * Starts the transcript, except in single-step mode, whose rewritten messages could not be
-   * replayed.
-   */
-  private void record(NodeEvent.Started started) {
-    long origin = System.nanoTime() - started.nowNanos();
-    if (oneStepSeconds != null) {
-      return;
-    }
-    Line.Start start =
-        new Line.Start(
-            Line.Start.SCHEMA,
-            CoreBuild.digest(),
-            assignment,
-            started.member(),
-            started.configuration(),
-            started.settings(),
-            started.seed(),
-            started.recovered(),
-            started.nowNanos(),
-            origin,
-            Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+  private void startRecorder() {
     try {
-      recorder =
-          new Recorder(layout.transcript(node), TRANSCRIPT_BYTES_MAX, start, console()::warn);
+      recorder = new Recorder(layout, node, assignment, console()::warn);
     } catch (IOException failed) {
       console()
           .warn("Cannot write this node's transcript, so the run cannot be submitted: " + failed);

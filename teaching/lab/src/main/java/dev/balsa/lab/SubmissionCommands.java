@@ -58,15 +58,10 @@ final class SubmissionCommands {
     }
   }
 
-  /** The options and the error handling that the three commands share. */
+  /** The output and the error handling that the three commands share. */
   @SuppressWarnings("NullAway.Init") // picocli injects the spec
   abstract static class SubmissionCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-
-    @Option(
-        names = "--any-build",
-        description = "Accept runs recorded with another build of Balsa that behaves identically.")
-    boolean anyBuild;
 
     final ChallengeJar challengeJar = new ChallengeJar();
 
@@ -97,7 +92,7 @@ final class SubmissionCommands {
     }
 
     Grading grading(Course course, boolean needsQuiz) {
-      return new Grading(course, anyBuild, needsQuiz, challengeJar, Grading.DEFAULT_TIMEOUT);
+      return new Grading(course, needsQuiz, challengeJar, Grading.DEFAULT_TIMEOUT);
     }
 
     void print(Result result) {
@@ -207,7 +202,7 @@ final class SubmissionCommands {
             ExitCode.USAGE,
             "Your details are incomplete. Run: balsa lab init --dir " + shown(directory) + missing);
       }
-      Inspection inspection = Inspection.ofDirectory(directory, course, anyBuild);
+      Inspection inspection = Inspection.ofDirectory(directory, course);
       Result result = Result.of(inspection, challengeJar);
       if (!json) {
         print(result);
@@ -266,7 +261,7 @@ final class SubmissionCommands {
       name = "check",
       mixinStandardHelpOptions = true,
       description = {
-        "Replays one student's run and applies the same checks as 'lab grade'.",
+        "Applies the checks of 'lab grade' to one student's run.",
         "Exit codes: 1 a check failed, 2 invalid usage, 3 a node is still running."
       })
   static final class Check extends SubmissionCommand {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.lab.evidence.Browser;
 import dev.balsa.lab.process.ProcessRegistry;
-import dev.balsa.lab.replay.SimulatedRun;
 import dev.balsa.lab.submission.Archive;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.LabFixtures;
+import dev.balsa.lab.submission.SimulatedRun;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.lab.transcript.Assignment;
 import dev.balsa.server.process.ExitCode;
@@ -152,7 +152,7 @@ class SubmissionCommandsTest {
         .isEqualTo(ExitCode.FAILED.number());
 
     Student jane = Student.of(dir);
-    LabFixtures.directory(dir, jane, SimulatedRun.exercise(values, false));
+    LabFixtures.directory(dir, jane, SimulatedRun.exercise(values, 0));
     Path archive = Archive.write(dir, Course.of(dir).archive(jane), Map.of());
     assertThat(archive).hasFileName("raft-jd7.zip");
     assertThat(lab("check", archive.toString())).isZero();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays the corpus of every target, or of the one that {@code -Dbalsa.fuzz=NAME} selects. */
 final class CorpusTest {
-  /** These start a server or a cluster, or replay a lab, which is too slow for the quick tier. */
-  private static final List<String> SLOW = List.of("client-port", "lab", "recipes");
+  /** These start a server or a cluster, which is too slow for the quick tier. */
+  private static final List<String> SLOW = List.of("client-port", "recipes");
 
   static List<String> targets() throws IOException {
     String selected = System.getProperty("balsa.fuzz");

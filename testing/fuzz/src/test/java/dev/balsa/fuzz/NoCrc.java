@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.Checksum;
 
 /** Replaces CRC32C in {@link TargetLoader}. Both class names must have the same length. */
-public class NoCrc implements Checksum {
+public final class NoCrc implements Checksum {
   @Override
   public void update(int b) {}
 

@@ -2,7 +2,6 @@ package dev.balsa.fuzz;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.balsa.core.Raft;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -41,11 +40,8 @@ final class TargetLoader extends ClassLoader {
       byte[] bytes =
           new String(in.readAllBytes(), ISO_8859_1)
               .replace("java/util/zip/CRC32C", "dev/balsa/fuzz/NoCrc")
-              .replace("java/util/zip/CRC32", "dev/balsa/fuzz/Crc0")
               .getBytes(ISO_8859_1);
-      // The lab finds the class files of the core through their protection domain.
-      var domain = name.equals(Raft.class.getName()) ? Raft.class.getProtectionDomain() : null;
-      return defineClass(name, bytes, 0, bytes.length, domain);
+      return defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }

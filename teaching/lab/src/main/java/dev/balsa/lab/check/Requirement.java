@@ -77,7 +77,7 @@ public enum Requirement {
   /** LC-45. */
   LC_45("no process is left running"),
   /** LC-49. */
-  LC_49("replaying the nodes' transcripts reproduces their files"),
+  LC_49("the nodes' transcripts record the run"),
   /** LC-50. */
   LC_50("only this lab's processes are listed and stopped");
 

@@ -4,13 +4,12 @@ import static dev.balsa.lab.evidence.Markup.length;
 import static dev.balsa.lab.evidence.Markup.text;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Moment.Committed;
-import dev.balsa.lab.replay.Moment.Elected;
-import dev.balsa.lab.replay.Moment.Exited;
-import dev.balsa.lab.replay.Moment.LeaderChanged;
-import dev.balsa.lab.replay.Moment.Started;
-import dev.balsa.server.text.CommandText;
+import dev.balsa.lab.transcript.Moment;
+import dev.balsa.lab.transcript.Moment.Committed;
+import dev.balsa.lab.transcript.Moment.Elected;
+import dev.balsa.lab.transcript.Moment.Exited;
+import dev.balsa.lab.transcript.Moment.LeaderChanged;
+import dev.balsa.lab.transcript.Moment.Started;
 import java.util.List;
 
 /**
@@ -81,7 +80,8 @@ final class Lanes {
   private void ticks(double height) {
     long begin = moments.isEmpty() ? from : moments.getFirst().nanos();
     double seconds = (to - from) / NANOS_PER_SECOND;
-    double step = STEPS[STEPS.length - 1];
+    // A step of the exercise that was finished on another day is too long for all of the STEPS.
+    double step = Math.ceil(seconds / TICKS_MAX);
     for (int i = STEPS.length - 1; i >= 0; i--) {
       step = seconds / STEPS[i] <= TICKS_MAX ? STEPS[i] : step;
     }
@@ -123,7 +123,7 @@ final class Lanes {
   private long end(List<Moment> own, int leads) {
     for (Moment each : own.subList(leads + 1, own.size())) {
       boolean another = each instanceof LeaderChanged names && names.leader() != each.node();
-      if (another || each instanceof Exited) {
+      if (another || each instanceof Elected || each instanceof Exited) {
         return each.nanos();
       }
     }
@@ -170,11 +170,11 @@ final class Lanes {
         line(x - 5, y + BAR / 2 + 5, x + 5, y + BAR / 2 - 5, "end");
         beside(x, y + 15, ended.killed() ? "killed" : "stopped", "ended");
       }
-      case Committed committed when CommandText.isRequest(committed.entry().payload()) -> {
-        out.append("<rect class=\"").append(color(committed.entry().term())).append("\" x=\"");
+      case Committed committed -> {
+        out.append("<rect class=\"").append(color(committed.term())).append("\" x=\"");
         out.append(length(x - 4)).append("\" y=\"").append(length(y + BAR + 7));
         out.append("\" width=\"8\" height=\"8\"/>\n");
-        String command = CommandText.json(committed.entry().payload());
+        String command = committed.command();
         beside(
             x,
             y + BAR + 15,

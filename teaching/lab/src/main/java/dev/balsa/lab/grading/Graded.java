@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * An upload and its grade.
  *
- * @param seeds identify the run; empty if it was rejected
+ * @param startIds identify the run; empty if it was rejected
  * @param packedMillis when the student created the archive, or 0 if unknown
  * @param report a temporary file with the regenerated report, or null if the run is incomplete
  */
 record Graded(
-    Upload upload, Result result, List<Long> seeds, long packedMillis, @Nullable Path report) {
+    Upload upload, Result result, List<Long> startIds, long packedMillis, @Nullable Path report) {
   /** Closer modification times show when a download was unpacked, not when files were uploaded. */
   private static final long SAME_TIME_MILLIS = 60_000;
 

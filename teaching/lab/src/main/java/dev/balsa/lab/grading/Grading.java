@@ -24,12 +24,10 @@ import java.util.concurrent.TimeoutException;
 /**
  * Grades a class. No upload can keep another one from being graded. Thread-safe.
  *
- * @param anyBuild whether to accept another build of the core that behaves identically
  * @param needsQuiz whether a submission without a valid quiz fails
  * @param timeout how long one upload may take
  */
-public record Grading(
-    Course course, boolean anyBuild, boolean needsQuiz, ChallengeReplay replay, Duration timeout) {
+public record Grading(Course course, boolean needsQuiz, ChallengeReplay replay, Duration timeout) {
   /** The default time limit for one upload. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -48,7 +46,7 @@ public record Grading(
     List<Upload> uploads = Download.uploads(download);
     Path scratch = Files.createTempDirectory("balsa-grade");
     try {
-      UploadCheck check = new UploadCheck(course, anyBuild, replay, scratch);
+      UploadCheck check = new UploadCheck(course, replay, scratch);
       return rows(Roster.newest(gradeAll(uploads, check, progress), course), reports);
     } finally {
       FileTrees.delete(scratch);
@@ -62,7 +60,7 @@ public record Grading(
         Files.isDirectory(real) ? new Upload.Directory(real) : new Upload.Archive(real);
     Path scratch = Files.createTempDirectory("balsa-check");
     try {
-      UploadCheck check = new UploadCheck(course, anyBuild, replay, scratch);
+      UploadCheck check = new UploadCheck(course, replay, scratch);
       return isolated(new Upload(real.toString(), 0, source), check).result();
     } finally {
       FileTrees.delete(scratch);

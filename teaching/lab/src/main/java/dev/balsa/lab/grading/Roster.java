@@ -23,7 +23,7 @@ final class Roster {
   private final Course course;
   private final Map<String, Set<String>> numbersByAccount = new HashMap<>();
   private final Map<String, Set<String>> accountsByNumber = new HashMap<>();
-  private final Map<Long, Set<String>> numbersBySeed = new HashMap<>();
+  private final Map<Long, Set<String>> numbersByStartId = new HashMap<>();
 
   private Roster(Course course) {
     this.course = course;
@@ -59,8 +59,8 @@ final class Roster {
           .add(number);
       accountsByNumber.computeIfAbsent(number, _ -> new TreeSet<>()).add(account);
     }
-    for (long seed : graded.seeds()) {
-      numbersBySeed.computeIfAbsent(seed, _ -> new TreeSet<>()).add(number);
+    for (long startId : graded.startIds()) {
+      numbersByStartId.computeIfAbsent(startId, _ -> new TreeSet<>()).add(number);
     }
   }
 
@@ -110,7 +110,7 @@ final class Roster {
     }
     result = withConflicts(newest, result);
     return new Graded(
-        newest.upload(), result, newest.seeds(), newest.packedMillis(), newest.report());
+        newest.upload(), result, newest.startIds(), newest.packedMillis(), newest.report());
   }
 
   private Result withConflicts(Graded graded, Result result) {
@@ -120,8 +120,8 @@ final class Roster {
         accounts.size() > 1
             ? result.withNote("this number was submitted by " + String.join(" and ", accounts))
             : result;
-    return graded.seeds().stream()
-        .flatMap(seed -> numbersBySeed.getOrDefault(seed, Set.of()).stream())
+    return graded.startIds().stream()
+        .flatMap(startId -> numbersByStartId.getOrDefault(startId, Set.of()).stream())
         .filter(other -> !other.equals(number))
         .findFirst()
         .map(other -> noted.withFault("the same run was submitted by " + other))

@@ -23,7 +23,7 @@ import java.util.zip.ZipFile;
  *
  * @param scratch a directory for temporary files
  */
-record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path scratch) {
+record UploadCheck(Course course, ChallengeReplay replay, Path scratch) {
   /** The maximum nesting depth of archives inside an upload. */
   static final int NESTING_MAX = 2;
 
@@ -46,7 +46,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
       return switch (upload.source()) {
         case Upload.Unusable(String reason) -> Graded.failed(upload, reason);
         case Upload.Directory(Path directory) ->
-            graded(upload, Inspection.ofDirectory(directory, course, anyBuild), 0);
+            graded(upload, Inspection.ofDirectory(directory, course), 0);
         case Upload.Archive(Path file) ->
             archive(upload, Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS), 0);
         case Upload.NestedArchive(Path download, String entry) -> {
@@ -56,7 +56,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
         }
         case Upload.NestedDirectory(Path download, String directory) -> {
           try (ZipFile zip = ArchiveFiles.open(download)) {
-            yield graded(upload, Inspection.ofArchive(zip, directory, course, anyBuild), 0);
+            yield graded(upload, Inspection.ofArchive(zip, directory, course), 0);
           }
         }
       };
@@ -127,7 +127,7 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
                           + ", the newest of "
                           + archives.size()
                           + " nested archives");
-      return new Graded(upload, result, inner.seeds(), inner.packedMillis(), inner.report());
+      return new Graded(upload, result, inner.startIds(), inner.packedMillis(), inner.report());
     }
     // Without a run, a lone student.json still names the student.
     List<ZipEntry> students = new ArrayList<>(listing.students());
@@ -141,13 +141,13 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
     }
     String directory = ZipListing.directory(students.getFirst());
     long packedMillis = zip.stream().mapToLong(ZipEntry::getTime).max().orElse(0);
-    return graded(upload, Inspection.ofArchive(zip, directory, course, anyBuild), packedMillis);
+    return graded(upload, Inspection.ofArchive(zip, directory, course), packedMillis);
   }
 
   private Graded graded(Upload upload, Inspection inspection, long packedMillis)
       throws IOException {
     Result result = Result.of(inspection, replay);
-    if (!(inspection.run() instanceof Inspection.Run.Verified run)) {
+    if (!(inspection.run() instanceof Inspection.Run.Accepted run)) {
       return new Graded(upload, result, List.of(), packedMillis, null);
     }
     Path report = null;
@@ -158,6 +158,6 @@ record UploadCheck(Course course, boolean anyBuild, ChallengeReplay replay, Path
       report = Files.createTempFile(scratch, "report", ".html");
       Files.writeString(report, EvidencePage.html(inspection, title, run.layout(), machine));
     }
-    return new Graded(upload, result, run.seeds(), packedMillis, report);
+    return new Graded(upload, result, run.startIds(), packedMillis, report);
   }
 }

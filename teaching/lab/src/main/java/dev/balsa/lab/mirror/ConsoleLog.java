@@ -80,7 +80,7 @@ public final class ConsoleLog implements NodeObserver, AutoCloseable {
   }
 
   /** Logs the new leader, or its absence, if it differs from the one logged last. */
-  public synchronized void leaderIs(long member) {
+  synchronized void leaderIs(long member) {
     if (member == leader) {
       return;
     }

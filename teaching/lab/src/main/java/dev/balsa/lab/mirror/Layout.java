@@ -95,10 +95,7 @@ public record Layout(Path directory, int size, int basePort) {
     return directory.resolve("node" + node + "_CUSTOMLOG.log");
   }
 
-  /**
-   * Returns the path of a node's transcript, which records every turn of its core across all
-   * incarnations.
-   */
+  /** Returns the path of a node's transcript, which continues across restarts. */
   public Path transcript(long node) {
     return directory.resolve("node" + node + "_TRANSCRIPT.ndjson");
   }

@@ -135,7 +135,7 @@ public final class AutoRun {
     checkNoProcessesLeft("five");
   }
 
-  /** Replays the run from the transcripts of its nodes. */
+  /** Checks the nodes' transcripts as grading does. */
   private void transcripts(String inside, boolean withSteps) throws IOException {
     Path directory = plan.layout(inside, 3).directory();
     Assignment assignment =
@@ -146,7 +146,7 @@ public final class AutoRun {
         new Fact(
             Requirement.LC_49,
             fault.isEmpty(),
-            "transcripts that match the files",
+            "transcripts that grading accepts",
             fault.isEmpty() ? inspection.moments().size() + " events" : fault));
   }
 

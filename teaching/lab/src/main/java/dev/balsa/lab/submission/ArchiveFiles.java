@@ -14,7 +14,8 @@ public final class ArchiveFiles {
   public static final long ARCHIVE_BYTES_MAX = 64L << 20;
 
   /**
-   * The maximum number of bytes decompressed from an archive, enough for three full transcripts.
+   * The maximum number of bytes decompressed from an archive, enough for the full transcripts of
+   * the largest lab.
    */
   static final long CONTENT_BYTES_MAX = 256L << 20;
 

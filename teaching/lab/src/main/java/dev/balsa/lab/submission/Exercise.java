@@ -3,14 +3,14 @@ package dev.balsa.lab.submission;
 import dev.balsa.core.Bytes;
 import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.check.Requirement;
-import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Moment.Committed;
-import dev.balsa.lab.replay.Moment.Elected;
-import dev.balsa.lab.replay.Moment.Exited;
-import dev.balsa.lab.replay.Moment.LeaderChanged;
-import dev.balsa.lab.replay.Moment.Started;
-import dev.balsa.lab.replay.Moment.TermCommitted;
 import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.lab.transcript.Moment;
+import dev.balsa.lab.transcript.Moment.Committed;
+import dev.balsa.lab.transcript.Moment.Elected;
+import dev.balsa.lab.transcript.Moment.Exited;
+import dev.balsa.lab.transcript.Moment.LeaderChanged;
+import dev.balsa.lab.transcript.Moment.Started;
+import dev.balsa.lab.transcript.Moment.TermCommitted;
 import dev.balsa.server.text.CommandText;
 import dev.balsa.server.text.PythonJson;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ final class Exercise {
     String second = command(assignment.second());
     for (Moment each : moments) {
       if (each instanceof Committed committed) {
-        String command = CommandText.json(committed.entry().payload());
+        String command = committed.command();
         if (command.equals(first)) {
           firstValue.putIfAbsent(each.node(), committed);
         } else if (command.equals(second)) {
@@ -73,14 +73,8 @@ final class Exercise {
     return scenes;
   }
 
-  /** Returns when the last step was completed, or {@link Long#MAX_VALUE} if it never was. */
-  long finishedNanos() {
-    Moment caughtUp = scenes.caughtUp();
-    return caughtUp == null ? Long.MAX_VALUE : caughtUp.nanos();
-  }
-
   private Scenes bestAttempt() {
-    long term = firstValue.values().stream().mapToLong(each -> each.entry().term()).min().orElse(0);
+    long term = firstValue.values().stream().mapToLong(Committed::term).min().orElse(0);
     Elected leads = next(Elected.class, null, each -> term == 0 || each.term() == term);
     Moment first = null;
     for (long node = 1; node <= nodes && firstValue.size() == nodes; node++) {

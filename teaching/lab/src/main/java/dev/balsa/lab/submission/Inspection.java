@@ -1,17 +1,15 @@
 package dev.balsa.lab.submission;
 
 import dev.balsa.lab.mirror.Layout;
-import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Replay;
-import dev.balsa.lab.replay.RunConditions;
+import dev.balsa.lab.mirror.MirrorFiles;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.lab.transcript.CoreBuild;
 import dev.balsa.lab.transcript.InconsistencyException;
-import dev.balsa.lab.transcript.Line;
-import dev.balsa.lab.transcript.TranscriptReader;
+import dev.balsa.lab.transcript.Moment;
+import dev.balsa.lab.transcript.Transcript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The result of checking a working directory or an archive. Its strings may contain untrusted text.
  *
  * @param student {@link Student#NONE} if unknown
- * @param run the result of replaying the nodes
+ * @param run the result of reading the nodes' transcripts
  * @param quiz null if there is no valid {@code quiz.json}
  * @param links the content of {@code challenges.txt}, or null if there is none
  * @param machine the student's own description of the machine; not verified
@@ -38,57 +36,46 @@ public record Inspection(
 
   private static final int NODES_MIN = 3;
 
-  /** The result of replaying the nodes. */
+  /** The result of reading the nodes' transcripts. */
   public sealed interface Run {
-    /** The files contradict the transcripts, or cannot be read. */
+    /** A file is missing or malformed, or the run has the wrong student or values. */
     record Rejected(InconsistencyException reason) implements Run {}
 
     /**
-     * The run is genuine, though it may lack steps.
+     * The transcripts are valid, though the run may lack steps.
      *
-     * @param seeds the random seed of each node process, which identifies the run
+     * @param startIds the random ID of each start of a node; they identify the run
      * @param moments the events in time order
      */
-    record Verified(
-        Layout layout, List<Long> seeds, List<Moment> moments, Scenes scenes, List<Step> steps)
+    record Accepted(
+        Layout layout, List<Long> startIds, List<Moment> moments, Scenes scenes, List<Step> steps)
         implements Run {}
   }
 
   /** Checks the nodes of a working directory against the given values, without a student. */
   public static Inspection ofNodes(Path directory, Assignment assignment) throws IOException {
-    List<String> notes = new ArrayList<>();
-    Run run = run(new DirectorySubmissionFiles(directory), assignment, false, false, notes);
-    return new Inspection(Student.NONE, run, null, null, List.of(), notes);
+    Run run = run(new DirectorySubmissionFiles(directory), assignment);
+    return new Inspection(Student.NONE, run, null, null, List.of(), List.of());
   }
 
   /** Checks a working directory against its own course profile. */
-  public static Inspection ofDirectory(Path directory, boolean anyBuild) throws IOException {
-    return ofDirectory(directory, Course.of(directory), anyBuild);
+  public static Inspection ofDirectory(Path directory) throws IOException {
+    return ofDirectory(directory, Course.of(directory));
   }
 
-  /**
-   * Checks a directory.
-   *
-   * @param anyBuild whether to accept another build of the core that behaves identically
-   */
-  public static Inspection ofDirectory(Path directory, Course course, boolean anyBuild)
-      throws IOException {
-    return of(new DirectorySubmissionFiles(directory), course, anyBuild);
+  /** Checks a directory against the given course profile. */
+  public static Inspection ofDirectory(Path directory, Course course) throws IOException {
+    return of(new DirectorySubmissionFiles(directory), course);
   }
 
   /**
    * Checks a directory in an untrusted archive.
    *
    * @param directory "" or a path that ends with a slash
-   * @param anyBuild whether to accept another build of the core that behaves identically
    */
-  public static Inspection ofArchive(
-      ZipFile archive, String directory, Course course, boolean anyBuild) {
+  public static Inspection ofArchive(ZipFile archive, String directory, Course course) {
     try {
-      return of(
-          new ZipSubmissionFiles(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX),
-          course,
-          anyBuild);
+      return of(new ZipSubmissionFiles(archive, directory, ArchiveFiles.CONTENT_BYTES_MAX), course);
     } catch (InconsistencyException inconsistency) {
       return rejected(inconsistency);
     }
@@ -99,7 +86,7 @@ public record Inspection(
     return new Inspection(Student.NONE, new Run.Rejected(reason), null, null, List.of(), List.of());
   }
 
-  static Inspection of(SubmissionFiles material, Course course, boolean anyBuild) {
+  static Inspection of(SubmissionFiles material, Course course) {
     Student student;
     try {
       student = student(material);
@@ -110,7 +97,7 @@ public record Inspection(
     Quiz quiz = quiz(material, notes);
     String links = optional(material, ArchiveFiles.CHALLENGES, notes);
     String machine = optional(material, ArchiveFiles.MACHINE, notes);
-    Run run = run(material, course.assignment(student), anyBuild, true, notes);
+    Run run = run(material, course.assignment(student));
     return new Inspection(
         student, run, quiz, links, machine == null ? List.of() : machine.lines().toList(), notes);
   }
@@ -155,34 +142,30 @@ public record Inspection(
     }
   }
 
-  /**
-   * Replays the nodes and compares their files with the result.
-   *
-   * @param lenient whether to ignore an inconsistency that follows the last step
-   */
-  private static Run run(
-      SubmissionFiles material,
-      Assignment assignment,
-      boolean anyBuild,
-      boolean lenient,
-      List<String> notes) {
+  /** Reads the nodes' transcripts and searches them for the steps. */
+  private static Run run(SubmissionFiles material, Assignment assignment) {
     try {
-      Layout layout = layout(material);
-      Replay replay = replay(material, layout, assignment, anyBuild);
-      List<Moment> moments = replay.moments();
-      Exercise exercise = new Exercise(moments, layout.size(), assignment);
-      InconsistencyException inconsistency = replay.inconsistency();
-      if (inconsistency == null) {
-        new MirrorCheck(material, layout).check(replay);
-        new ConsoleLogCheck(material, layout).check(moments, exercise.finishedNanos());
-      } else if (lenient && exercise.scenes().caughtUp() != null) {
-        // The nodes' files show a later state than the replay reached, so they cannot be compared.
-        notes.add("all steps were complete, so the run was graded up to " + inconsistency.text());
-      } else {
-        throw inconsistency;
+      String first = ArchiveFiles.FIRST_TRANSCRIPT;
+      if (!material.files().contains(first)) {
+        throw new InconsistencyException(
+            first, 0, "this file is missing; the lab has not been run");
       }
-      List<Long> seeds = replay.ends().stream().flatMap(end -> end.seeds().stream()).toList();
-      return new Run.Verified(layout, seeds, moments, exercise.scenes(), exercise.steps());
+      List<Moment> moments = new ArrayList<>(transcript(material, first, 1, assignment));
+      // The first start determines the size, so a node that was added later is not counted.
+      long nodes = ((Moment.Started) moments.getFirst()).nodes();
+      Layout layout = layout(material, Math.clamp(nodes, NODES_MIN, Layout.SIZE_MAX));
+      for (long node = 2; node <= layout.size(); node++) {
+        moments.addAll(transcript(material, name(layout.transcript(node)), node, assignment));
+      }
+      requireNodeFiles(material, layout);
+      moments.sort(Comparator.comparingLong(Moment::nanos));
+      Exercise exercise = new Exercise(moments, layout.size(), assignment);
+      List<Long> startIds =
+          moments.stream()
+              .filter(Moment.Started.class::isInstance)
+              .map(moment -> ((Moment.Started) moment).id())
+              .toList();
+      return new Run.Accepted(layout, startIds, moments, exercise.scenes(), exercise.steps());
     } catch (InconsistencyException inconsistency) {
       return new Run.Rejected(inconsistency);
     } catch (IOException failed) {
@@ -192,10 +175,8 @@ public record Inspection(
   }
 
   /** Derives the nodes' ports from the names of their files. */
-  private static Layout layout(SubmissionFiles material)
-      throws IOException, InconsistencyException {
+  private static Layout layout(SubmissionFiles material, int size) throws InconsistencyException {
     int basePort = Integer.MAX_VALUE;
-    int size = size(material);
     for (String file : material.files()) {
       if (file.endsWith(".storage")) {
         String port = file.substring(file.indexOf('_') + 1, file.indexOf(".storage"));
@@ -213,63 +194,75 @@ public record Inspection(
     }
   }
 
-  /** Returns the cluster's size at node 1's first start; a node that ran later is not counted. */
-  private static int size(SubmissionFiles material) throws IOException, InconsistencyException {
-    String file = ArchiveFiles.FIRST_TRANSCRIPT;
-    if (!material.files().contains(file)) {
-      throw new InconsistencyException(file, 0, "this file is missing; the lab has not been run");
+  /** Returns a node's moments, of which the first is a start with the given assignment. */
+  private static List<Moment> transcript(
+      SubmissionFiles material, String file, long node, Assignment assignment)
+      throws IOException, InconsistencyException {
+    List<Moment> moments = Transcript.parse(file, node, material.text(file));
+    if (moments.isEmpty() || !(moments.getFirst() instanceof Moment.Started started)) {
+      throw new InconsistencyException(file, 1, "the start of the node is missing");
     }
-    try (TranscriptReader reader = new TranscriptReader(file, material.open(file))) {
-      // The replay reports a missing start, and a cluster that is too small.
-      return reader.next() instanceof Line.Start start
-          ? Math.clamp(start.configuration().voters().size(), NODES_MIN, Layout.SIZE_MAX)
-          : NODES_MIN;
+    Assignment recorded = started.assignment();
+    if (!recorded.srn().equals(assignment.srn())) {
+      throw new InconsistencyException(
+          file, 1, "this is a run of '" + recorded.srn() + "', not of '" + assignment.srn() + "'");
+    }
+    if (!recorded.equals(assignment)) {
+      throw new InconsistencyException(
+          file,
+          1,
+          "the node was configured to write "
+              + writes(recorded)
+              + ", but the course profile requires "
+              + writes(assignment)
+              + "; check --course");
+    }
+    return moments;
+  }
+
+  private static String writes(Assignment assignment) {
+    return assignment.variable() + " = " + assignment.first() + " and " + assignment.second();
+  }
+
+  /** Requires the files that the exercise asks students to submit. Their content is not graded. */
+  private static void requireNodeFiles(SubmissionFiles material, Layout layout)
+      throws InconsistencyException {
+    for (long node : layout.nodes()) {
+      MirrorFiles mirrors = layout.mirrors(node);
+      for (Path file :
+          List.of(mirrors.log(), mirrors.storage(), mirrors.state(), layout.customLog(node))) {
+        if (!material.files().contains(name(file))) {
+          throw new InconsistencyException(name(file), 0, "this file is missing");
+        }
+      }
     }
   }
 
-  private static Replay replay(
-      SubmissionFiles material, Layout layout, Assignment assignment, boolean anyBuild)
-      throws IOException, InconsistencyException {
-    List<TranscriptReader> transcripts = new ArrayList<>();
-    try {
-      for (long node : layout.nodes()) {
-        String file = String.valueOf(layout.transcript(node).getFileName());
-        if (!material.files().contains(file)) {
-          throw new InconsistencyException(file, 0, "this file is missing");
-        }
-        transcripts.add(new TranscriptReader(file, material.open(file)));
-      }
-      return Replay.of(
-          transcripts,
-          new RunConditions(assignment, layout.size(), anyBuild ? null : CoreBuild.digest()));
-    } finally {
-      for (TranscriptReader transcript : transcripts) {
-        transcript.close();
-      }
-    }
+  private static String name(Path file) {
+    return String.valueOf(file.getFileName());
   }
 
   /** Returns the checks of all steps; empty if the run was rejected. */
   public List<Step> steps() {
-    return run instanceof Run.Verified verified ? verified.steps() : List.of();
+    return run instanceof Run.Accepted accepted ? accepted.steps() : List.of();
   }
 
   /** Returns the events in time order; empty if the run was rejected. */
   public List<Moment> moments() {
-    return run instanceof Run.Verified verified ? verified.moments() : List.of();
+    return run instanceof Run.Accepted accepted ? accepted.moments() : List.of();
   }
 
   /** Returns the moments that show the steps, or null if the run was rejected. */
   public @Nullable Scenes scenes() {
-    return run instanceof Run.Verified verified ? verified.scenes() : null;
+    return run instanceof Run.Accepted accepted ? accepted.scenes() : null;
   }
 
-  /** Returns whether the run is genuine and contains every step. */
+  /** Returns whether the run was accepted and contains every step. */
   public boolean passed() {
     return fault().isEmpty();
   }
 
-  /** Returns whether the run is genuine and contains one of the {@link #PARTS}. */
+  /** Returns whether the run was accepted and contains one of the {@link #PARTS}. */
   public boolean passed(String part) {
     return Step.passed(steps(), part);
   }

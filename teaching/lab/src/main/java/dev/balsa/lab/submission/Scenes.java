@@ -1,9 +1,9 @@
 package dev.balsa.lab.submission;
 
-import dev.balsa.lab.replay.Moment;
-import dev.balsa.lab.replay.Moment.Elected;
-import dev.balsa.lab.replay.Moment.Exited;
-import dev.balsa.lab.replay.Moment.Started;
+import dev.balsa.lab.transcript.Moment;
+import dev.balsa.lab.transcript.Moment.Elected;
+import dev.balsa.lab.transcript.Moment.Exited;
+import dev.balsa.lab.transcript.Moment.Started;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import java.util.Set;
 /** The submitted files, in a working directory or an archive. Not thread-safe. */
 interface SubmissionFiles {
   /**
-   * The maximum size of a file that is read into memory, in bytes. The mirror files are smaller.
+   * The maximum size of a file that is read into memory, in bytes. A full transcript is smaller.
    */
   int TEXT_BYTES_MAX = 16 << 20;
 

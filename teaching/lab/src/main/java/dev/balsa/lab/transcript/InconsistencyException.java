@@ -19,16 +19,6 @@ public final class InconsistencyException extends Exception {
     this.line = line;
   }
 
-  /** Returns the file name. */
-  public String file() {
-    return file;
-  }
-
-  /** Returns the 1-based line number, or 0 for the whole file. */
-  public long line() {
-    return line;
-  }
-
   /** Returns the message, prefixed with the location. */
   public String text() {
     String place = file + (line == 0 ? "" : ", line " + line);

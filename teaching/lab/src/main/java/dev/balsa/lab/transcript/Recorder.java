@@ -1,124 +1,128 @@
 package dev.balsa.lab.transcript;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
-import dev.balsa.core.Event;
-import dev.balsa.core.Message;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.RoleName;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.log.directory.MemberId;
+import dev.balsa.node.NodeEvent;
+import dev.balsa.node.NodeObserver;
+import dev.balsa.server.text.CommandText;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Writes the transcript of one node on a dedicated thread. Thread-safe; callers never block on disk
- * I/O.
+ * Appends the moments of a running node to its {@link Transcript} on a dedicated thread.
+ * Thread-safe; {@link #on} never blocks on disk I/O.
  *
- * <p>A transcript has no gaps. If the file is full or the queue overflows, the transcript ends with
- * a line that gives the reason.
+ * <p>A killed process cannot record its own exit. Every write therefore ends with a line that says
+ * that the node was killed at that time, and the next write replaces that line.
  */
-public final class Recorder implements AutoCloseable {
-  /** The maximum number of queued turns. */
-  static final int WAITING_TURNS_MAX = 50_000;
+public final class Recorder implements NodeObserver, AutoCloseable {
+  /** The size in bytes beyond which only exits are recorded; enough for about 60,000 commands. */
+  static final int BYTES_MAX = 8 << 20;
 
-  /** The maximum size of queued entries, in bytes. */
-  static final long WAITING_BYTES_MAX = 32L << 20;
+  private static final long WRITE_INTERVAL_MILLIS = 50;
 
-  private record QueuedLine(long nanos, Line line, List<Effect> effects, long bytes) {}
-
-  private final TranscriptFile file;
+  private final Path path;
+  private final long node;
   private final Consumer<String> warnings;
-  private final LinkedBlockingQueue<QueuedLine> waiting = new LinkedBlockingQueue<>();
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
-  private final long origin;
-  private long latestNanos;
-  private boolean ended;
+  private long bytes;
+  private boolean warned;
+  private long committedTerm;
 
   /**
-   * Starts a new incarnation in the node's transcript.
+   * Records the start of a node, and starts the writer thread.
    *
-   * @param warnings receives a warning, on any thread, if the transcript ends early
-   * @throws IOException if the file cannot be written
+   * @param warnings receives a warning, on any thread, if the file is full or cannot be written
+   * @throws IOException if an existing transcript cannot be read
    */
-  public Recorder(Path path, long bytesMax, Line.Start start, Consumer<String> warnings)
+  public Recorder(Layout layout, long node, Assignment assignment, Consumer<String> warnings)
       throws IOException {
+    this.path = layout.transcript(node);
+    this.node = node;
     this.warnings = warnings;
-    this.file = TranscriptFile.open(path, bytesMax);
-    this.latestNanos = start.nanos();
-    this.origin = start.origin();
-    this.ended = file.isFull();
-    waiting.add(new QueuedLine(start.nanos(), start, List.of(), 0));
-    this.thread = Thread.ofPlatform().name("transcript").daemon().start(this::run);
+    // A power failure can leave an incomplete last line, which is dropped.
+    long length = Files.exists(path) ? Files.readString(path, ISO_8859_1).lastIndexOf('\n') + 1 : 0;
+    this.bytes = length;
+    long id = ThreadLocalRandom.current().nextLong();
+    add(new Moment.Started(node, now(), id, layout.size(), assignment));
+    this.thread = Thread.ofPlatform().name("transcript").daemon().start(() -> writeFrom(length));
   }
 
-  /**
-   * Records a turn of the core.
-   *
-   * @param nowNanos the time of the turn; must not decrease
-   */
-  public synchronized void recordTurn(long nowNanos, List<Event> events, List<Effect> effects) {
-    if (ended) {
-      return;
+  @Override
+  public void on(NodeEvent event) {
+    switch (event) {
+      case NodeEvent.TurnEnded turn -> turn.effects().forEach(this::onEffect);
+      case NodeEvent.Applied applied -> onApplied(applied.entry());
+      default -> {}
     }
-    long bytes = bytes(events);
-    if (waiting.size() >= WAITING_TURNS_MAX || waitingBytes.get() + bytes > WAITING_BYTES_MAX) {
-      end(nowNanos, Line.End.TOO_FAST);
+  }
+
+  private void onEffect(Effect effect) {
+    if (effect instanceof Effect.RoleChanged changed && changed.role() == RoleName.LEADER) {
+      add(new Moment.Elected(node, now(), changed.term()));
+    } else if (effect instanceof Effect.LeaderChanged changed) {
+      add(new Moment.LeaderChanged(node, now(), changed.term(), MemberId.number(changed.leader())));
+    }
+  }
+
+  private void onApplied(Entry entry) {
+    if (entry.term() > committedTerm) {
+      committedTerm = entry.term();
+      add(new Moment.TermCommitted(node, now(), entry.term()));
+    }
+    if (entry.kind() == EntryKind.COMMAND && CommandText.isRequest(entry.payload())) {
+      String command = CommandText.json(entry.payload());
+      add(new Moment.Committed(node, now(), entry.index(), entry.term(), command));
+    }
+  }
+
+  private static long now() {
+    return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+  }
+
+  private synchronized void add(Moment moment) {
+    byte[] line = Transcript.line(moment).getBytes(UTF_8);
+    if (bytes + line.length <= BYTES_MAX) {
+      bytes += line.length;
+      pending.writeBytes(line);
+    } else if (!warned) {
+      warned = true;
       warnings.accept(
-          "Stopped writing the transcript: events arrive faster than they can be written.");
-      return;
-    }
-    add(nowNanos, new Line.Turn(nowNanos - latestNanos, events), effects, bytes);
-  }
-
-  private void add(long nanos, Line line, List<Effect> effects, long bytes) {
-    latestNanos = nanos;
-    waitingBytes.addAndGet(bytes);
-    waiting.add(new QueuedLine(nanos, line, effects, bytes));
-  }
-
-  private void end(long nowNanos, String reason) {
-    if (!ended) {
-      ended = true;
-      add(nowNanos, new Line.End(nowNanos - latestNanos, reason), List.of(), 0);
+          "The transcript "
+              + path
+              + " has reached its limit of "
+              + (BYTES_MAX >> 20)
+              + " MiB. Later events are not recorded and cannot be submitted. To start over: "
+              + "balsa lab reset");
     }
   }
 
-  private static long bytes(List<Event> events) {
-    long bytes = 0;
-    for (int i = 0; i < events.size(); i++) {
-      switch (events.get(i)) {
-        case Event.Received(Message.AppendEntries request) ->
-            bytes += Entry.sizeBytes(request.entries());
-        case Event.Propose proposal ->
-            bytes += proposal.commands().stream().mapToLong(each -> each.length()).sum();
-        case Event.LogRead read -> bytes += Entry.sizeBytes(read.entries());
-        default -> {}
-      }
-    }
-    return bytes;
-  }
-
-  private void run() {
-    List<QueuedLine> pieces = new ArrayList<>();
-    try (file) {
-      boolean going = !file.isFull();
-      while (going) {
-        pieces.add(waiting.take());
-        waiting.drainTo(pieces);
-        for (int i = 0; i < pieces.size() && going; i++) {
-          QueuedLine piece = pieces.get(i);
-          waitingBytes.addAndGet(-piece.bytes());
-          going = file.add(piece.line(), piece.effects());
-        }
-        pieces.clear();
-        file.write();
-      }
-      if (file.isFull()) {
-        full();
-      }
+  private void writeFrom(long offset) {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.setLength(offset);
+      file.seek(offset);
+      do {
+        write(file, true);
+      } while (!closed.await(WRITE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+      write(file, false);
     } catch (IOException failed) {
       warnings.accept("Stopped writing the transcript (the node keeps running): " + failed);
     } catch (InterruptedException stop) {
@@ -126,20 +130,23 @@ public final class Recorder implements AutoCloseable {
     }
   }
 
-  private void full() {
+  /** Writes the pending lines and an exit, and leaves the file pointer in front of the exit. */
+  private void write(RandomAccessFile file, boolean killed) throws IOException {
+    byte[] exit = Transcript.line(new Moment.Exited(node, now(), killed)).getBytes(UTF_8);
+    byte[] lines;
     synchronized (this) {
-      ended = true;
+      pending.writeBytes(exit);
+      lines = pending.toByteArray();
+      pending.reset();
     }
-    waiting.clear();
-    warnings.accept(file.fullMessage());
+    file.write(lines);
+    file.seek(file.getFilePointer() - exit.length);
   }
 
-  /** Writes the queued lines and closes the transcript. Idempotent. */
+  /** Records that the node has stopped, and waits until the file is written. Idempotent. */
   @Override
   public void close() {
-    synchronized (this) {
-      end(Math.max(System.nanoTime() - origin, latestNanos), Line.End.STOPPED);
-    }
+    closed.countDown();
     try {
       thread.join();
     } catch (InterruptedException interrupted) {

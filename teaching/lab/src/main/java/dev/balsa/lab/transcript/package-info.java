@@ -1,7 +1,4 @@
-/**
- * Transcripts for replaying lab nodes: the events of each turn of the core, and a digest of its
- * effects.
- */
+/** The transcripts in which lab nodes record the moments that the report and grading need. */
 @NullMarked
 package dev.balsa.lab.transcript;
 

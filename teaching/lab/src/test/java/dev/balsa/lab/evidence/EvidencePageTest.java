@@ -22,10 +22,7 @@ class EvidencePageTest {
     Path done = LabFixtures.directory(directory, LabFixtures.ASHA, 0);
     page =
         EvidencePage.html(
-            Inspection.ofDirectory(done, false),
-            NAME,
-            new Layout(done, 3, 8000),
-            List.of("Java 25"));
+            Inspection.ofDirectory(done), NAME, new Layout(done, 3, 8000), List.of("Java 25"));
   }
 
   @Test

@@ -13,6 +13,9 @@ import dev.balsa.lab.submission.ChallengeReplay;
 import dev.balsa.lab.submission.Course;
 import dev.balsa.lab.submission.LabFixtures;
 import dev.balsa.lab.submission.Student;
+import dev.balsa.lab.transcript.Assignment;
+import dev.balsa.lab.transcript.Moment;
+import dev.balsa.lab.transcript.Transcript;
 import dev.balsa.testing.SystemTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -52,7 +55,7 @@ class GradingTest {
   }
 
   private List<Row> grade(Path root) throws Exception {
-    return new Grading(Course.DEFAULT, false, needsQuiz, replay, timeout)
+    return new Grading(Course.DEFAULT, needsQuiz, replay, timeout)
         .grade(
             root, directory.resolve("reports"), new ProgressBar(new PrintWriter(progress), true));
   }
@@ -248,10 +251,10 @@ class GradingTest {
 
   @Test
   @SystemTest
-  void rejectsArchiveWithOverlongLine() throws Exception {
+  void rejectsArchiveWithOversizedTranscript() throws Exception {
     Map<String, byte[]> bomb = new TreeMap<>(ravi);
     bomb.put("node1_TRANSCRIPT.ndjson", new byte[25 << 20]);
-    assertThat(faultOf(zip(bomb))).contains("line 1: the line is longer than");
+    assertThat(faultOf(zip(bomb))).contains("this file is larger than");
   }
 
   @Test
@@ -325,9 +328,8 @@ class GradingTest {
   @Test
   void sanitizesFormulasAndEscapeSequences() throws Exception {
     download.put("=1+1\u001b[2J.zip", zip(with(ravi, "student.json", "\u001b[2J")));
-    download.put(
-        ASHA + ".zip",
-        zip(with(asha, "node1_TRANSCRIPT.ndjson", "{\"\\u001b\":1,\"is\":\"00000000\"}\n")));
+    String start = Transcript.line(new Moment.Started(1, 0, 0, 3, Assignment.of("\u001b")));
+    download.put(ASHA + ".zip", zip(with(asha, "node1_TRANSCRIPT.ndjson", start)));
     GradeTable table = new GradeTable(Course.DEFAULT, rows());
     assertThat(table.csv().getLast()).contains("\"'=1+1?[2J.zip");
     assertThat(table.text().toString() + table.csv()).doesNotContain("\u001b");

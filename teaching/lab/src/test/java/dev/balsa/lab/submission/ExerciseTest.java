@@ -3,12 +3,12 @@ package dev.balsa.lab.submission;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.replay.SimulatedRun;
+import dev.balsa.lab.evidence.EvidencePage;
+import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.transcript.Assignment;
-import dev.balsa.lab.transcript.DigestChain;
-import dev.balsa.lab.transcript.Line;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,11 +20,11 @@ class ExerciseTest {
   private static final Assignment VALUES = Assignment.of(LabFixtures.ASHA.srn());
 
   @TempDir private Path directory;
-  private final SimulatedRun run = SimulatedRun.of(VALUES, 0);
+  private final SimulatedRun run = new SimulatedRun(VALUES, 0);
 
   private Inspection inspect() throws Exception {
     LabFixtures.directory(directory, LabFixtures.ASHA, run.stopAll());
-    return Inspection.ofDirectory(directory, false);
+    return Inspection.ofDirectory(directory);
   }
 
   private List<String> passedSteps() throws Exception {
@@ -37,17 +37,17 @@ class ExerciseTest {
 
   private void steps2bAnd2c() {
     long old = run.stopLeader(false);
-    run.write(VALUES.second()).rejoin(old);
+    run.write(VALUES.second()).start(old);
   }
 
   /** The variable already has the second value, so the new leader writes nothing. */
   private void repeat2bAnd2c() {
     long old = run.stopLeader(false);
-    run.advance(6_000).rejoin(old);
+    run.advance(6_000).start(old);
   }
 
   private void restartTooEarly() {
-    run.rejoin(run.stopLeader(false)).write(VALUES.second());
+    run.start(run.stopLeader(false)).write(VALUES.second());
   }
 
   @Test
@@ -65,7 +65,7 @@ class ExerciseTest {
   @Test
   void step2bNeedsAStoppedLeader() throws Exception {
     step2a();
-    run.unplannedElection().write(VALUES.second());
+    run.elect().write(VALUES.second());
     assertThat(passedSteps()).containsExactly("2a");
   }
 
@@ -106,7 +106,7 @@ class ExerciseTest {
   @Test
   void unplannedElectionMayWriteSecondValue() throws Exception {
     step2a();
-    run.unplannedElection().write(VALUES.second());
+    run.elect().write(VALUES.second());
     repeat2bAnd2c();
     assertThat(inspect().fault()).isEmpty();
   }
@@ -115,13 +115,13 @@ class ExerciseTest {
   void electionMayHappenWhileOldLeaderRejoins() throws Exception {
     step2a();
     run.stopLeader(false);
-    run.write(VALUES.second()).stopAll().startAll().advance(5_000);
+    run.write(VALUES.second()).stopAll().startAll().elect();
     assertThat(inspect().fault()).isEmpty();
   }
 
   @Test
   void step2aCanFollowAnotherValue() throws Exception {
-    run.startAll().write("x").write(VALUES.second()).unplannedElection().write(VALUES.first());
+    run.startAll().write("x").write(VALUES.second()).elect().write(VALUES.first());
     repeat2bAnd2c();
     assertThat(inspect().fault()).isEmpty();
   }
@@ -134,50 +134,33 @@ class ExerciseTest {
     assertThat(inspect().fault()).isEmpty();
   }
 
-  /** The first boot runs the lab from an uptime of 1,000 s. */
-  @ParameterizedTest
-  @ValueSource(longs = {60_000, 990_000, 1_001_000, 5_000_000})
-  void finishedRunSurvivesReboot(long uptimeMillis) throws Exception {
+  @Test
+  void leaderMayBeKilled() throws Exception {
     step2a();
-    steps2bAnd2c();
-    run.reboot(uptimeMillis).start(1).advance(2_000);
+    long old = run.stopLeader(true);
+    run.write(VALUES.second()).start(old);
     assertThat(inspect().fault()).isEmpty();
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {60_000, 1_020_000, 5_000_000})
-  void labCanContinueAfterReboot(long uptimeMillis) throws Exception {
-    step2a();
-    long old = run.stopLeader(false);
-    run.write(VALUES.second()).advance(60_000).reboot(uptimeMillis);
-    run.start(old).advance(5_000).startAll().advance(5_000);
-    assertThat(inspect().fault()).isEmpty();
-  }
-
-  @Test
-  void suspendIsNotTreatedAsReboot() throws Exception {
-    step2a();
-    long old = run.stopLeader(false);
-    run.write(VALUES.second()).suspend(7_200).rejoin(old);
-    assertThat(inspect().fault()).isEmpty();
-  }
-
-  @Test
-  void finishedRunSurvivesFullTranscript() throws Exception {
+  @ValueSource(longs = {2_000, 3_000, 4_000, 5_000, 3_600_000})
+  void finishedRunSurvivesClockThatIsSetBack(long millis) throws Exception {
     step2a();
     steps2bAnd2c();
-    inspect();
-    Path transcript = directory.resolve("node2_TRANSCRIPT.ndjson");
-    List<String> lines = Files.readAllLines(transcript);
-    String digest = lines.get(lines.size() - 2).replaceAll(".*\"is\":\"(\\w+)\"}", "$1");
-    lines.set(
-        lines.size() - 1, new DigestChain(digest).line(new Line.End(0, Line.End.FULL), List.of()));
-    Files.write(transcript, lines);
-    Files.writeString(directory.resolve("127.0.0.1_8001.storage"), "{\"term\": 9}\n");
+    run.stopAll().advance(-millis).startAll();
+    assertThat(inspect().fault()).isEmpty();
+  }
 
-    Inspection inspection = Inspection.ofDirectory(directory, false);
+  @Test
+  void labCanContinueAWeekLater() throws Exception {
+    step2a();
+    long old = run.stopLeader(false);
+    run.write(VALUES.second()).stopAll().start(old).advance(Duration.ofDays(7).toMillis());
+    run.startAll().elect();
+    Inspection inspection = inspect();
     assertThat(inspection.fault()).isEmpty();
-    assertThat(inspection.notes()).singleElement().asString().contains("graded up to node2_");
+    String report = EvidencePage.html(inspection, "", new Layout(directory, 3, 8000), List.of());
+    assertThat(report.lines().filter(line -> line.contains("\"tick\""))).hasSizeBetween(3, 39);
   }
 
   @Test
@@ -185,39 +168,9 @@ class ExerciseTest {
     step2a();
     steps2bAnd2c();
     inspect();
-    SimulatedRun later = SimulatedRun.of(VALUES.with("other", null, null), 7).start(1).stopAll();
-    Files.write(
-        directory.resolve("node1_TRANSCRIPT.ndjson"), later.transcripts().getFirst(), APPEND);
-    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
-  }
-
-  @Test
-  void finishedRunSurvivesLaterElectionsLoggedElsewhere() throws Exception {
-    step2a();
-    steps2bAnd2c();
-    inspect();
-    Path console = directory.resolve("node2_CUSTOMLOG.log");
-    String finished = Files.readString(console);
-    Files.delete(directory.resolve("node1_CUSTOMLOG.log"));
-    Files.delete(directory.resolve("node3_CUSTOMLOG.log"));
-    run.advance(1_000).startAll().advance(15_000);
-    inspect();
-    // With --edition 2021, a node writes its console lines to other files.
-    Files.writeString(console, finished);
-    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
-  }
-
-  @Test
-  void stepsAfterAnInvalidLineDoNotCount() throws Exception {
-    step2a();
-    steps2bAnd2c();
-    inspect();
-    Path transcript = directory.resolve("node2_TRANSCRIPT.ndjson");
-    List<String> lines = Files.readAllLines(transcript);
-    lines.set(20, "edited");
-    Files.write(transcript, lines);
-    assertThat(Inspection.ofDirectory(directory, false).fault())
-        .startsWith("node2_TRANSCRIPT.ndjson, line 21: ");
+    SimulatedRun later = new SimulatedRun(VALUES.with("other", null, null), 7).start(1).stopAll();
+    Files.writeString(directory.resolve("node1_TRANSCRIPT.ndjson"), later.transcript(1), APPEND);
+    assertThat(Inspection.ofDirectory(directory).fault()).isEmpty();
   }
 
   @Test
@@ -227,6 +180,6 @@ class ExerciseTest {
     inspect();
     Files.copy(
         directory.resolve("node3_TRANSCRIPT.ndjson"), directory.resolve("node4_TRANSCRIPT.ndjson"));
-    assertThat(Inspection.ofDirectory(directory, false).fault()).isEmpty();
+    assertThat(Inspection.ofDirectory(directory).fault()).isEmpty();
   }
 }

@@ -4,7 +4,6 @@ import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.lab.transcript.InconsistencyException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,31 +17,26 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InspectionTest {
   @TempDir private Path directory;
 
   @BeforeEach
-  void doTheExercise() throws IOException, InconsistencyException {
+  void doTheExercise() throws IOException {
     LabFixtures.directory(directory, LabFixtures.ASHA, 0);
   }
 
-  private void replace(String file, String text, String other) throws IOException {
-    Path path = directory.resolve(file);
-    String before = Files.readString(path);
-    assertThat(before).contains(text);
-    Files.writeString(path, before.replace(text, other));
-  }
-
   private String fault() throws IOException {
-    Inspection inspection = Inspection.ofDirectory(directory, false);
+    Inspection inspection = Inspection.ofDirectory(directory);
     assertThat(inspection.passed()).isFalse();
     return inspection.fault();
   }
 
   @Test
   void validDirectoryPassesEveryStep() throws Exception {
-    Inspection inspection = Inspection.ofDirectory(directory, false);
+    Inspection inspection = Inspection.ofDirectory(directory);
 
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.steps())
@@ -51,34 +45,23 @@ class InspectionTest {
     assertThat(inspection.passed()).isTrue();
   }
 
-  @Test
-  void detectsEditedLog() throws Exception {
-    replace("127.0.0.1_8001.log", "HashCode", "HashCoda");
-    assertThat(fault()).startsWith("127.0.0.1_8001.log, line 2: found ");
-  }
-
-  @Test
-  void detectsEditedTerm() throws Exception {
-    replace("127.0.0.1_8000.storage", "\"term\": 2", "\"term\": 1");
-    assertThat(fault()).startsWith("127.0.0.1_8000.storage, line 1: ").contains("\"term\": 2");
-  }
-
-  @Test
-  void detectsEditedState() throws Exception {
-    replace("127.0.0.1_8002.state_machine", "HashCode", "HashCoda");
-    assertThat(fault()).startsWith("127.0.0.1_8002.state_machine, line 1: ");
-  }
-
-  @Test
-  void detectsFalseLeaderInConsoleLog() throws Exception {
-    replace("node2_CUSTOMLOG.log", "127.0.0.1:8002", "127.0.0.1:8001");
-    assertThat(fault()).startsWith("node2_CUSTOMLOG.log, line ").contains("127.0.0.1:8001");
-  }
-
-  @Test
-  void detectsWriteLoggedByNonLeader() throws Exception {
-    replace("node2_CUSTOMLOG.log", "Leader is now: None\n", "Done writing VARIABLE\n");
-    assertThat(fault()).startsWith("node2_CUSTOMLOG.log, line ");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "edited",
+        "{'nanos':1,'kind':'crowned'}",
+        "{'nanos':1,'kind':null}",
+        "{'nanos':1,'kind':'elected'}",
+        "{'nanos':'soon','kind':'stopped'}",
+        "{'nanos':1e999999999,'kind':'stopped'}",
+        "{'nanos':9223372036854775807,'kind':'stopped'}"
+      })
+  void rejectsMalformedLine(String line) throws Exception {
+    Path transcript = directory.resolve("node2_TRANSCRIPT.ndjson");
+    List<String> lines = Files.readAllLines(transcript);
+    lines.set(2, line.replace('\'', '"'));
+    Files.write(transcript, lines);
+    assertThat(fault()).startsWith("node2_TRANSCRIPT.ndjson, line 3: this line is malformed");
   }
 
   @Test
@@ -99,7 +82,7 @@ class InspectionTest {
 
   private @Nullable Quiz quiz(String json) throws IOException {
     Files.writeString(directory.resolve("quiz.json"), json);
-    Inspection inspection = Inspection.ofDirectory(directory, false);
+    Inspection inspection = Inspection.ofDirectory(directory);
     assertThat(inspection.fault()).isEmpty();
     assertThat(inspection.notes()).hasSize(inspection.quiz() == null ? 1 : 0);
     return inspection.quiz();
@@ -143,14 +126,13 @@ class InspectionTest {
   void rejectedRunKeepsQuizScore() throws Exception {
     Files.writeString(directory.resolve("quiz.json"), LabFixtures.quiz(8));
     Files.delete(directory.resolve("127.0.0.1_8001.log"));
-    assertThat(Inspection.ofDirectory(directory, false).quiz()).isEqualTo(new Quiz(8, 10));
+    assertThat(Inspection.ofDirectory(directory).quiz()).isEqualTo(new Quiz(8, 10));
   }
 
   @Test
   void readingAnArchiveStopsAtTheLimit() throws Exception {
     try (ZipFile zip = ArchiveFiles.open(Archive.write(directory, "a", Map.of()))) {
-      Inspection inspection =
-          Inspection.of(new ZipSubmissionFiles(zip, "", 2_000), Course.DEFAULT, false);
+      Inspection inspection = Inspection.of(new ZipSubmissionFiles(zip, "", 2_000), Course.DEFAULT);
       assertThat(inspection.student()).isEqualTo(LabFixtures.ASHA);
       assertThat(inspection.fault()).contains("the archive expands to more than");
     }

@@ -1,113 +1,140 @@
 package dev.balsa.lab.transcript;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Configuration;
-import dev.balsa.core.Event;
-import dev.balsa.core.Recovered;
-import dev.balsa.core.Settings;
+import dev.balsa.core.Effect;
+import dev.balsa.core.Entry;
+import dev.balsa.core.EntryKind;
+import dev.balsa.core.HardState;
+import dev.balsa.core.MemberState;
+import dev.balsa.core.RoleName;
+import dev.balsa.kv.Commands;
+import dev.balsa.kv.StoreLimits;
+import dev.balsa.kv.requests.PutRequest;
+import dev.balsa.lab.mirror.Layout;
+import dev.balsa.node.NodeEvent;
+import dev.balsa.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RecorderTest {
-  private static final long MIB = 1 << 20;
-
   @TempDir private Path directory;
-  private final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-  private Recorder recorder(long bytesMax) throws IOException {
-    Line.Start start =
-        new Line.Start(
-            Line.Start.SCHEMA,
-            "build",
-            Assignment.NONE,
-            1,
-            new Configuration(List.of(1L)),
-            Settings.DEFAULT,
-            7,
-            Recovered.NOTHING,
-            10,
-            20,
-            "now");
-    return new Recorder(file(), bytesMax, start, warnings::add);
+  private Recorder recorder() throws IOException {
+    return new Recorder(new Layout(directory, 3, 8000), 1, Assignment.NONE, warnings::add);
   }
 
   private Path file() {
-    return directory.resolve("node1.transcript");
+    return directory.resolve("node1_TRANSCRIPT.ndjson");
   }
 
-  private List<Line> lines() throws Exception {
-    List<Line> lines = new ArrayList<>();
-    try (TranscriptReader reader = new TranscriptReader("t", Files.newInputStream(file()))) {
-      for (Line line = reader.next(); line != null; line = reader.next()) {
-        reader.check(List.of());
-        lines.add(line);
-      }
-    }
-    return lines;
+  private List<Moment> moments() throws Exception {
+    return Transcript.parse("file", 1, Files.readString(file()));
+  }
+
+  private static NodeEvent put(long index, String value) {
+    Bytes command =
+        Commands.encode(PutRequest.of(Bytes.utf8("k"), Bytes.utf8(value)), StoreLimits.DEFAULT);
+    return new NodeEvent.Applied(new Entry(index, 4, EntryKind.COMMAND, command), Bytes.EMPTY);
   }
 
   @Test
-  void restartAppendsToSameFile() throws Exception {
-    for (int life = 0; life < 3; life++) {
-      try (Recorder recorder = recorder(MIB)) {
-        recorder.recordTurn(15, List.of(new Event.Persisted(1)), List.of());
-      }
+  void recordsEveryKindOfMoment() throws Exception {
+    try (Recorder recorder = recorder()) {
+      List<Effect> effects =
+          List.of(
+              new Effect.RoleChanged(RoleName.CANDIDATE, 4),
+              new Effect.RoleChanged(RoleName.LEADER, 4),
+              new Effect.LeaderChanged(4, 1));
+      MemberState state = MemberState.stopped(1, HardState.INITIAL, 0);
+      recorder.on(new NodeEvent.TurnEnded(0, state, List.of(), effects));
+      recorder.on(
+          new NodeEvent.Applied(new Entry(1, 4, EntryKind.NO_OP, Bytes.EMPTY), Bytes.EMPTY));
+      recorder.on(put(2, "v"));
     }
 
-    assertThat(lines())
-        .hasSize(9)
-        .contains(new Line.Turn(5, List.of(new Event.Persisted(1))))
-        .last()
-        .isInstanceOf(Line.End.class);
+    assertThat(moments())
+        .usingRecursiveComparison()
+        .ignoringFields("nanos", "id")
+        .isEqualTo(
+            List.of(
+                new Moment.Started(1, 0, 0, 3, Assignment.NONE),
+                new Moment.Elected(1, 0, 4),
+                new Moment.LeaderChanged(1, 0, 4, 1),
+                new Moment.TermCommitted(1, 0, 4),
+                new Moment.Committed(1, 0, 2, 4, "{\"k\": \"v\"}"),
+                new Moment.Exited(1, 0, false)));
     assertThat(warnings).isEmpty();
   }
 
   @Test
-  void truncatesPartialLineOfKilledProcess() throws Exception {
-    recorder(MIB).close();
-    Files.writeString(file(), "{\"Turn\":{\"af", StandardOpenOption.APPEND);
-    assertThat(lines()).hasSize(2);
+  void transcriptOfIdleNodeEndsWithAKillThatIsKeptUpToDate() throws Exception {
+    try (var _ = recorder()) {
+      Await.until("the first write", () -> Files.exists(file()) && moments().size() == 2);
+      Moment first = moments().getLast();
+      Await.until("another write", () -> !moments().getLast().equals(first));
 
-    recorder(MIB).close();
-
-    assertThat(lines()).hasSize(4);
+      assertThat(moments())
+          .hasSize(2)
+          .last()
+          .matches(last -> last instanceof Moment.Exited exited && exited.killed());
+    }
   }
 
   @Test
-  void transcriptEndsWhenFileIsFull() throws Exception {
-    try (Recorder recorder = recorder(10_000)) {
-      for (int i = 0; i < 100; i++) {
-        Event large = new Event.Propose(i, List.of(Bytes.wrap(new byte[1_000])));
-        recorder.recordTurn(10 + i, List.of(large), List.of());
+  void commandAppliedAgainAfterRestartCountsOnce() throws Exception {
+    for (int start = 0; start < 3; start++) {
+      try (Recorder recorder = recorder()) {
+        recorder.on(put(1, "v"));
       }
     }
 
-    assertThat(lines()).hasSizeLessThan(10).last().isEqualTo(new Line.End(0, Line.End.FULL));
-    assertThat(warnings).singleElement().asString().contains("balsa lab reset");
-
-    recorder(10_000).close();
-    assertThat(lines()).last().isEqualTo(new Line.End(0, Line.End.FULL));
-    assertThat(warnings).hasSize(2);
+    assertThat(moments()).filteredOn(Moment.Committed.class::isInstance).hasSize(1);
+    assertThat(moments())
+        .filteredOn(Moment.Started.class::isInstance)
+        .extracting("id")
+        .hasSize(3)
+        .doesNotHaveDuplicates();
   }
 
   @Test
-  void transcriptEndsWhenQueueOverflows() throws Exception {
-    try (Recorder recorder = recorder(100 * MIB)) {
-      Event large = new Event.Propose(1, List.of(Bytes.wrap(new byte[40 << 20])));
-      recorder.recordTurn(11, List.of(large), List.of());
-      recorder.recordTurn(12, List.of(), List.of());
+  void dropsIncompleteLastLine() throws Exception {
+    recorder().close();
+    Files.writeString(file(), "{\"nanos\":17", StandardOpenOption.APPEND);
+    assertThat(moments()).hasSize(2);
+
+    recorder().close();
+
+    assertThat(moments()).hasSize(4);
+  }
+
+  @Test
+  void fullTranscriptStopsGrowingAndStaysValid() throws Exception {
+    for (int start = 0; start < 2; start++) {
+      try (Recorder recorder = recorder()) {
+        for (int index = 1; index <= 20; index++) {
+          recorder.on(put(index, "v".repeat(Recorder.BYTES_MAX / 16)));
+        }
+      }
     }
 
-    assertThat(lines()).hasSize(2).last().isEqualTo(new Line.End(1, Line.End.TOO_FAST));
-    assertThat(warnings).hasSize(1);
+    assertThat(Files.size(file())).isLessThan(Recorder.BYTES_MAX);
+    assertThat(moments()).filteredOn(Moment.Committed.class::isInstance).hasSize(15);
+    assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("balsa lab reset"));
+  }
+
+  @Test
+  void rejectsTooManyExits() {
+    String text = Transcript.line(new Moment.Exited(1, 0, false)).repeat(Transcript.EXITS_MAX + 1);
+    assertThatThrownBy(() -> Transcript.parse("file", 1, text)).hasMessageContaining("1000 times");
   }
 }
