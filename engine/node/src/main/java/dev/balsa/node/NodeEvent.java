@@ -1,7 +1,6 @@
 package dev.balsa.node;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.Configuration;
 import dev.balsa.core.Effect;
 import dev.balsa.core.Entry;
 import dev.balsa.core.Event;
@@ -14,22 +13,12 @@ import java.util.List;
 /** An event that a {@link NodeObserver} receives. */
 public sealed interface NodeEvent {
   /**
-   * The core was created. Another core given the same arguments and events behaves identically.
-   * This is the first event, and is delivered on the thread that starts the node.
+   * The core was created. This is the first event, and is delivered on the thread that starts the
+   * node.
    *
-   * @param configuration the initial configuration
-   * @param seed the seed of the core's random numbers
    * @param recovered the state recovered from disk
-   * @param nowNanos the time on the node's clock
    */
-  record Started(
-      long member,
-      Configuration configuration,
-      Settings settings,
-      long seed,
-      Recovered recovered,
-      long nowNanos)
-      implements NodeEvent {}
+  record Started(Settings settings, Recovered recovered) implements NodeEvent {}
 
   /**
    * The core completed a turn. Delivered on the thread that runs the core, after the effects are

@@ -2,7 +2,6 @@ package dev.balsa.codec;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.balsa.core.Bytes;
-import dev.balsa.internal.json.SealedTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;

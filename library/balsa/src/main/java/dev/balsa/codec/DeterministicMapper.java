@@ -3,7 +3,6 @@ package dev.balsa.codec;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import dev.balsa.internal.json.SealedTypes;
 import java.time.Month;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

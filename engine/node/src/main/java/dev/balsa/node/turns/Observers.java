@@ -9,13 +9,13 @@ import dev.balsa.core.Mark;
 import dev.balsa.core.MemberState;
 import dev.balsa.core.Recovered;
 import dev.balsa.core.RoleName;
+import dev.balsa.core.Settings;
 import dev.balsa.core.SnapshotMeta;
 import dev.balsa.log.AsyncLogger;
 import dev.balsa.node.Counter;
 import dev.balsa.node.Divergence;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeObserver;
-import dev.balsa.node.NodeSettings;
 import dev.balsa.node.timing.NodeTimings;
 import java.util.EnumMap;
 import java.util.List;
@@ -66,15 +66,8 @@ public final class Observers {
     adder(counter).add(number);
   }
 
-  public void started(NodeSettings settings, Recovered recovered, long nowNanos) {
-    publish(
-        new NodeEvent.Started(
-            settings.member(),
-            settings.configuration(),
-            settings.consensus(),
-            settings.seed(),
-            recovered,
-            nowNanos));
+  public void started(Settings settings, Recovered recovered) {
+    publish(new NodeEvent.Started(settings, recovered));
   }
 
   /**

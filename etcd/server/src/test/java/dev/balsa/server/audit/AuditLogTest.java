@@ -192,7 +192,7 @@ class AuditLogTest {
         log.isEmpty()
             ? Recovered.NOTHING
             : new Recovered(new HardState(1, 1), List.of(new TermRun(1, 1)), log.size(), log);
-    audit.on(new NodeEvent.Started(1, MEMBERS, Settings.DEFAULT, 0, recovered, 0));
+    audit.on(new NodeEvent.Started(Settings.DEFAULT, recovered));
     log.forEach(store::apply);
   }
 

@@ -280,12 +280,9 @@ class EventHubTest {
   void lateReaderReceivesStateAndLogTail() {
     hub.on(
         new NodeEvent.Started(
-            1,
-            new Configuration(List.of(1L)),
             Settings.DEFAULT,
-            0,
-            new Recovered(new HardState(2, 1), List.of(new TermRun(2, 1)), 30, entries(21, 30, 2)),
-            0));
+            new Recovered(
+                new HardState(2, 1), List.of(new TermRun(2, 1)), 30, entries(21, 30, 2))));
     write(entries(31, 40, 2));
     write(entries(39, 41, 3));
     List<String> lines = hub.read(0, false, () -> {}).fetch(100);

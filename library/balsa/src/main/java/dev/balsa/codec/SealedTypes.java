@@ -1,4 +1,4 @@
-package dev.balsa.internal.json;
+package dev.balsa.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import tools.jackson.databind.jsontype.NamedType;
  * Makes Jackson write a value of a sealed interface as {@code {"SimpleName":value}}. No other type
  * is polymorphic, whatever its annotations, so input can select only a permitted class.
  */
-public class SealedTypes extends JacksonAnnotationIntrospector {
+class SealedTypes extends JacksonAnnotationIntrospector {
   private static final long serialVersionUID = 1;
 
   private static final JsonTypeInfo.Value BY_NAME =
@@ -38,12 +38,12 @@ public class SealedTypes extends JacksonAnnotationIntrospector {
         : List.of();
   }
 
-  public static boolean isSealedInterface(Class<?> type) {
+  static boolean isSealedInterface(Class<?> type) {
     return type.isInterface() && type.isSealed();
   }
 
   /** Returns the classes that a sealed interface permits, directly or through sealed interfaces. */
-  public static List<Class<?>> permitted(Class<?> type) {
+  static List<Class<?>> permitted(Class<?> type) {
     List<Class<?>> classes = new ArrayList<>();
     for (Class<?> each : type.getPermittedSubclasses()) {
       classes.addAll(isSealedInterface(each) ? permitted(each) : List.of(each));
