@@ -35,7 +35,6 @@
     <module>engine/node</module>
     <module>engine/net</module>
     <module>engine/kv</module>
-    <module>engine/groups</module>
     <module>etcd/api</module>
     <module>etcd/client</module>
     <module>library/bom</module>
@@ -153,11 +152,6 @@
       <dependency>
         <groupId>dev.balsa</groupId>
         <artifactId>balsa-kv</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.balsa</groupId>
-        <artifactId>balsa-groups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -54,7 +54,7 @@
   </dependencies>
 
   <profiles>
-    <!-- The tests of balsa-groups reuse this module's fixtures. -->
+    <!-- The fuzz targets reuse this module's fixtures. -->
     <profile>
       <id>fixtures</id>
       <activation>

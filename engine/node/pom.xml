@@ -29,30 +29,4 @@
       </resource>
     </resources>
   </build>
-
-  <profiles>
-    <!-- The tests of balsa-groups reuse this module's fixtures. -->
-    <profile>
-      <id>fixtures</id>
-      <activation>
-        <property>
-          <name>!launcher</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>test-jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -61,11 +61,6 @@
       </dependency>
       <dependency>
         <groupId>dev.balsa</groupId>
-        <artifactId>balsa-groups</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.balsa</groupId>
         <artifactId>balsa</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -20,11 +20,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-groups</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.balsa</groupId>
       <artifactId>balsa-lab</artifactId>
       <scope>test</scope>
     </dependency>

@@ -22,9 +22,11 @@
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-kv</artifactId>
     </dependency>
+    <!-- Some planted bugs are in the transport, and are detected by its tests. -->
     <dependency>
       <groupId>dev.balsa</groupId>
-      <artifactId>balsa-groups</artifactId>
+      <artifactId>balsa-net</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

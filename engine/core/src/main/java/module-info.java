@@ -6,7 +6,6 @@ module dev.balsa.core {
   exports dev.balsa.core to
       dev.balsa,
       dev.balsa.client,
-      dev.balsa.groups,
       dev.balsa.kv,
       dev.balsa.log,
       dev.balsa.net,

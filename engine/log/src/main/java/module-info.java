@@ -7,7 +7,6 @@ module dev.balsa.log {
 
   exports dev.balsa.log to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.kv,
       dev.balsa.net,
       dev.balsa.node,
@@ -17,19 +16,16 @@ module dev.balsa.log {
       dev.balsa;
   exports dev.balsa.log.directory to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.net,
       dev.balsa.node,
       dev.balsa.simulator,
       dev.balsa.testkit;
   exports dev.balsa.log.disk to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.net,
       dev.balsa.node;
   exports dev.balsa.log.files to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.kv,
       dev.balsa.node,
       dev.balsa.simulator,
@@ -38,12 +34,10 @@ module dev.balsa.log {
       dev.balsa;
   exports dev.balsa.log.segments to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.node,
       dev.balsa.simulator;
   exports dev.balsa.log.snapshots to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.node,
       dev.balsa.simulator;
 }

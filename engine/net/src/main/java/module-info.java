@@ -13,11 +13,9 @@ module dev.balsa.net {
   requires io.netty.transport.unix.common;
 
   exports dev.balsa.net to
-      dev.balsa,
-      dev.balsa.groups;
+      dev.balsa;
   exports dev.balsa.net.tcp to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.testkit;
   exports dev.balsa.net.tls to
       dev.balsa,

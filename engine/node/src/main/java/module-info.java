@@ -6,7 +6,6 @@ module dev.balsa.node {
 
   exports dev.balsa.node to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.kv,
       dev.balsa.net,
       dev.balsa.simulator,
@@ -19,7 +18,6 @@ module dev.balsa.node {
       dev.balsa;
   exports dev.balsa.node.driver to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.simulator,
       dev.balsa.testkit;
   exports dev.balsa.node.files to
@@ -39,7 +37,6 @@ module dev.balsa.node {
       dev.balsa.simulator;
   exports dev.balsa.node.turns to
       dev.balsa,
-      dev.balsa.groups,
       dev.balsa.net,
       dev.balsa.simulator;
 }

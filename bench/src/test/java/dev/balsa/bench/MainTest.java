@@ -46,7 +46,6 @@ class MainTest {
   @ParameterizedTest
   @CsvSource({
     "library --members=1 --outstanding=4 --seconds=0.1 --warm-up=0, writesPerSecond",
-    "groups --groups=1 --settle=0 --seconds=1, idleFramesPerSecond",
   })
   void benchmarkRunsAtMinimumSize(String command, String key) {
     assertThat(run(command)).as("%s", err).isZero();

@@ -137,11 +137,6 @@ public record Settings(
         .withUnsyncedBytes(Math.min(unsyncedBytesMax, cacheBytes));
   }
 
-  /** Returns a copy with the given maximum size of the unacknowledged entries per follower. */
-  public Settings withWindowBytes(long newWindowBytesMax) {
-    return withSizes(commandBytesMax, newWindowBytesMax, uncommittedBytesMax, recentBytesMax);
-  }
-
   private Settings withSizes(int command, long window, long uncommitted, long recent) {
     return new Settings(
         electionTimeoutMillis,

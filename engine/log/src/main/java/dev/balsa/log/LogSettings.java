@@ -4,7 +4,7 @@ import dev.balsa.core.Check;
 
 /**
  * The sizes and limits of a log. Existing files record their own sizes, so every value except
- * {@code owner} and {@code group} may change between restarts.
+ * {@code owner} may change between restarts.
  *
  * @param segmentBytes the preallocated size of a segment file; a multiple of 512 from 4 KiB to 1
  *     GiB; the default is 16 MiB. Also limits the write buffers that are kept for reuse
@@ -15,7 +15,6 @@ import dev.balsa.core.Check;
  * @param tailBytesMax the size of the cache of unapplied entries, which saves the applier from
  *     reading the disk; applied entries may use 1/32 of it. Measured by {@link
  *     dev.balsa.core.Entry#sizeBytes()}; 0 to 4 GiB; the default is 32 MiB
- * @param group the Raft group of the log; not negative
  * @param owner the ID of the data directory; files with a different ID are rejected
  * @param snapshotChunkBytes the maximum size of a checksummed snapshot chunk; 512 bytes to 1 MiB;
  *     the default is 64 KiB
@@ -25,14 +24,13 @@ public record LogSettings(
     int recordBytesMax,
     int batchBytesMax,
     long tailBytesMax,
-    int group,
     long owner,
     int snapshotChunkBytes) {
   /**
    * Overhead of a segment with one payload: the segment header, end mark, batch header, and record
    * header.
    */
-  private static final int OVERHEAD_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 36;
+  private static final int OVERHEAD_BYTES = 2 * Sectors.CONTENT_BYTES + 32 + 32;
 
   /** Maximum size of a segment file, in bytes. */
   public static final int SEGMENT_BYTES_MAX = 1 << 30;
@@ -53,7 +51,7 @@ public record LogSettings(
   /**
    * The defaults: 16 MiB segments, which take about 10 ms to create, and payloads of up to 8 MiB.
    */
-  public static final LogSettings DEFAULT = new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0, 0);
+  public static final LogSettings DEFAULT = new LogSettings(16 * MIB, 8 * MIB, MIB, 32 * MIB, 0);
 
   /**
    * Validates the settings.
@@ -69,7 +67,6 @@ public record LogSettings(
     Check.range("recordBytesMax", recordBytesMax, 1, recordBytesLimit(segmentBytes));
     Check.range("batchBytesMax", batchBytesMax, 512, 64 * MIB);
     Check.range("tailBytesMax", tailBytesMax, 0, 4 * GIB);
-    Check.range("group", group, 0, Integer.MAX_VALUE);
     Check.range(
         "snapshotChunkBytes",
         snapshotChunkBytes,
@@ -79,18 +76,12 @@ public record LogSettings(
 
   /** Creates settings with the default snapshot chunk size. */
   public LogSettings(
-      int segmentBytes,
-      int recordBytesMax,
-      int batchBytesMax,
-      long tailBytesMax,
-      int group,
-      long owner) {
+      int segmentBytes, int recordBytesMax, int batchBytesMax, long tailBytesMax, long owner) {
     this(
         segmentBytes,
         recordBytesMax,
         batchBytesMax,
         tailBytesMax,
-        group,
         owner,
         SNAPSHOT_CHUNK_BYTES_DEFAULT);
   }
@@ -98,61 +89,25 @@ public record LogSettings(
   /** Returns a copy with the given segment size and maximum payload size. */
   public LogSettings withSizes(int newSegmentBytes, int newRecordBytesMax) {
     return new LogSettings(
-        newSegmentBytes,
-        newRecordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        group,
-        owner,
-        snapshotChunkBytes);
+        newSegmentBytes, newRecordBytesMax, batchBytesMax, tailBytesMax, owner, snapshotChunkBytes);
   }
 
   /** Returns a copy with the given maximum batch size and entry cache size. */
   public LogSettings withMemory(int newBatchBytesMax, long newTailBytesMax) {
     return new LogSettings(
-        segmentBytes,
-        recordBytesMax,
-        newBatchBytesMax,
-        newTailBytesMax,
-        group,
-        owner,
-        snapshotChunkBytes);
+        segmentBytes, recordBytesMax, newBatchBytesMax, newTailBytesMax, owner, snapshotChunkBytes);
   }
 
   /** Returns a copy with the given data directory ID. */
   public LogSettings withOwner(long newOwner) {
     return new LogSettings(
-        segmentBytes,
-        recordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        group,
-        newOwner,
-        snapshotChunkBytes);
-  }
-
-  /** Returns a copy with the given group. */
-  public LogSettings withGroup(int newGroup) {
-    return new LogSettings(
-        segmentBytes,
-        recordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        newGroup,
-        owner,
-        snapshotChunkBytes);
+        segmentBytes, recordBytesMax, batchBytesMax, tailBytesMax, newOwner, snapshotChunkBytes);
   }
 
   /** Returns a copy with the given maximum snapshot chunk size. */
   public LogSettings withSnapshotChunkBytes(int newSnapshotChunkBytes) {
     return new LogSettings(
-        segmentBytes,
-        recordBytesMax,
-        batchBytesMax,
-        tailBytesMax,
-        group,
-        owner,
-        newSnapshotChunkBytes);
+        segmentBytes, recordBytesMax, batchBytesMax, tailBytesMax, owner, newSnapshotChunkBytes);
   }
 
   /** Returns the size of the largest payload that fits in a segment of the given size. */

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 /**
  * The settings of a transport.
  *
- * @param groupId the Raft group to serve; must be the same on all members of the group
  * @param identity this member's identity
  * @param bind the address to listen on; port 0 selects an ephemeral port (see {@link
  *     dev.balsa.net.tcp.TcpTransport#boundAddress()})
@@ -26,11 +25,10 @@ import java.util.TreeMap;
  * @param cluster the cluster name used in certificates (see {@link CertificateNames#member});
  *     ignored without TLS
  * @param known the known peers
- * @param build this member's build, which must be that of its nodes; {@link Build#current()} by
+ * @param build this member's build, which must be that of its node; {@link Build#current()} by
  *     default
  */
 public record NetSettings(
-    long groupId,
     Identity identity,
     InetSocketAddress bind,
     Map<Long, InetSocketAddress> peers,
@@ -92,11 +90,10 @@ public record NetSettings(
     return Collections.unmodifiableMap(others);
   }
 
-  /** Returns single-group, loopback-only settings with the default limits. */
+  /** Returns loopback-only settings with the default limits. */
   public static NetSettings of(
       Identity identity, InetSocketAddress bind, Map<Long, InetSocketAddress> peers) {
     return new NetSettings(
-        0,
         identity,
         bind,
         peers,
@@ -108,7 +105,7 @@ public record NetSettings(
   }
 
   /**
-   * Returns single-group settings with the default limits.
+   * Returns settings with the default limits.
    *
    * @param cluster the cluster name
    */
@@ -119,24 +116,21 @@ public record NetSettings(
       Security security,
       String cluster) {
     return new NetSettings(
-        0, identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of(), Build.current());
+        identity, bind, peers, NetLimits.DEFAULT, security, cluster, List.of(), Build.current());
   }
 
   /** Returns a copy with the given limits. */
   public NetSettings withLimits(NetLimits newLimits) {
-    return new NetSettings(
-        groupId, identity, bind, peers, newLimits, security, cluster, known, build);
+    return new NetSettings(identity, bind, peers, newLimits, security, cluster, known, build);
   }
 
   /** Returns a copy with the given known peers. */
   public NetSettings withKnown(List<KnownPeer> newKnown) {
-    return new NetSettings(
-        groupId, identity, bind, peers, limits, security, cluster, newKnown, build);
+    return new NetSettings(identity, bind, peers, limits, security, cluster, newKnown, build);
   }
 
   /** Returns a copy with the given build. */
   public NetSettings withBuild(Build newBuild) {
-    return new NetSettings(
-        groupId, identity, bind, peers, limits, security, cluster, known, newBuild);
+    return new NetSettings(identity, bind, peers, limits, security, cluster, known, newBuild);
   }
 }

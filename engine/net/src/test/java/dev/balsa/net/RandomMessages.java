@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Generates seeded random messages of every kind, favoring edge values. */
 public final class RandomMessages {
-  public static final int KINDS = 19;
+  public static final int KINDS = 18;
 
   private final SplittableRandom random;
 
@@ -67,9 +67,8 @@ public final class RandomMessages {
                   new StateHash(count(), random.nextLong()),
                   new StateHash(count(), random.nextLong())));
       case 14 -> stateDiffers();
-      case 15 -> new PeerMessage.Quiesce(count(), count());
-      case 16 -> new PeerMessage.SnapshotRequest(count());
-      case 17 ->
+      case 15 -> new PeerMessage.SnapshotRequest(count());
+      case 16 ->
           new PeerMessage.ForwardedChange(
               random.nextLong(),
               List.of(PeerMessage.ForwardedChange.Kind.values()).get(random.nextInt(5)),
@@ -77,7 +76,7 @@ public final class RandomMessages {
               "höst:" + size(),
               count(),
               random.nextInt(128));
-      case 18 ->
+      case 17 ->
           new PeerMessage.ForwardedChangeResponse(
               random.nextLong(),
               List.of(PeerMessage.ForwardedChangeResponse.Outcome.values()).get(random.nextInt(4)),

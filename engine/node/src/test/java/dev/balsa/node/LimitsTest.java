@@ -112,8 +112,6 @@ class LimitsTest {
     assertThat(quota.used()).isEqualTo(10);
     assertThat(quota.release(7)).isEqualTo(3);
     assertThat(quota.tryAcquire(7)).isTrue();
-    assertThat(quota.tryAcquireIfUnused(1)).isFalse();
     assertThat(quota.release(10)).isZero();
-    assertThat(quota.tryAcquireIfUnused(11)).isTrue();
   }
 }

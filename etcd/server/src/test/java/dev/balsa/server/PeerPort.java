@@ -133,7 +133,7 @@ final class PeerPort implements AutoCloseable {
 
   private static byte[] frame(FrameType type, Bytes request) {
     ByteBuf buffer = Unpooled.buffer();
-    int start = Frame.open(buffer, type, 0);
+    int start = Frame.open(buffer, type);
     new CallFrame(Build.current(), 1, request).encode(buffer);
     Frame.seal(buffer, start, new CRC32C());
     return ByteBufUtil.getBytes(buffer);

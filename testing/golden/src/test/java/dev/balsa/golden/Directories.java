@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Writes data directories with the code of a member, but without its threads and randomness. */
 final class Directories {
   static final String ADDRESS = "127.0.0.1:2380";
-  static final LogSettings SETTINGS = new LogSettings(4096, 2048, 1024, 0, 0, 0, 1024);
+  static final LogSettings SETTINGS = new LogSettings(4096, 2048, 1024, 0, 0, 1024);
 
   /** The number of entries at the end of the log that no snapshot covers. */
   private static final int TAIL_ENTRIES = 4;

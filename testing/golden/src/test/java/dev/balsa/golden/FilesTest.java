@@ -3,12 +3,8 @@ package dev.balsa.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.core.Bytes;
 import dev.balsa.core.Entry;
-import dev.balsa.core.EntryKind;
 import dev.balsa.core.HardState;
-import dev.balsa.groups.GroupLogs;
-import dev.balsa.groups.SmallJournal;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.kv.table.TableName;
 import dev.balsa.kv.table.TableSettings;
@@ -19,7 +15,6 @@ import dev.balsa.log.directory.DataDirectoryException;
 import dev.balsa.log.directory.FencedDirectory;
 import dev.balsa.log.directory.KnownPeer;
 import dev.balsa.log.directory.StagedDirectory;
-import dev.balsa.log.segments.SegmentHeader;
 import dev.balsa.log.segments.SegmentedLog;
 import dev.balsa.node.Build;
 import java.io.IOException;
@@ -28,8 +23,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class FilesTest {
   private static final String LEVELS_AND_BUILDS = "dev.balsa.golden.GoldenFile#levelsAndBuilds";
   private static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
-  private static final List<Integer> GROUPS = List.of(0, 7);
 
   @TempDir Path directory;
 
@@ -99,41 +91,6 @@ final class FilesTest {
 
   @ParameterizedTest
   @MethodSource(LEVELS_AND_BUILDS)
-  void writesAndReplaysTheJournalOfGroups(int level, Build build) throws IOException {
-    GoldenFile golden = new GoldenFile(level, "directory-with-groups");
-    Map<String, byte[]> emptySegments = new TreeMap<>();
-    try (GroupLogs logs =
-        SmallJournal.open(
-            Directories.open(directory.resolve("new"), build), Directories.SETTINGS)) {
-      for (int group : GROUPS) {
-        try (SegmentedLog log = logs.openLog(group, Directories.SETTINGS)) {
-          String segment = "groups/" + group + "/" + SegmentHeader.fileName(1);
-          emptySegments.put(segment, Files.readAllBytes(directory.resolve("new").resolve(segment)));
-          log.append(new HardState(1, 1), entries(group, "overwritten"));
-          log.sync();
-          log.append(null, entries(group, "group"));
-          log.sync();
-        }
-      }
-    }
-    golden.assertDescribes(directory.resolve("new"));
-
-    Path old = golden.extractTo(directory.resolve("old"));
-    // As after a power failure, only the journal has the entries.
-    for (Map.Entry<String, byte[]> segment : emptySegments.entrySet()) {
-      Files.write(old.resolve(segment.getKey()), segment.getValue());
-    }
-    try (GroupLogs logs = SmallJournal.open(Directories.open(old, build), Directories.SETTINGS)) {
-      for (int group : GROUPS) {
-        try (SegmentedLog log = logs.openLog(group, Directories.SETTINGS)) {
-          assertThat(log.read(1, 1000)).isEqualTo(entries(group, "group"));
-        }
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource(LEVELS_AND_BUILDS)
   void aFencedDirectoryStaysFenced(int level, Build build) throws IOException {
     for (FencedDirectory.Cause cause : FencedDirectory.Cause.values()) {
       try (DataDirectory data = Directories.open(directory.resolve("new/" + cause), build)) {
@@ -153,10 +110,6 @@ final class FilesTest {
                           new DataDirectoryException.Problem.Fenced(
                               new FencedDirectory(cause, 2))));
     }
-  }
-
-  private static List<Entry> entries(int group, String text) {
-    return List.of(new Entry(1, 1, EntryKind.COMMAND, Bytes.utf8(text + " " + group)));
   }
 
   private void assertRecovers(GoldenFile golden, Build build) throws IOException {

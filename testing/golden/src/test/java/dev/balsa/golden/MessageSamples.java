@@ -19,7 +19,6 @@ import dev.balsa.node.PeerMessage.ForwardedProposal;
 import dev.balsa.node.PeerMessage.ForwardedProposalResponse;
 import dev.balsa.node.PeerMessage.ForwardedRead;
 import dev.balsa.node.PeerMessage.ForwardedReadResponse;
-import dev.balsa.node.PeerMessage.Quiesce;
 import dev.balsa.node.PeerMessage.SnapshotChunk;
 import dev.balsa.node.PeerMessage.SnapshotChunkResponse;
 import dev.balsa.node.PeerMessage.SnapshotRequest;
@@ -88,7 +87,6 @@ final class MessageSamples {
     all.put("StateDiffers", new StateDiffers(new Divergence(3, 4, hashes, 6L)));
     all.put(
         "StateDiffers without a majority", new StateDiffers(new Divergence(3, 4, hashes, null)));
-    all.put("Quiesce", new Quiesce(1, 2));
     return all;
   }
 

@@ -44,7 +44,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class WireTest {
-  private static final long GROUP = 7;
   private static final int BYTES_MAX = 1 << 16;
 
   @ParameterizedTest
@@ -152,14 +151,7 @@ final class WireTest {
     var hello =
         new HelloFrame(
             new Hello(
-                build,
-                identity,
-                GROUP,
-                9,
-                true,
-                "a:2380",
-                10,
-                List.of(new KnownPeer(11, 12, 13, 14))),
+                build, identity, 9, true, "a:2380", 10, List.of(new KnownPeer(11, 12, 13, 14))),
             1 << 20,
             1 << 24);
     for (FrameType type : List.of(FrameType.HELLO, FrameType.WELCOME)) {
@@ -175,7 +167,7 @@ final class WireTest {
               rejection::encode,
               body -> RejectionFrame.decode(body.toArray())));
     }
-    PeerMessage message = new PeerMessage.Quiesce(1, 2);
+    PeerMessage message = new PeerMessage.SnapshotRequest(1);
     Bytes whole = written(out -> MessageCodec.encode(message, level, out));
     samples.add(
         frame(
@@ -194,7 +186,6 @@ final class WireTest {
                 Bytes.wrap(requireNonNull(new FragmentAssembler(BYTES_MAX).add(body.toArray())))));
     samples.add(frame(FrameType.PING, utf8("8 bytes!")));
     samples.add(frame(FrameType.PONG, utf8("8 bytes!")));
-    samples.add(frame(FrameType.NO_GROUP, Bytes.EMPTY));
     var call = new CallFrame(build, 2, utf8("request"));
     samples.add(
         frame("", FrameType.CALL, call, call::encode, body -> CallFrame.decode(body.toArray())));
@@ -217,17 +208,17 @@ final class WireTest {
       String detail, FrameType type, Object value, Consumer<ByteBuf> body, Sample.Decoder decoder) {
     Bytes encoded =
         written(out -> {
-          int start = Frame.open(out, type, GROUP);
+          int start = Frame.open(out, type);
           body.accept(out);
           Frame.seal(out, start, new CRC32C());
         });
     return new Sample(
         type + detail,
-        List.of(type, GROUP, value),
+        List.of(type, value),
         encoded,
         bytes -> {
           Frame frame = Frame.readFrom(new ByteArrayInputStream(bytes.toArray()), BYTES_MAX);
-          return List.of(frame.type(), frame.groupId(), decoder.decode(Bytes.wrap(frame.body())));
+          return List.of(frame.type(), decoder.decode(Bytes.wrap(frame.body())));
         });
   }
 

@@ -35,7 +35,7 @@ final class SteppingClassLoader extends ClassLoader {
   private static final Pattern REWRITTEN =
       Pattern.compile(
           ".*[.$](CombiningGate|CompletionExecutor|CoreThread|DedicatedThread|EventLoop|Lifecycle"
-              + "|Mailbox|Outbox|Parker|Quota|RequestLifecycle|SharedThread|Signal|WriteWindow"
+              + "|Mailbox|Outbox|Parker|Quota|RequestLifecycle|Signal|WriteWindow"
               + "|Racy)(\\$.*)?");
 
   /** The calls that are a step. Each is assumed to be atomic. */

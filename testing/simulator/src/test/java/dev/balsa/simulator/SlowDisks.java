@@ -33,7 +33,7 @@ public final class SlowDisks {
               SnapshotLimits.DEFAULT,
               LeadershipPlan.PLAIN);
       long syncNanos = (long) (syncTimeouts * usual.electionNanos());
-      Scenario scenario = Scenario.of(usual.withDisk(new Plan.Disk(syncNanos, 0, 0, false)));
+      Scenario scenario = Scenario.of(usual.withDisk(new Plan.Disk(syncNanos, 0, 0)));
       story.accept(scenario);
       scenario.finish();
     }

@@ -78,7 +78,6 @@ class StoriesCanFailTest {
           new Detection(
               "Y9", "Upgrade", "olderBuildThatMissedRaiseStopsAndRunsAgainWithNewerBuild"),
           new Detection("X1", "Session", "retryAcrossLeaderChangeAppliesOnce"),
-          new Detection("Q1", "Sleep", "quiescedGroupElectsNewLeaderAfterCrash"),
           new Detection("R12", "Client", "b54WriteCompletesOnlyAfterApply"));
 
   @TestFactory

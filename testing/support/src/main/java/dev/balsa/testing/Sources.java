@@ -12,13 +12,7 @@ import java.util.zip.CRC32C;
 /** The source checkout in which the tests run. */
 public final class Sources {
   private static final List<String> SIMULATED_MODULES =
-      List.of(
-          "engine/core",
-          "engine/log",
-          "engine/node",
-          "engine/kv",
-          "engine/groups",
-          "testing/simulator");
+      List.of("engine/core", "engine/log", "engine/node", "engine/kv", "testing/simulator");
 
   private Sources() {}
 

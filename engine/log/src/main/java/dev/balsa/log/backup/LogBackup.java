@@ -97,7 +97,7 @@ public record LogBackup(
     FileFormats.check(directory, highestLevel);
     if (FileDisk.at(directory).list().stream().noneMatch(name -> SegmentHeader.idOf(name) > 0)) {
       throw new IllegalArgumentException(
-          "no log found in " + directory + "; specify the data directory of a single-group member");
+          "no log found in " + directory + "; specify the data directory of a member");
     }
     try (StagedDirectory staged = new StagedDirectory(destination)) {
       LogScanner.Verdict copied = copy(directory, staged.path());

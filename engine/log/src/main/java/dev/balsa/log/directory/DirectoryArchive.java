@@ -27,9 +27,7 @@ final class DirectoryArchive {
   static final String MARK = "successor";
   private static final String DIRECTORY = "lost-";
 
-  /** The reserve, and the directories and marker files of a member with many groups. */
-  private static final Pattern OTHER_DATA =
-      Pattern.compile("reserve(\\.new)?|groups|journal|(journal|group-\\d+)\\.(made|rejected)");
+  private static final Pattern RESERVE = Pattern.compile("reserve(\\.new)?");
 
   private DirectoryArchive() {}
 
@@ -74,7 +72,7 @@ final class DirectoryArchive {
         || FileList.isList(name)
         || IncomingFiles.isList(name)
         || ListedFile.isStateFile(name)
-        || OTHER_DATA.matcher(name).matches();
+        || RESERVE.matcher(name).matches();
   }
 
   private static Path freeDirectory(Path directory) {

@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Disk} backed by a file system directory. Thread-safe.
@@ -33,13 +32,11 @@ public final class FileDisk implements Disk {
       new SpareFiles(() -> FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ));
 
   private final Path directory;
-  private final @Nullable CachedFreeSpace volume;
   private final boolean posix;
   private final FileAttribute<?>[] ownerOnly;
 
-  private FileDisk(Path directory, @Nullable CachedFreeSpace volume) {
+  private FileDisk(Path directory) {
     this.directory = directory;
-    this.volume = volume;
     this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     this.ownerOnly =
         posix
@@ -51,12 +48,7 @@ public final class FileDisk implements Disk {
 
   /** Returns a disk for an existing directory. */
   public static FileDisk at(Path directory) {
-    return new FileDisk(directory, null);
-  }
-
-  /** Returns a disk for an existing directory on a shared volume. */
-  public static FileDisk at(Path directory, CachedFreeSpace volume) {
-    return new FileDisk(directory, volume);
+    return new FileDisk(directory);
   }
 
   @Override
@@ -123,10 +115,6 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeBytes() throws IOException {
-    CachedFreeSpace shared = volume;
-    if (shared != null) {
-      return shared.freeBytes();
-    }
     FileStore store = Files.getFileStore(directory);
     long usableBytes = store.getUsableSpace();
     // Some file systems, such as ramfs, report no size at all.

@@ -113,12 +113,7 @@ final class AppendBuffer {
       Batch batch = batchFor(0);
       chain =
           batch.add(
-              checksum,
-              chain,
-              LogRecord.HARD_STATE,
-              settings.group(),
-              newHardState.term(),
-              newHardState.votedFor());
+              checksum, chain, LogRecord.HARD_STATE, newHardState.term(), newHardState.votedFor());
       hardState = newHardState;
     }
     if (start != null) {
@@ -126,7 +121,7 @@ final class AppendBuffer {
     }
     for (Entry entry : entries) {
       Batch batch = batchFor(entry.payload().length());
-      chain = batch.add(checksum, chain, settings.group(), entry);
+      chain = batch.add(checksum, chain, entry);
       terms.add(entry.index(), entry.term());
     }
   }
@@ -134,7 +129,7 @@ final class AppendBuffer {
   private void begin(LogId start) {
     boolean resets = !terms.contains(start);
     Batch batch = batchFor(0);
-    chain = batch.add(checksum, chain, settings.group(), start, resets);
+    chain = batch.add(checksum, chain, start, resets);
     if (resets) {
       terms.reset(start);
     } else {
@@ -227,7 +222,6 @@ final class AppendBuffer {
         segmentId,
         settings.owner(),
         segmentBytes,
-        settings.group(),
         terms.lastIndex() + 1,
         terms.lastTerm(),
         hardState,

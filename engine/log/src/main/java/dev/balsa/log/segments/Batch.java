@@ -97,27 +97,25 @@ public final class Batch {
   }
 
   /** Encodes a record without a payload and returns its checksum. */
-  int add(Checksum checksum, int chain, int kind, int group, long term, long index) {
-    return add(checksum, chain, kind, 0, group, term, index);
+  int add(Checksum checksum, int chain, int kind, long term, long index) {
+    return add(checksum, chain, kind, 0, term, index);
   }
 
   /** Encodes a start record and returns its checksum. */
-  int add(Checksum checksum, int chain, int group, LogId start, boolean resets) {
+  int add(Checksum checksum, int chain, LogId start, boolean resets) {
     starts.add(new Start(start, resets, entries.size()));
     int how = resets ? LogRecord.RESETS : LogRecord.KEEPS;
-    return add(checksum, chain, LogRecord.START, how, group, start.term(), start.index());
+    return add(checksum, chain, LogRecord.START, how, start.term(), start.index());
   }
 
-  private int add(
-      Checksum checksum, int chain, int kind, int how, int group, long term, long index) {
-    int value =
-        LogRecord.encode(buffer, checksum, chain, kind, how, group, term, index, Bytes.EMPTY);
+  private int add(Checksum checksum, int chain, int kind, int how, long term, long index) {
+    int value = LogRecord.encode(buffer, checksum, chain, kind, how, term, index, Bytes.EMPTY);
     recordsBytes = buffer.position() - BatchFrame.HEAD_BYTES;
     return value;
   }
 
   /** Encodes an entry and returns its checksum. */
-  int add(Checksum checksum, int chain, int group, Entry entry) {
+  int add(Checksum checksum, int chain, Entry entry) {
     if (entries.size() == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * offsets.length);
     }
@@ -130,7 +128,6 @@ public final class Batch {
             chain,
             LogRecord.ENTRY,
             entry.kind().number(),
-            group,
             entry.term(),
             entry.index(),
             entry.payload());

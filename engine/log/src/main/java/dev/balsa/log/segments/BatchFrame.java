@@ -28,7 +28,7 @@ public record BatchFrame(
   private static final int MAGIC = 0x42_41_54_43;
 
   /** Returns the space occupied by a batch whose records have the given length. */
-  public static int spaceBytes(int recordsBytes) {
+  static int spaceBytes(int recordsBytes) {
     return Sectors.next(HEAD_BYTES + recordsBytes);
   }
 

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param kind one of the kinds below, or an unrecognized value
  * @param entryKind the number of an {@link EntryKind}; {@link #KEEPS} or {@link #RESETS} in a start
  *     record
- * @param group the Raft group
  * @param term the term of the entry, hard state, or start
  * @param index the index of the entry or start, the vote of the hard state, or the number of the
  *     next segment
@@ -30,17 +29,16 @@ public record LogRecord(
     int previous,
     int kind,
     int entryKind,
-    int group,
     long term,
     long index,
     int payloadBytes) {
   /*
    * Layout, big-endian: 0 checksum of the rest, 4 payload length, 8 previous, 12 kind (1 byte), 13
-   * entry kind (1 byte), 14 zero (2 bytes), 16 group, 20 term, 28 index, 36 payload. As rule D1
+   * entry kind (1 byte), 14 zero (2 bytes), 16 term, 24 index, 32 payload. As rule D1
    * requires, the checksum also covers the owner and segment number (see Checksum) and, through
    * "previous", the preceding record.
    */
-  public static final int HEAD_BYTES = 36;
+  public static final int HEAD_BYTES = 32;
 
   /** Term and vote (Figure 2, State: currentTerm and votedFor). */
   public static final int HARD_STATE = 1;
@@ -67,14 +65,13 @@ public record LogRecord(
       int previous,
       int kind,
       int entryKind,
-      int group,
       long term,
       long index,
       Bytes payload) {
     int start = into.position();
     into.putInt(0).putInt(payload.length()).putInt(previous);
     into.put((byte) kind).put((byte) entryKind).putShort((short) 0);
-    into.putInt(group).putLong(term).putLong(index);
+    into.putLong(term).putLong(index);
     into.put(payload.sharedArray(), payload.sharedOffset(), payload.length());
     int value = checksum.of(into, start + Integer.BYTES, into.position());
     into.putInt(start, value);
@@ -111,9 +108,8 @@ public record LogRecord(
         bytes.getInt(at + 8),
         bytes.get(at + 12) & 0xff,
         bytes.get(at + 13) & 0xff,
-        bytes.getInt(at + 16),
-        bytes.getLong(at + 20),
-        bytes.getLong(at + 28),
+        bytes.getLong(at + 16),
+        bytes.getLong(at + 24),
         bytes.getInt(at + 4));
   }
 

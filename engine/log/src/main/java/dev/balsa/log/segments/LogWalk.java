@@ -40,7 +40,7 @@ public final class LogWalk {
   /**
    * Creates a walk that starts at the first segment.
    *
-   * @param settings the required owner and group, or null to accept any
+   * @param settings the required owner, or null to accept any
    */
   public LogWalk(Replay replay, @Nullable LogSettings settings) {
     this.replay = replay;
@@ -176,18 +176,12 @@ public final class LogWalk {
         settings != null
             ? settings.owner()
             : before != null ? before.header().owner() : header.owner();
-    int group =
-        settings != null
-            ? settings.group()
-            : before != null ? before.header().group() : header.group();
     if (header.id() != id) {
       error = "the file contains segment " + header.id();
     } else if (header.owner() != owner) {
       error =
           String.format(
               "it was written by data directory %016x, but this is %016x", header.owner(), owner);
-    } else if (header.group() != group) {
-      error = "it belongs to group " + header.group() + ", not " + group;
     } else if (before != null
         && (before.chain() != header.chain() || before.sequence() != header.sequence())) {
       error = "it does not continue where " + before.name() + " ends";

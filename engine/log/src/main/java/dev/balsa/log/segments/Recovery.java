@@ -142,8 +142,7 @@ public final class Recovery {
     int segmentBytes = settings.segmentBytes();
     long owner = settings.owner();
     SegmentHeader header =
-        new SegmentHeader(
-            1, owner, segmentBytes, settings.group(), 1, 0, replay.hardState(), 1, 0, LogId.ORIGIN);
+        new SegmentHeader(1, owner, segmentBytes, 1, 0, replay.hardState(), 1, 0, LogId.ORIGIN);
     replay.begin(1, true);
     NewSegment segment = NewSegment.create(disk, 1, owner, segmentBytes);
     return outcome(header, segment.complete(header), SegmentHeader.BYTES, 1, 0);

@@ -133,9 +133,7 @@ public final class Scrub implements AutoCloseable {
       throw corrupt(0, complaint, durable.start().index() + 1);
     }
     SegmentHeader header = SegmentHeader.decode(file.content());
-    if (header.id() != segmentId
-        || header.owner() != settings.owner()
-        || header.group() != settings.group()) {
+    if (header.id() != segmentId || header.owner() != settings.owner()) {
       throw corrupt(0, "the file contains a different segment", header.firstIndex());
     }
     lastIndex = header.firstIndex() - 1;

@@ -48,7 +48,7 @@ final class SealedScan {
   /**
    * Creates a scan that starts at the first byte of a file.
    *
-   * @param settings the required owner and group
+   * @param settings the required owner
    * @param id the required segment number
    * @param fileBytes the size of the file
    */
@@ -126,9 +126,7 @@ final class SealedScan {
     SegmentHeader header = SegmentHeader.decode(part);
     chain = header.chain();
     sequence = header.sequence();
-    if (header.id() == id
-        && header.owner() == settings.owner()
-        && header.group() == settings.group()) {
+    if (header.id() == id && header.owner() == settings.owner()) {
       expect(Part.FRAME, BatchFrame.HEAD_BYTES);
     } else {
       wrong();
@@ -179,10 +177,7 @@ final class SealedScan {
 
   private void payload() {
     LogRecord read = record;
-    if (read == null
-        || read.checksum() != checksum.value()
-        || read.previous() != chain
-        || read.group() != settings.group()) {
+    if (read == null || read.checksum() != checksum.value() || read.previous() != chain) {
       wrong();
       return;
     }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param id the segment number; consecutive, starting at 1
  * @param owner the ID of the data directory that wrote the segment
  * @param segmentBytes the size of the file
- * @param group the Raft group
  * @param firstIndex the log's last index plus one when the segment was started
  * @param lastTerm the term of the last entry at that time, or 0 if there was none
  * @param hardState the term and vote at that time
@@ -27,7 +26,6 @@ public record SegmentHeader(
     long id,
     long owner,
     int segmentBytes,
-    int group,
     long firstIndex,
     long lastTerm,
     HardState hardState,
@@ -36,8 +34,8 @@ public record SegmentHeader(
     LogId start) {
   /*
    * Layout, big-endian: 0 "BALSALOG", 8 checksum of the rest of the sector, 12 version, 16 id, 24
-   * owner, 32 segmentBytes, 36 group, 40 firstIndex, 48 lastTerm, 56 term, 64 vote, 72 sequence, 80
-   * chain, 84 start index, 92 start term, 100 zeros, then the stamp. The checksum is not seeded
+   * owner, 32 segmentBytes, 36 firstIndex, 44 lastTerm, 52 term, 60 vote, 68 sequence, 76
+   * chain, 80 start index, 88 start term, 96 zeros, then the stamp. The checksum is not seeded
    * with the owner, so that errors can identify a file from another directory. It treats the stamp
    * as zeros, because the stamp is added afterward.
    */
@@ -47,7 +45,7 @@ public record SegmentHeader(
   public static final long MAGIC = 0x42414c53414c4f47L;
 
   /** The format version that this release reads and writes. */
-  public static final int VERSION = 3;
+  public static final int VERSION = 4;
 
   private static final String SUFFIX = ".segment";
   private static final String NEW = ".new";
@@ -93,12 +91,7 @@ public record SegmentHeader(
 
   /** Returns whether the name is that of an incomplete segment. */
   public static boolean isNew(String fileName) {
-    return idOfNew(fileName) > 0;
-  }
-
-  /** Returns the segment number in a temporary file name, or 0 for any other name. */
-  public static long idOfNew(String fileName) {
-    return idBefore(NEW, fileName);
+    return idBefore(NEW, fileName) > 0;
   }
 
   private static long idBefore(String suffix, String fileName) {
@@ -111,7 +104,7 @@ public record SegmentHeader(
   ByteBuffer encode() {
     ByteBuffer sector = ByteBuffer.allocate(Sectors.SECTOR_BYTES);
     sector.putLong(MAGIC).putInt(0).putInt(VERSION).putLong(id).putLong(owner);
-    sector.putInt(segmentBytes).putInt(group).putLong(firstIndex).putLong(lastTerm);
+    sector.putInt(segmentBytes).putLong(firstIndex).putLong(lastTerm);
     sector.putLong(hardState.term()).putLong(hardState.votedFor()).putLong(sequence).putInt(chain);
     sector.putLong(start.index()).putLong(start.term());
     sector.putInt(8, checksum(sector));
@@ -158,23 +151,22 @@ public record SegmentHeader(
         file.getLong(16),
         file.getLong(24),
         file.getInt(32),
-        file.getInt(36),
-        file.getLong(40),
-        file.getLong(48),
-        new HardState(file.getLong(56), file.getLong(64)),
-        file.getLong(72),
-        file.getInt(80),
-        new LogId(file.getLong(84), file.getLong(92)));
+        file.getLong(36),
+        file.getLong(44),
+        new HardState(file.getLong(52), file.getLong(60)),
+        file.getLong(68),
+        file.getInt(76),
+        new LogId(file.getLong(80), file.getLong(88)));
   }
 
   private static boolean startFits(ByteBuffer file) {
-    long index = file.getLong(84);
-    long term = file.getLong(92);
+    long index = file.getLong(80);
+    long term = file.getLong(88);
     return index >= 0
         && term >= 0
         && (index == 0) == (term == 0)
-        && index < file.getLong(40)
-        && (file.getLong(40) == 1) == (file.getLong(48) == 0)
-        && file.getLong(48) >= term;
+        && index < file.getLong(36)
+        && (file.getLong(36) == 1) == (file.getLong(44) == 0)
+        && file.getLong(44) >= term;
   }
 }

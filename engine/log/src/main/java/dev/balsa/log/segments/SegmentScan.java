@@ -137,10 +137,6 @@ public final class SegmentScan {
       if (record.previous() != chain) {
         return new End.Corrupt(recordsEnd, "a record does not continue the previous record");
       }
-      if (record.group() != header.group()) {
-        return new End.Corrupt(
-            recordsEnd, "a record belongs to group " + record.group() + ", not " + header.group());
-      }
       if (record.kind() == LogRecord.SEAL) {
         return new End.Sealed(frame.offset(), record.index());
       }

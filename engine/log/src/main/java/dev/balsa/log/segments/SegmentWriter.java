@@ -125,7 +125,7 @@ final class SegmentWriter {
     ByteBuffer buffer = ByteBuffer.allocate(Sectors.SECTOR_BYTES);
     Batch batch = new Batch(null, header.id(), offset, next.sequence(), next.chain(), buffer);
     Checksum checksum = new Checksum(header.owner(), header.id());
-    batch.add(checksum, next.chain(), LogRecord.SEAL, header.group(), 0, next.id());
+    batch.add(checksum, next.chain(), LogRecord.SEAL, 0, next.id());
     Sectors sectors = new Sectors(header.owner(), header.id());
     file.write(Sectors.position(offset), batch.finished(checksum, sectors, offset));
     file.sync();

@@ -14,17 +14,15 @@ import org.jspecify.annotations.Nullable;
  * The header of a snapshot file, usually a single sector.
  *
  * @param owner the ID of the file's data directory; a receiver substitutes its own
- * @param group the Raft group
  * @param chunkBytes the maximum chunk size, including the chunk header
  * @param meta the snapshot's last entry and the configuration at that entry
  * @param hasFiles whether a {@link dev.balsa.log.files.FileList} belongs to the snapshot
  */
-public record SnapshotHeader(
-    long owner, int group, int chunkBytes, SnapshotMeta meta, boolean hasFiles) {
+public record SnapshotHeader(long owner, int chunkBytes, SnapshotMeta meta, boolean hasFiles) {
   /*
    * A file consists of this header, the chunks, and a trailer (see SnapshotScan).
    * Layout, big-endian: 0 "BALSASNP", 8 checksum of the rest of the header, 12 version, 16 owner,
-   * 24 group, 28 chunkBytes, 32 index, 40 term, 48 configuration length, 52 hasFiles (0 or 1), 56
+   * 24 chunkBytes, 28 index, 36 term, 44 configuration length, 48 hasFiles (0 or 1), 52
    * configuration (see ConfigurationCodec), then zero padding to a sector boundary. The checksum
    * covers the padding.
    */
@@ -34,10 +32,10 @@ public record SnapshotHeader(
   public static final long MAGIC = 0x42414c5341534e50L;
 
   /** The format version that this release reads and writes. */
-  public static final int VERSION = 4;
+  public static final int VERSION = 5;
 
   /** The offset of the configuration in the header. */
-  public static final int CONFIGURATION = 56;
+  public static final int CONFIGURATION = 52;
 
   private static final String PREFIX = "snapshot-";
   private static final String SUFFIX = ".snap";
@@ -78,7 +76,7 @@ public record SnapshotHeader(
    * Returns the header length given its first sector, or one sector if this version cannot read it.
    */
   static int bytes(ByteBuffer sector) {
-    int configurationBytes = sector.limit() < BYTES_MIN ? 0 : sector.getInt(48);
+    int configurationBytes = sector.limit() < BYTES_MIN ? 0 : sector.getInt(44);
     boolean plausible =
         configurationBytes > 0
             && configurationBytes <= ConfigurationCodec.BYTES_MAX
@@ -92,7 +90,7 @@ public record SnapshotHeader(
     int bytes = Sectors.roundUp(CONFIGURATION + configuration.length());
     ByteBuffer sectors = ByteBuffer.allocate(bytes);
     sectors.putLong(MAGIC).putInt(0).putInt(VERSION);
-    sectors.putLong(owner).putInt(group).putInt(chunkBytes);
+    sectors.putLong(owner).putInt(chunkBytes);
     sectors.putLong(meta.index()).putLong(meta.term());
     sectors.putInt(configuration.length()).putInt(hasFiles ? 1 : 0).put(configuration.toArray());
     sectors.clear();
@@ -115,7 +113,7 @@ public record SnapshotHeader(
           + ", but this release reads version "
           + VERSION;
     }
-    int chunkBytes = sectors.getInt(28);
+    int chunkBytes = sectors.getInt(24);
     if (chunkBytes < LogSettings.SNAPSHOT_CHUNK_BYTES_MIN
         || chunkBytes > LogSettings.SNAPSHOT_CHUNK_BYTES_MAX) {
       return "the header has an invalid chunk size";
@@ -130,7 +128,7 @@ public record SnapshotHeader(
 
   /** Decodes a header for which {@link #validate} returned null. */
   static SnapshotHeader decode(ByteBuffer sectors) {
-    int length = sectors.getInt(48);
+    int length = sectors.getInt(44);
     if (length < 1 || length > sectors.limit() - CONFIGURATION) {
       throw new IllegalArgumentException("invalid configuration length: " + length + " bytes");
     }
@@ -138,15 +136,15 @@ public record SnapshotHeader(
     sectors.get(CONFIGURATION, configuration);
     SnapshotMeta meta =
         new SnapshotMeta(
-            sectors.getLong(32),
-            sectors.getLong(40),
+            sectors.getLong(28),
+            sectors.getLong(36),
             ConfigurationCodec.decode(Bytes.wrap(configuration)));
     return new SnapshotHeader(
-        sectors.getLong(16), sectors.getInt(24), sectors.getInt(28), meta, sectors.getInt(52) != 0);
+        sectors.getLong(16), sectors.getInt(24), meta, sectors.getInt(48) != 0);
   }
 
   /** Returns a copy with the given owner. */
   SnapshotHeader withOwner(long newOwner) {
-    return new SnapshotHeader(newOwner, group, chunkBytes, meta, hasFiles);
+    return new SnapshotHeader(newOwner, chunkBytes, meta, hasFiles);
   }
 }

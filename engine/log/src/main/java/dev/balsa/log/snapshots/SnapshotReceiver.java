@@ -106,9 +106,6 @@ public final class SnapshotReceiver implements Closeable {
     if (!received.meta().equals(meta)) {
       throw abort("its metadata is " + received.meta() + ", expected " + meta);
     }
-    if (received.group() != settings.group()) {
-      throw abort("it belongs to group " + received.group() + ", not " + settings.group());
-    }
     draft.write(0, received.withOwner(settings.owner()).encode());
   }
 

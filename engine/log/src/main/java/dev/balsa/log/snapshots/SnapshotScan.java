@@ -57,8 +57,8 @@ public final class SnapshotScan {
   /**
    * Reads everything except the chunks.
    *
-   * @param settings the required owner and group, or null to accept any
-   * @throws CorruptSnapshotException if a part is corrupt, or the owner or group does not match
+   * @param settings the required owner, or null to accept any
+   * @throws CorruptSnapshotException if a part is corrupt, or the owner does not match
    */
   public static SnapshotScan of(String name, Disk.File file, @Nullable LogSettings settings)
       throws IOException {
@@ -73,15 +73,12 @@ public final class SnapshotScan {
     }
     SnapshotHeader header = SnapshotHeader.decode(first);
     if (settings != null && header.owner() != settings.owner()) {
-      complaint =
+      throw new CorruptSnapshotException(
+          name,
+          0,
           String.format(
               "it was written by data directory %016x, but this is %016x",
-              header.owner(), settings.owner());
-    } else if (settings != null && header.group() != settings.group()) {
-      complaint = "it belongs to group " + header.group() + ", not " + settings.group();
-    }
-    if (complaint != null) {
-      throw new CorruptSnapshotException(name, 0, complaint);
+              header.owner(), settings.owner()));
     }
     return new SnapshotScan(name, file, first, header);
   }

@@ -132,8 +132,7 @@ public final class Snapshots {
   public SnapshotWriter create(SnapshotMeta meta, boolean mayUseReserve, @Nullable FileList list)
       throws IOException {
     SnapshotHeader header =
-        new SnapshotHeader(
-            settings.owner(), settings.group(), settings.snapshotChunkBytes(), meta, list != null);
+        new SnapshotHeader(settings.owner(), settings.snapshotChunkBytes(), meta, list != null);
     SnapshotDraft draft = draft(meta, mayUseReserve);
     draft.setFiles(list);
     return new SnapshotWriter(draft, header);
@@ -359,7 +358,7 @@ public final class Snapshots {
   /**
    * Finds the latest complete snapshot among the given files, without modifying any.
    *
-   * @param settings the required owner and group, or null to accept any
+   * @param settings the required owner, or null to accept any
    */
   public static Found find(Disk disk, List<String> names, @Nullable LogSettings settings)
       throws IOException {

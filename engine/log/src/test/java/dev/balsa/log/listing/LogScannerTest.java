@@ -38,10 +38,10 @@ class LogScannerTest {
         .containsExactly(
             new LogItem.SegmentStart(file, 0, 1, HardState.INITIAL, LogId.ORIGIN, 7),
             new LogItem.HardStateChanged(file, 544, new HardState(1, 4)),
-            new LogItem.EntryAppended(file, 580, first, false),
-            new LogItem.EntryAppended(file, 617, second, false),
+            new LogItem.EntryAppended(file, 576, first, false),
+            new LogItem.EntryAppended(file, 609, second, false),
             new LogItem.HardStateChanged(file, 1056, new HardState(2, 0)),
-            new LogItem.EntryAppended(file, 1092, instead, true));
+            new LogItem.EntryAppended(file, 1088, instead, true));
     assertThat(LogScanner.of(disk).verify())
         .isEqualTo(
             new LogScanner.Verdict(

@@ -204,14 +204,6 @@ public class CorruptionTest {
   }
 
   @Test
-  void rejectsLogOfAnotherGroup() {
-    LogSettings other = new LogSettings(4096, 1800, 1024, 400, 4, 7);
-    assertThatThrownBy(() -> SegmentedLog.open(workload.disk.copy(), other))
-        .isInstanceOf(CorruptLogException.class)
-        .hasMessageContaining("group 3, not 4");
-  }
-
-  @Test
   void rejectionModifiesNothing() throws IOException {
     MemoryDisk disk = workload.disk.copy();
     String name = segments(disk).get(1);

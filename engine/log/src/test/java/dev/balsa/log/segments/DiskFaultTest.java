@@ -288,7 +288,7 @@ class DiskFaultTest {
       log.sync();
       assertThatThrownBy(() -> log.append(null, List.of(entry(2, settings.recordBytesMax() + 1))))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("2957 bytes, which exceeds the limit of 2956");
+          .hasMessageContaining("2961 bytes, which exceeds the limit of 2960");
       assertThat(log.read(1, 1)).containsExactly(greatest);
     }
     try (SegmentedLog log = SegmentedLog.open(disk, settings)) {

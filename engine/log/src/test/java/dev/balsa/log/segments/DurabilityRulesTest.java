@@ -35,11 +35,11 @@ class DurabilityRulesTest {
   void d1ChecksumCoversRecordAndStreamPosition() {
     Checksum checksum = new Checksum(7, 1);
     ByteBuffer bytes = ByteBuffer.allocate(200);
-    LogRecord.encode(bytes, checksum, 99, LogRecord.ENTRY, 1, 0, 5, 6, Bytes.utf8("payload"));
+    LogRecord.encode(bytes, checksum, 99, LogRecord.ENTRY, 1, 5, 6, Bytes.utf8("payload"));
     int end = bytes.position();
     LogRecord record = LogRecord.decode(bytes, 0, end, checksum);
     assertThat(record).isNotNull();
-    assertThat(List.of(record.previous(), record.kind(), record.group())).containsExactly(99, 2, 0);
+    assertThat(List.of(record.previous(), record.kind())).containsExactly(99, 2);
     assertThat(List.of(record.term(), record.index())).containsExactly(5L, 6L);
     for (int bit = 0; bit < 8 * end; bit++) {
       bytes.put(bit / 8, (byte) (bytes.get(bit / 8) ^ (1 << bit % 8)));

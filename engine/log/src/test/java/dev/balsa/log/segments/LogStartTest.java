@@ -362,14 +362,14 @@ class LogStartTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 4})
+  @ValueSource(ints = {1, 3, 5})
   void rejectsOtherFormatVersion(int version) throws IOException {
     log(disk, SETTINGS, 20).close();
     setVersion(disk, SegmentHeader.fileName(1), version);
     assertCorrupt(
         disk,
         SegmentHeader.fileName(1),
-        "format version " + version + ", but this release reads version 3");
+        "format version " + version + ", but this release reads version 4");
   }
 
   private static void setVersion(MemoryDisk disk, String name, int version) {

@@ -62,7 +62,6 @@ class SealedScanTest {
     SegmentHeader header = SegmentHeader.decode(file.content());
     return header.id() == 1
         && header.owner() == SETTINGS.owner()
-        && header.group() == SETTINGS.group()
         && new SegmentScan(header, file).run((record, all) -> null)
             instanceof SegmentScan.End.Sealed(int offset, long nextId)
         && nextId == 2
@@ -70,7 +69,7 @@ class SealedScanTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 7, 36, 512, 1000, 1 << 20})
+  @ValueSource(ints = {1, 7, LogRecord.HEAD_BYTES, 512, 1000, 1 << 20})
   void acceptsIntactSegmentWithAnyBufferSize(int pieceBytes) {
     assertThat(isSound(segment, pieceBytes)).isTrue();
   }
@@ -107,7 +106,6 @@ class SealedScanTest {
     assertThat(soundFor(SETTINGS, 1)).isTrue();
     assertThat(soundFor(SETTINGS, 2)).isFalse();
     assertThat(soundFor(SETTINGS.withOwner(SETTINGS.owner() + 1), 1)).isFalse();
-    assertThat(soundFor(SETTINGS.withGroup(SETTINGS.group() + 1), 1)).isFalse();
   }
 
   private boolean soundFor(LogSettings settings, long id) {

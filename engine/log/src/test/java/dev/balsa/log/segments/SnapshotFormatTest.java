@@ -23,7 +23,7 @@ class SnapshotFormatTest {
       ByteBuffer file = ByteBuffer.wrap(disk.bytes(SnapshotHeader.fileName(meta(5, 1))));
       file.putInt(12, 3).putInt(8, new Checksum(0, 0).of(file, 12, SnapshotHeader.BYTES_MIN));
       assertThatThrownBy(() -> log.snapshots().openNewest())
-          .hasMessageContaining("it has format version 3, but this release reads version 4");
+          .hasMessageContaining("it has format version 3, but this release reads version 5");
     }
   }
 }

@@ -211,11 +211,6 @@ public class SnapshotsTest {
         assertThatThrownBy(() -> receive(log, wrong, sent))
             .isInstanceOf(CorruptSnapshotException.class);
       }
-      LogSettings elsewhere = SETTINGS.withGroup(4);
-      byte[] group = file(elsewhere, meta(5, 1), 900);
-      assertThatThrownBy(() -> receive(log, meta(5, 1), group))
-          .isInstanceOf(CorruptSnapshotException.class)
-          .hasMessageContaining("group 4, not 3");
       assertThatThrownBy(() -> log.snapshots().receive(meta(5, 1), 539))
           .isInstanceOf(IllegalArgumentException.class);
       assertThat(files(disk)).isEmpty();

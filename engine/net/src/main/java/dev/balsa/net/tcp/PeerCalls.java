@@ -87,7 +87,7 @@ public record PeerCalls(Security security, long caller, Build build) {
       connect(socket, host, port, timeoutMillis);
       CRC32C crc = new CRC32C();
       ByteBuf buffer = Unpooled.buffer();
-      int start = Frame.open(buffer, FrameType.CALL, 0);
+      int start = Frame.open(buffer, FrameType.CALL);
       CallFrame call = new CallFrame(build, caller, request);
       call.encode(buffer);
       Frame.seal(buffer, start, crc);

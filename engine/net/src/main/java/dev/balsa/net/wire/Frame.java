@@ -17,39 +17,32 @@ import org.jspecify.annotations.Nullable;
  *  4  1  version, {@value #VERSION}
  *  5  1  type
  *  6  2  flags, 0 in this version
- *  8  8  group ID
- * 16  4  body length
- * 20  4  CRC32C of the preceding 20 bytes and the body
+ *  8  4  body length
+ * 12  4  CRC32C of the preceding 12 bytes and the body
  * </pre>
  */
 public final class Frame {
   static final int MAGIC = 0x424C5341;
   static final int VERSION = 1;
-  public static final int HEADER_BYTES = 24;
+  public static final int HEADER_BYTES = 16;
 
-  private static final int CHECKED_HEADER_BYTES = 20;
-  private static final int LENGTH_AT = 16;
-  private static final int CRC_AT = 20;
+  private static final int CHECKED_HEADER_BYTES = 12;
+  private static final int LENGTH_AT = 8;
+  private static final int CRC_AT = 12;
 
   /** The first two bytes that a TLS client of any version sends. */
   private static final int TLS_HANDSHAKE = 0x1603;
 
   private final FrameType type;
-  private final long groupId;
   private final byte[] body;
 
-  private Frame(FrameType type, long groupId, byte[] body) {
+  private Frame(FrameType type, byte[] body) {
     this.type = type;
-    this.groupId = groupId;
     this.body = body;
   }
 
   public FrameType type() {
     return type;
-  }
-
-  public long groupId() {
-    return groupId;
   }
 
   /** Returns the body without copying it. Payloads decoded from the body share this array. */
@@ -123,7 +116,7 @@ public final class Frame {
               type, length, actual, expected));
     }
     in.readerIndex(start + HEADER_BYTES + length);
-    return new Frame(type, in.getLong(start + 8), body);
+    return new Frame(type, body);
   }
 
   /** Checks the available bytes of the magic and version, to reject other protocols early. */
@@ -156,13 +149,12 @@ public final class Frame {
    * Starts a frame at the end of {@code out}; write the body, then {@link #seal} with the returned
    * position.
    */
-  public static int open(ByteBuf out, FrameType type, long groupId) {
+  public static int open(ByteBuf out, FrameType type) {
     int start = out.writerIndex();
     out.writeInt(MAGIC);
     out.writeByte(VERSION);
     out.writeByte(type.number());
     out.writeShort(0);
-    out.writeLong(groupId);
     out.writeLong(0);
     return start;
   }

@@ -38,7 +38,6 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     Identity identity = hello.identity();
     BuildCodec.encode(hello.build(), out);
     out.writeLong(identity.clusterId());
-    out.writeLong(hello.groupId());
     out.writeLong(identity.memberId());
     out.writeLong(hello.peerId());
     out.writeLong(identity.directoryId());
@@ -72,7 +71,6 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
   private static HelloFrame read(ByteReader in) {
     Build build = BuildCodec.read(in);
     long clusterId = in.anyLong("cluster id");
-    long groupId = in.anyLong("group id");
     long memberId = in.member("member id");
     long peerId = in.member("expected member id");
     long directoryId = in.anyLong("directory id");
@@ -85,7 +83,7 @@ public record HelloFrame(Hello hello, int frameBytesMax, int messageBytesMax) {
     long founder = in.count("founder");
     List<KnownPeer> known = known(in);
     boolean named = in.bool("named by a configuration");
-    Hello hello = new Hello(build, identity, groupId, peerId, named, address(in), founder, known);
+    Hello hello = new Hello(build, identity, peerId, named, address(in), founder, known);
 
     if (frameBytesMax < NetLimits.FRAME_BYTES_MIN || messageBytesMax < NetLimits.FRAME_BYTES_MIN) {
       throw new MalformedBytesException(

@@ -8,7 +8,6 @@ import dev.balsa.net.NetEvent.Direction;
 import dev.balsa.net.NetEvent.Rejected;
 import dev.balsa.net.NetSettings;
 import dev.balsa.net.PeerConnectionStatus;
-import dev.balsa.net.Security;
 import dev.balsa.net.wire.Frame;
 import dev.balsa.net.wire.FrameType;
 import dev.balsa.net.wire.MessageCodec;
@@ -17,7 +16,6 @@ import dev.balsa.node.admission.RejectionReason;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -57,30 +55,6 @@ class HandshakeTest {
               + " cluster; check its peer addresses and its data directory");
       one.await("the state", node -> node.link(2).state() == PeerConnectionStatus.State.REJECTED);
       assertThat(one.link(2).lastError()).contains("expected cluster id");
-    }
-  }
-
-  @Test
-  void rejectsAnotherGroup() {
-    NetSettings ours = members.settings(2);
-    NetSettings other =
-        new NetSettings(
-            7,
-            ours.identity(),
-            ours.bind(),
-            ours.peers(),
-            ours.limits(),
-            new Security.LoopbackOnly(),
-            "",
-            List.of(),
-            ours.build());
-    try (Node one = members.node(1).start();
-        Node two = new Node(other).start()) {
-      assertRejected(
-          one,
-          two,
-          RejectionReason.WRONG_GROUP,
-          "expected group id 7, got 0; configure the same group on all members");
     }
   }
 

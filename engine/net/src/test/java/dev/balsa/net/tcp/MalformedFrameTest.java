@@ -64,10 +64,10 @@ class MalformedFrameTest {
     }
   }
 
-  private void rejectedAfterHandshake(
-      FrameType type, long groupId, Consumer<ByteBuf> body, String text) throws IOException {
+  private void rejectedAfterHandshake(FrameType type, Consumer<ByteBuf> body, String text)
+      throws IOException {
     try (RawPeer two = two()) {
-      two.send(type, groupId, body);
+      two.send(type, body);
       assertRejection(two, text);
     }
   }
@@ -82,8 +82,8 @@ class MalformedFrameTest {
 
   private static byte[] header(FrameType type, int length) {
     ByteBuf out = io.netty.buffer.Unpooled.directBuffer();
-    Frame.open(out, type, 0);
-    out.setInt(16, length);
+    Frame.open(out, type);
+    out.setInt(8, length);
     byte[] bytes = new byte[Frame.HEADER_BYTES];
     out.readBytes(bytes);
     out.release();
@@ -111,29 +111,19 @@ class MalformedFrameTest {
     rejectedAfterHandshake(version, "frame version 2; this member supports version 1");
     byte[] type = header(FrameType.MESSAGE, 0);
     type[5] = 99;
-    rejectedAfterHandshake(type, "frame type 99 is unknown; this version supports 1 to 10");
+    rejectedAfterHandshake(type, "frame type 99 is unknown; this version supports 1 to 9");
   }
 
   @Test
   void rejectsUnknownMessageKind() throws IOException {
     rejectedAfterHandshake(
-        FrameType.MESSAGE, 0, out -> out.writeByte(50), "message kind 50 is unknown");
-  }
-
-  @Test
-  void rejectsMessageForAnotherGroup() throws IOException {
-    rejectedAfterHandshake(
-        FrameType.MESSAGE,
-        5,
-        out -> MessageCodec.encode(Members.heartbeat(2, 1, 1), ClusterLevel.FIRST, out),
-        "a message for group 5; this connection serves group 0");
+        FrameType.MESSAGE, out -> out.writeByte(50), "message kind 50 is unknown");
   }
 
   @Test
   void rejectsMessageWithForgedSender() throws IOException {
     rejectedAfterHandshake(
         FrameType.MESSAGE,
-        0,
         out -> MessageCodec.encode(Members.heartbeat(3, 1, 1), ClusterLevel.FIRST, out),
         "a message from member 3 to 1; this connection is from member 2 to 1");
     assertThat(one.messages()).isEmpty();
@@ -143,7 +133,6 @@ class MalformedFrameTest {
   void rejectsOutOfOrderFragment() throws IOException {
     rejectedAfterHandshake(
         FrameType.FRAGMENT,
-        0,
         out -> out.writeInt(100).writeInt(50).writeByte(1),
         "invalid fragment: length 1, offset 50, total size 100; "
             + "expected length 1 to 100, offset 0, total size 100");
@@ -151,9 +140,9 @@ class MalformedFrameTest {
 
   @Test
   void rejectsUnexpectedFrames() throws IOException {
-    rejectedAfterHandshake(FrameType.WELCOME, 0, out -> {}, "a WELCOME frame after the handshake");
+    rejectedAfterHandshake(FrameType.WELCOME, out -> {}, "a WELCOME frame after the handshake");
     rejectedAfterHandshake(
-        FrameType.PING, 0, out -> out.writeInt(1), "a PING of 4 bytes; it must have 8");
+        FrameType.PING, out -> out.writeInt(1), "a PING of 4 bytes; it must have 8");
   }
 
   @Test

@@ -114,7 +114,6 @@ public final class Members {
 
   NetSettings settings(long member, Security security, String cluster) {
     return new NetSettings(
-        0,
         identity(member, 1),
         address(member),
         addresses,

@@ -50,7 +50,7 @@ class MixedBuildsTest {
   }
 
   private static HelloFrame hello(long from, long to, Build build) {
-    Hello hello = new Hello(build, Members.identity(from, 1), 0, to, false, "");
+    Hello hello = new Hello(build, Members.identity(from, 1), to, false, "");
     return new HelloFrame(hello, 64 << 10, 8 << 20);
   }
 

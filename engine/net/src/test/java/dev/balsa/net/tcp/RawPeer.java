@@ -64,7 +64,7 @@ public final class RawPeer implements Closeable {
   }
 
   static HelloFrame hello(Identity from, long to) {
-    return new HelloFrame(new Hello(Members.OLD_BUILD, from, 0, to, false, ""), 64 << 10, 8 << 20);
+    return new HelloFrame(new Hello(Members.OLD_BUILD, from, to, false, ""), 64 << 10, 8 << 20);
   }
 
   /** Returns the handshake of a member whose configuration includes both sides. */
@@ -74,8 +74,7 @@ public final class RawPeer implements Closeable {
 
   /** Like {@link #namedHello(Identity, long)}, with the sender's configured address. */
   static HelloFrame namedHello(Identity from, long to, String address) {
-    return new HelloFrame(
-        new Hello(Members.OLD_BUILD, from, 0, to, true, address), 64 << 10, 8 << 20);
+    return new HelloFrame(new Hello(Members.OLD_BUILD, from, to, true, address), 64 << 10, 8 << 20);
   }
 
   /** Dials and performs the handshake. */
@@ -96,12 +95,8 @@ public final class RawPeer implements Closeable {
   }
 
   public void send(FrameType type, Consumer<ByteBuf> body) throws IOException {
-    send(type, 0, body);
-  }
-
-  public void send(FrameType type, long groupId, Consumer<ByteBuf> body) throws IOException {
     ByteBuf out = Unpooled.directBuffer();
-    int start = Frame.open(out, type, groupId);
+    int start = Frame.open(out, type);
     body.accept(out);
     Frame.seal(out, start, crc);
     byte[] bytes = new byte[out.readableBytes()];

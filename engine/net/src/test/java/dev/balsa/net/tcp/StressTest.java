@@ -128,15 +128,9 @@ class StressTest {
     try (Node one = members.node(1).start();
         Node two = members.node(2).start()) {
       one.awaitConnected(two.member());
-      GroupSendQuota closing =
-          new GroupSendQuota(Members.QUICK, 100) {
-            @Override
-            public boolean tryAcquire(Outgoing message) {
-              one.transport().close();
-              return super.tryAcquire(message);
-            }
-          };
-      one.transport().send(1, closing, 2, Members.bulk(1, 2, 1, 200));
+      Outgoing reserved = one.transport().reserve(2, Members.bulk(1, 2, 1, 200));
+      one.transport().close();
+      one.transport().enqueue(reserved);
       assertThat(one.link(2).state()).isEqualTo(PeerConnectionStatus.State.CLOSED);
       assertThat(one.link(2).waitingBytes()).isZero();
       assertThat(one.link(2).dropped()).isEqualTo(1);

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 class FrameTest {
   private final CRC32C crc = new CRC32C();
 
-  private byte[] frame(FrameType type, long groupId, String body) {
+  private byte[] frame(FrameType type, String body) {
     ByteBuf out = Unpooled.directBuffer();
     out.writeByte(99);
-    int start = Frame.open(out, type, groupId);
+    int start = Frame.open(out, type);
     out.writeCharSequence(body, java.nio.charset.StandardCharsets.UTF_8);
     Frame.seal(out, start, crc);
     byte[] bytes = new byte[out.readableBytes() - 1];
@@ -31,9 +31,8 @@ class FrameTest {
   @Test
   void frameRoundTrips() throws WireFormatException {
     for (FrameType type : FrameType.values()) {
-      Frame frame = read(frame(type, -7, "body"), 100);
+      Frame frame = read(frame(type, "body"), 100);
       assertThat(frame.type()).isEqualTo(type);
-      assertThat(frame.groupId()).isEqualTo(-7);
       assertThat(frame.body()).isEqualTo(new byte[] {'b', 'o', 'd', 'y'});
     }
   }
@@ -42,7 +41,7 @@ class FrameTest {
   void frameSplitAcrossBuffersRoundTrips() throws WireFormatException {
     ByteBuf header = Unpooled.directBuffer();
     ByteBuf rest = Unpooled.directBuffer();
-    int start = Frame.open(header, FrameType.FRAGMENT, 1);
+    int start = Frame.open(header, FrameType.FRAGMENT);
     header.writeInt(1);
     rest.writeInt(2);
     Frame.seal(header, start, rest, crc);
@@ -54,7 +53,7 @@ class FrameTest {
 
   @Test
   void incompleteFrameIsNotConsumed() throws WireFormatException {
-    byte[] whole = frame(FrameType.MESSAGE, 1, "body");
+    byte[] whole = frame(FrameType.MESSAGE, "body");
     for (int length = 0; length < whole.length; length++) {
       ByteBuf part = Unpooled.wrappedBuffer(whole, 0, length);
       assertThat(Frame.read(part, 4, crc)).isNull();
@@ -64,7 +63,7 @@ class FrameTest {
 
   @Test
   void detectsEveryBitFlip() {
-    byte[] good = frame(FrameType.MESSAGE, 1, "some body");
+    byte[] good = frame(FrameType.MESSAGE, "some body");
     for (int bit = 0; bit < good.length * 8; bit++) {
       byte[] bad = good.clone();
       bad[bit / 8] ^= (byte) (1 << bit % 8);
@@ -81,15 +80,15 @@ class FrameTest {
 
   @Test
   void errorsIncludeExpectedAndActualValues() {
-    byte[] good = frame(FrameType.MESSAGE, 1, "some body");
+    byte[] good = frame(FrameType.MESSAGE, "some body");
     rejected(
         "GET / HTTP".getBytes(java.nio.charset.StandardCharsets.UTF_8),
         "byte 0 of a frame is 47, not 42");
     rejected(with(good, 4, 9), "frame version 9; this member supports version 1");
-    rejected(with(good, 5, 11), "frame type 11 is unknown; this version supports 1 to 10");
+    rejected(with(good, 5, 10), "frame type 10 is unknown; this version supports 1 to 9");
     rejected(with(good, 5, 0), "frame type 0 is unknown");
     rejected(with(good, 7, 1), "frame flags are 1; this version supports only 0");
-    rejected(with(good, 26, 0), "the CRC32C of a MESSAGE frame of 9 bytes is ");
+    rejected(with(good, 18, 0), "the CRC32C of a MESSAGE frame of 9 bytes is ");
   }
 
   @Test
@@ -99,11 +98,11 @@ class FrameTest {
 
   @Test
   void rejectsOversizedFrameFromHeader() {
-    byte[] header = Arrays.copyOf(frame(FrameType.MESSAGE, 1, "123456789"), Frame.HEADER_BYTES);
+    byte[] header = Arrays.copyOf(frame(FrameType.MESSAGE, "123456789"), Frame.HEADER_BYTES);
     assertThatThrownBy(() -> read(header, 8))
         .isInstanceOf(WireFormatException.class)
         .hasMessage("a MESSAGE frame declares 9 bytes; at most 8 are accepted");
-    assertThatThrownBy(() -> read(with(header, 16, 0xff), 8))
+    assertThatThrownBy(() -> read(with(header, 8, 0xff), 8))
         .isInstanceOf(WireFormatException.class)
         .hasMessage("a MESSAGE frame declares 4278190089 bytes; at most 8 are accepted");
   }

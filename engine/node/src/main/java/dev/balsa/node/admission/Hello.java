@@ -9,7 +9,6 @@ import java.util.List;
  * The first message on a connection, which identifies the sender and the expected receiver.
  *
  * @param build the sender's build
- * @param groupId the sender's Raft group
  * @param peerId the member that the sender expects to reach
  * @param named whether the sender's latest configuration includes both members
  * @param address the sender's address in that configuration, as host:port, or empty if there is
@@ -21,7 +20,6 @@ import java.util.List;
 public record Hello(
     Build build,
     Identity identity,
-    long groupId,
     long peerId,
     boolean named,
     String address,
@@ -33,8 +31,7 @@ public record Hello(
   }
 
   /** Creates the message of a member that has no known peers and was not restored. */
-  public Hello(
-      Build build, Identity identity, long groupId, long peerId, boolean named, String address) {
-    this(build, identity, groupId, peerId, named, address, 0, List.of());
+  public Hello(Build build, Identity identity, long peerId, boolean named, String address) {
+    this(build, identity, peerId, named, address, 0, List.of());
   }
 }

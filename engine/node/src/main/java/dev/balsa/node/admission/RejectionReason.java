@@ -17,53 +17,51 @@ public enum RejectionReason {
   BUILD_TOO_OLD(1),
   /** The other side belongs to another cluster. */
   WRONG_CLUSTER(2),
-  /** The other side serves another Raft group. */
-  WRONG_GROUP(3),
   /** A different member responded at the expected member's address. */
-  WRONG_MEMBER(4),
+  WRONG_MEMBER(3),
   /** The peer is not in this side's member list or in any of its configurations. */
-  UNKNOWN_MEMBER(5),
+  UNKNOWN_MEMBER(4),
   /** A member connected to itself, because a peer address is its own address. */
-  ITSELF(6),
+  ITSELF(5),
   /** Two processes use the same member ID. */
-  SAME_MEMBER(7),
+  SAME_MEMBER(6),
   /** The member's data directory has been replaced. */
-  DIRECTORY_CHANGED(8),
+  DIRECTORY_CHANGED(7),
   /**
    * The member's boot counter has decreased, because its data directory was restored from an older
    * copy.
    */
-  BOOT_COUNTER_BACK(9),
+  BOOT_COUNTER_BACK(8),
   /** The message does not follow the protocol. */
-  MALFORMED(10),
+  MALFORMED(9),
   /** The other side did not finish the handshake in time. */
-  TIMEOUT(11),
+  TIMEOUT(10),
   /** Too many connections are waiting for their handshake. */
-  TOO_MANY(12),
+  TOO_MANY(11),
   /**
    * TLS failed because of a missing or untrusted certificate, or because there is no common
    * version.
    */
-  NOT_TRUSTED(13),
+  NOT_TRUSTED(12),
   /** The certificate belongs to another member. */
-  WRONG_CERTIFICATE(14),
+  WRONG_CERTIFICATE(13),
   /** The member's data directory is a clone of one that has since been used elsewhere. */
-  CLONED_DIRECTORY(15),
+  CLONED_DIRECTORY(14),
   /** An earlier incarnation of the member is still connected and is being probed. */
-  PREVIOUS_INCARNATION(16),
+  PREVIOUS_INCARNATION(15),
   /**
    * The member uses its original data directory, but has been replaced (docs/server/repair.md). A
    * member that has data does not stop for this reason alone, because the replacement may still be
    * catching up.
    */
-  DIRECTORY_REPLACED(17),
+  DIRECTORY_REPLACED(16),
   /**
    * The other side belongs to a cluster with the same name that was bootstrapped with different
    * members.
    */
-  BOOTSTRAP_MISMATCH(18),
+  BOOTSTRAP_MISMATCH(17),
   /** One side was restored and has not yet stored the ID of its cluster. */
-  NOT_FORMED(19);
+  NOT_FORMED(18);
 
   private final int number;
 

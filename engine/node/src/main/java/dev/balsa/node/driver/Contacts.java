@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks when this member last heard from its leader or, as leader, from its followers. Uses the
- * node's clock, because the core's clock stops while a group is quiesced. Written by the consensus
- * thread and readable from any thread.
+ * Tracks when this member last heard from its leader or, as leader, from its followers. Written by
+ * the consensus thread and readable from any thread.
  */
 final class Contacts {
   private static final long NEVER = Long.MIN_VALUE;

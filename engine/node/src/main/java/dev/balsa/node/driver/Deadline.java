@@ -5,17 +5,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits in real time, for use while nodes are closed. */
+/** Waits in real time, for use while a node is closed. */
 final class Deadline {
   private Deadline() {}
 
-  /** Returns how much of a timeout is left that started at a {@link System#nanoTime}. */
-  static long remainingNanos(long startNanos, int timeoutMillis) {
-    return timeoutMillis * 1_000_000L - (System.nanoTime() - startNanos);
-  }
-
   /** Waits uninterruptibly for a future to complete in any way, and returns whether it did. */
-  static boolean await(CompletableFuture<?> future, long timeoutNanos) {
+  static boolean await(CompletableFuture<?> future, int timeoutMillis) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     long startNanos = System.nanoTime();
     boolean interrupted = false;
     try {

@@ -92,8 +92,8 @@ final class OpenChanges {
   }
 
   /**
-   * An added member that is too old stops as soon as the entry is appended, and so do all other
-   * groups that share its connections. The build of a member that is not connected is unknown.
+   * An added member that is too old stops as soon as the entry is appended. The build of a member
+   * that is not connected is unknown.
    */
   private void checkBuilds(MembershipTarget before, MembershipTarget change) {
     int level = members.configuration().level();

@@ -50,7 +50,7 @@ public final class PendingProposals {
   private long appliedTerm;
 
   /** Returns the number of pending proposals. */
-  public int count() {
+  int count() {
     return count;
   }
 

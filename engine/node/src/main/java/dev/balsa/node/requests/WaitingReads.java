@@ -65,11 +65,6 @@ public final class WaitingReads {
     return ready;
   }
 
-  /** Returns whether no reads are waiting. */
-  public boolean isEmpty() {
-    return lowestIndex == Long.MAX_VALUE;
-  }
-
   /** Fails the reads whose deadlines have passed. */
   public void expire(long nowNanos, RequestException cause) {
     List<Query<?>> expired = new ArrayList<>();

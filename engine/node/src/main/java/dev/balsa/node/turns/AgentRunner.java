@@ -1,21 +1,12 @@
 package dev.balsa.node.turns;
 
-/**
- * Runs one {@link Agent} on a dedicated thread, on a shared thread, or step by step in a simulator.
- * Thread-safe.
- */
+/** Runs one {@link Agent} on a dedicated thread, or step by step in a simulator. Thread-safe. */
 public interface AgentRunner {
   /** Starts running the agent. */
   void start();
 
   /** Signals that the agent has work. Cheap if the agent is already running. */
   void wake();
-
-  /**
-   * Signals that a non-urgent message has arrived and may have moved the deadline forward. A thread
-   * that sleeps until {@link Agent#deadlineNanos} need not wake up.
-   */
-  default void deadlineChanged() {}
 
   /** Returns whether the current thread is the one that runs the agent. */
   boolean isCurrent();

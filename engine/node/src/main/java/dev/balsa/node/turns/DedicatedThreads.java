@@ -1,10 +1,6 @@
 package dev.balsa.node.turns;
 
-import dev.balsa.core.ConsensusCore;
-import dev.balsa.core.Raft;
 import dev.balsa.node.NanoClock;
-import dev.balsa.node.NodeSettings;
-import dev.balsa.node.Transport;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -56,10 +52,5 @@ public final class DedicatedThreads implements Scheduler {
   @Override
   public Executor snapshotWriter() {
     return snapshotWriter;
-  }
-
-  @Override
-  public ConsensusCore core(NodeSettings settings, Raft raft, Transport transport) {
-    return raft;
   }
 }

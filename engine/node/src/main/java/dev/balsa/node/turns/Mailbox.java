@@ -120,18 +120,11 @@ public final class Mailbox<T> {
     heldBack = kind;
   }
 
-  private void wake(boolean now) {
+  private void wake() {
     AgentRunner drains = runner;
-    if (now) {
-      urgent = true;
-    }
-    if (drains == null) {
-      return;
-    }
-    if (now) {
+    urgent = true;
+    if (drains != null) {
       drains.wake();
-    } else {
-      drains.deadlineChanged();
     }
   }
 
@@ -172,7 +165,7 @@ public final class Mailbox<T> {
     // messages afterward.
     Predicate<? super T> waits = heldBack;
     if (waits == null || !waits.test(message)) {
-      wake(true);
+      wake();
     }
   }
 
@@ -200,7 +193,9 @@ public final class Mailbox<T> {
         put(message.get(i));
       }
     }
-    wake(now);
+    if (now) {
+      wake();
+    }
     return true;
   }
 

@@ -21,11 +21,6 @@ public final class Quota {
     return false;
   }
 
-  /** Acquires an amount of any size if the quota is otherwise unused. */
-  public boolean tryAcquireIfUnused(long amount) {
-    return used.compareAndSet(0, amount);
-  }
-
   /**
    * Releases the given amount.
    *

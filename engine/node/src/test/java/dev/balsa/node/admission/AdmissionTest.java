@@ -30,7 +30,7 @@ class AdmissionTest {
 
   private static Admission member(long member, long bootstrapId) {
     return new Admission(
-        identity(member, 1, bootstrapId), Build.current(), 0, MEMBERS, List.of(), KnownPeer.MAX);
+        identity(member, 1, bootstrapId), Build.current(), MEMBERS, List.of(), KnownPeer.MAX);
   }
 
   private static Identity identity(long member, long directory, long bootstrapId) {
@@ -38,7 +38,7 @@ class AdmissionTest {
   }
 
   private static Hello hello(Identity from, long to, boolean named) {
-    return new Hello(Build.current(), from, 0, to, named, "");
+    return new Hello(Build.current(), from, to, named, "");
   }
 
   private static Verdict check(Admission admission, Hello hello) {
@@ -72,7 +72,7 @@ class AdmissionTest {
   }
 
   private static Hello oldHello(Identity from) {
-    return new Hello(new Build("1.0.0", ClusterLevel.FIRST), from, 0, 1, true, "");
+    return new Hello(new Build("1.0.0", ClusterLevel.FIRST), from, 1, true, "");
   }
 
   @Test
@@ -104,14 +104,34 @@ class AdmissionTest {
   }
 
   @Test
-  void levelOfOneGroupAppliesOnlyToItsMembers() {
+  void helloNamesOnlyPeersConfiguredWithThisMember() {
     Admission admission = member(1, 11);
-    admission.configured(5, new Configuration(List.of(1L, 2L)));
-    admission.configured(6, new Configuration(List.of(1L, 3L)));
-    admission.level(5, ClusterLevel.TEST);
-    admission.level(6, ClusterLevel.FIRST);
-    assertRejected(check(admission, oldHello(identity(2, 1, 11))), RejectionReason.BUILD_TOO_OLD);
-    assertThat(check(admission, oldHello(identity(3, 1, 11)))).isInstanceOf(Verdict.Admit.class);
+    assertThat(admission.hello(2).named()).isFalse();
+    admission.configured(new Configuration(List.of(1L, 2L)));
+    assertThat(admission.hello(2).named()).isTrue();
+    assertThat(admission.hello(3).named()).isFalse();
+    admission.configured(new Configuration(List.of(2L, 3L)));
+    assertThat(admission.hello(2).named()).as("the configuration excludes this member").isFalse();
+  }
+
+  @Test
+  void helloNamesStagingVotersAndLearners() {
+    Admission admission = member(1, 11);
+    admission.configured(
+        new Configuration(List.of(4L), List.of(), List.of(3L), List.of(1L, 2L, 4L), List.of()));
+    assertThat(admission.hello(2).named()).isTrue();
+    assertThat(admission.hello(3).named()).isTrue();
+  }
+
+  @Test
+  void helloHasOwnAddressOnlyForConfiguredPeers() {
+    Admission admission = member(1, 11);
+    var addresses =
+        List.of(new Configuration.Address(1, "a:1"), new Configuration.Address(2, "b:2"));
+    admission.configured(
+        new Configuration(List.of(1L, 2L), List.of(), List.of(), List.of(), addresses));
+    assertThat(admission.hello(2).address()).isEqualTo("a:1");
+    assertThat(admission.hello(3).address()).isEmpty();
   }
 
   @Test
@@ -137,16 +157,16 @@ class AdmissionTest {
   @Test
   void retainsVoterAfterManyReplacementsOfAnother() {
     Admission admission = member(1, 11);
-    admission.configured(0, new Configuration(List.of(1L, 2L, 3L)));
+    admission.configured(new Configuration(List.of(1L, 2L, 3L)));
     check(admission, hello(identity(2, 1, 11), 1, true));
     for (int back = 0; back < 2 * KnownPeer.MAX; back++) {
       long third = MemberId.successor(3, new Random(back)::nextLong);
-      admission.configured(0, new Configuration(List.of(1L, 2L, third)));
+      admission.configured(new Configuration(List.of(1L, 2L, third)));
       check(admission, hello(identity(third, 1, 11), 1, true));
     }
     Admission later =
         new Admission(
-            identity(1, 1, 11), Build.current(), 0, MEMBERS, admission.known(), KnownPeer.MAX);
+            identity(1, 1, 11), Build.current(), MEMBERS, admission.known(), KnownPeer.MAX);
     assertRejected(check(later, hello(identity(2, 2, 11), 1, true)), DIRECTORY_CHANGED);
   }
 

@@ -37,7 +37,7 @@ class FormationTest {
     Identity identity =
         new Identity(7, id, random.nextLong(), 1, List.of(random.nextLong() | 1), unformed);
     return new Member(
-        id, new Admission(identity, Build.current(), 0, addresses, List.of(), KnownPeer.MAX));
+        id, new Admission(identity, Build.current(), addresses, List.of(), KnownPeer.MAX));
   }
 
   /** Returns a random majority, of any size, of a new restore. */

@@ -36,7 +36,7 @@ class KnownPeersTest {
 
   @Test
   void evictsOldestNonVoter() {
-    peers.configured(0, voting(1, 3));
+    peers.configured(voting(1, 3));
     meet(1, PLACES + 1);
     assertThat(kept()).hasSize(PLACES).startsWith(1L, 3L, 4L);
     peers.remember(new Identity(1, 3, 30, 2, List.of(6L, 5L)));
@@ -46,14 +46,14 @@ class KnownPeersTest {
   /** Member 3 repeatedly loses its data and is replaced, each time with a new ID. */
   @Test
   void retainsVoterAfterManyReplacementsOfAnother() {
-    peers.configured(0, voting(1, 2, 3));
+    peers.configured(voting(1, 2, 3));
     peers.remember(identity(2));
     long third = 3;
     for (long directory = 1; directory <= 2 * PLACES; directory++) {
       long next = MemberId.successor(3, new Random(directory)::nextLong);
       peers.remember(identity(next));
-      peers.configured(0, voting(1, 2, third, next));
-      peers.configured(0, voting(1, 2, next));
+      peers.configured(voting(1, 2, third, next));
+      peers.configured(voting(1, 2, next));
       third = next;
     }
     assertThat(kept()).contains(2L);
@@ -65,29 +65,19 @@ class KnownPeersTest {
     long[] first = LongStream.rangeClosed(1, Configuration.VOTERS_MAX).toArray();
     long[] then = LongStream.rangeClosed(10, 9 + Configuration.VOTERS_MAX).toArray();
     assertThat(kept()).doesNotContain(1L, 9L, 10L, 18L);
-    peers.configured(0, voting(first));
+    peers.configured(voting(first));
     assertThat(kept()).contains(1L, 9L).doesNotContain(10L);
-    peers.configured(0, voting(then));
+    peers.configured(voting(then));
     assertThat(kept()).contains(1L, 9L, 10L, 18L).hasSize(PLACES);
-  }
-
-  @Test
-  void retainsVotersOfAllServedGroups() {
-    peers.configured(7, voting(1, 50));
-    peers.configured(8, voting(2, 50));
-    meet(1, PLACES + 2);
-    assertThat(kept()).startsWith(1L, 2L, 5L);
-    peers.configured(7, Configuration.NONE);
-    assertThat(kept()).startsWith(2L, 4L);
   }
 
   @Test
   void limitsPeersInMemory() {
     meet(1, KnownPeers.SEEN_MAX);
-    peers.configured(0, voting(1));
+    peers.configured(voting(1));
     assertThat(kept()).contains(1L);
     meet(1000, 1000);
-    peers.configured(0, voting(1, 2));
+    peers.configured(voting(1, 2));
     assertThat(kept()).contains(1L).doesNotContain(2L);
     List<Long> all = new ArrayList<>(kept());
     assertThat(all).hasSize(PLACES).contains(1000L);

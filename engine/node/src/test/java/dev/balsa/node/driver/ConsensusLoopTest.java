@@ -15,7 +15,6 @@ import dev.balsa.core.Message;
 import dev.balsa.core.Rejection;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.SnapshotMeta;
-import dev.balsa.log.RecordedLevel;
 import dev.balsa.node.ListMachine;
 import dev.balsa.node.NodeEvent;
 import dev.balsa.node.NodeSettings;
@@ -35,7 +34,6 @@ import dev.balsa.node.divergence.DivergenceDetector;
 import dev.balsa.node.divergence.StateHashes;
 import dev.balsa.node.turns.ApplierMessage;
 import dev.balsa.node.turns.ConsensusMessage;
-import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Mailbox;
 import dev.balsa.node.turns.Mailboxes;
@@ -80,7 +78,6 @@ class ConsensusLoopTest {
       new ConsensusLoop(
           NodeSettings.of(1, new Configuration(List.of(1L, 2L, 3L)), 7),
           core,
-          IdlePolicy.NONE,
           new NodeContext(
               mailboxes,
               transport,
@@ -99,8 +96,7 @@ class ConsensusLoopTest {
               new StateHashes(),
               transport,
               observers,
-              lifecycle),
-          RecordedLevel.NONE);
+              lifecycle));
 
   /** Runs the first turn, which is due immediately. */
   @BeforeEach

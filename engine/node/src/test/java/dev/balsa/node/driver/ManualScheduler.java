@@ -1,14 +1,8 @@
 package dev.balsa.node.driver;
 
-import dev.balsa.core.ConsensusCore;
-import dev.balsa.core.Raft;
 import dev.balsa.node.NanoClock;
-import dev.balsa.node.NodeSettings;
-import dev.balsa.node.Transport;
-import dev.balsa.node.driver.SteppedCluster.CoreFactory;
 import dev.balsa.node.turns.Agent;
 import dev.balsa.node.turns.AgentRunner;
-import dev.balsa.node.turns.IdlePolicy;
 import dev.balsa.node.turns.Lifecycle;
 import dev.balsa.node.turns.Scheduler;
 import java.util.EnumMap;
@@ -21,14 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** A scheduler that lets the test step each agent manually. */
 final class ManualScheduler implements Scheduler, AgentRunner {
   private final NanoClock clock;
-  private final CoreFactory cores;
-  private IdlePolicy idlePolicy = IdlePolicy.NONE;
   private final Map<Duty, Agent> agents = new EnumMap<>(Duty.class);
   private @Nullable Lifecycle lifecycle;
 
-  ManualScheduler(NanoClock clock, CoreFactory cores) {
+  ManualScheduler(NanoClock clock) {
     this.clock = clock;
-    this.cores = cores;
   }
 
   Agent agent(Duty duty) {
@@ -58,20 +49,6 @@ final class ManualScheduler implements Scheduler, AgentRunner {
   @Override
   public @Nullable Executor snapshotWriter() {
     return null;
-  }
-
-  @Override
-  public ConsensusCore core(NodeSettings settings, Raft raft, Transport transport) {
-    ConsensusCore core = cores.create(settings, raft, transport);
-    if (core instanceof IdlePolicy policy) {
-      idlePolicy = policy;
-    }
-    return core;
-  }
-
-  @Override
-  public IdlePolicy idlePolicy() {
-    return idlePolicy;
   }
 
   @Override

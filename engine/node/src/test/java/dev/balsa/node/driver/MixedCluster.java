@@ -35,7 +35,6 @@ final class MixedCluster implements AutoCloseable {
   final class Identity implements RecordedLevel {
     private final long member;
     int level = ClusterLevel.FIRST;
-    boolean isShared;
     boolean fails;
 
     Identity(long member) {
@@ -60,11 +59,6 @@ final class MixedCluster implements AutoCloseable {
       assertThat(newest == null ? level : newest.configuration().level()).isLessThan(newLevel);
       assertThat(running.node().level()).isLessThan(newLevel);
       level = newLevel;
-    }
-
-    @Override
-    public boolean isShared() {
-      return isShared;
     }
   }
 

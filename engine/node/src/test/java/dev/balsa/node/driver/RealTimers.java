@@ -24,10 +24,10 @@ public final class RealTimers {
   private RealTimers() {}
 
   /**
-   * Makes a member the first leader of a new group without waiting for an election timeout. The
+   * Makes a member the first leader of a new cluster without waiting for an election timeout. The
    * member receives the messages with which a leader of term 1 would transfer leadership to it.
    */
-  public static void elect(RaftNode candidate, Collection<RaftNode> group) {
+  public static void elect(RaftNode candidate, Collection<RaftNode> nodes) {
     long to = candidate.settings().member();
     long from = to == 1 ? 2 : 1;
     candidate.received(
@@ -36,6 +36,6 @@ public final class RealTimers {
     candidate.received(from, new PeerMessage.Consensus(new Message.TimeoutNow(from, to, 1)));
     Await.until(
         "all members follow member " + to,
-        () -> group.stream().allMatch(node -> node.status().leader() == to));
+        () -> nodes.stream().allMatch(node -> node.status().leader() == to));
   }
 }

@@ -2,8 +2,6 @@ package dev.balsa.node.driver;
 
 import dev.balsa.core.Bytes;
 import dev.balsa.core.Configuration;
-import dev.balsa.core.ConsensusCore;
-import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.core.Settings;
 import dev.balsa.log.LogSettings;
@@ -78,12 +76,6 @@ public final class SteppedCluster implements AutoCloseable {
   private final SnapshotLimits snapshots;
   private final int entriesBetweenHashes;
   private final LongFunction<ListMachine> machines;
-  private final CoreFactory cores;
-
-  /** Wraps the core of a member. A wrapper that is an idle policy is also used as one. */
-  public interface CoreFactory {
-    ConsensusCore create(NodeSettings settings, Raft raft, Transport transport);
-  }
 
   /** A running member. */
   public record Member(
@@ -149,17 +141,6 @@ public final class SteppedCluster implements AutoCloseable {
         id -> new ListMachine());
   }
 
-  public SteppedCluster(Path directory, int size, long seed, CoreFactory cores) {
-    this(
-        directory,
-        size,
-        seed,
-        SnapshotLimits.DEFAULT,
-        NodeSettings.ENTRIES_BETWEEN_HASHES_DEFAULT,
-        id -> new ListMachine(),
-        cores);
-  }
-
   public SteppedCluster(
       Path directory,
       int size,
@@ -167,25 +148,6 @@ public final class SteppedCluster implements AutoCloseable {
       SnapshotLimits snapshots,
       int entriesBetweenHashes,
       LongFunction<ListMachine> machines) {
-    this(
-        directory,
-        size,
-        seed,
-        snapshots,
-        entriesBetweenHashes,
-        machines,
-        (settings, raft, transport) -> raft);
-  }
-
-  private SteppedCluster(
-      Path directory,
-      int size,
-      long seed,
-      SnapshotLimits snapshots,
-      int entriesBetweenHashes,
-      LongFunction<ListMachine> machines,
-      CoreFactory cores) {
-    this.cores = cores;
     this.directory = directory;
     this.snapshots = snapshots;
     this.entriesBetweenHashes = entriesBetweenHashes;
@@ -225,7 +187,7 @@ public final class SteppedCluster implements AutoCloseable {
               .withBuild(build);
       ListMachine machine = machines.apply(id);
       Transport transport = network.transport(id, build);
-      ManualScheduler turned = new ManualScheduler(clock, cores);
+      ManualScheduler turned = new ManualScheduler(clock);
       RaftNode node =
           RaftNode.start(settings, log, transport, new Sessions(machine), List.of(), turned);
       Member member = new Member(id, node, turned, machine, disk, log, transport);

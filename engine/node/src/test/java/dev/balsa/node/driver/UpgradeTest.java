@@ -220,16 +220,4 @@ class UpgradeTest {
       cluster.assertLevel(1);
     }
   }
-
-  @Test
-  void newGroupStartsAtTheLevelOfItsDirectory() {
-    try (MixedCluster cluster = new MixedCluster(directory)) {
-      for (long id = 1; id <= 3; id++) {
-        cluster.identity(id).isShared = true;
-        cluster.identity(id).level = 2;
-        assertThat(cluster.restart(id, NEWER).node().level()).as("not yet committed").isEqualTo(1);
-      }
-      cluster.assertLevel(2);
-    }
-  }
 }

@@ -87,7 +87,6 @@ class SnapshotPolicyTest {
     free = 0;
     assertThat(policy.checkLowSpace(false, SECOND - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(SECOND);
-    assertThat(policy.idleDeadlineNanos()).isEqualTo(60 * SECOND);
     assertThat(looks).isEqualTo(1);
     assertThat(policy.checkLowSpace(false, SECOND)).isTrue();
     assertThat(looks).isEqualTo(2);
@@ -99,7 +98,6 @@ class SnapshotPolicyTest {
     free = 0;
     assertThat(policy.checkLowSpace(false, Long.MAX_VALUE - 1)).isFalse();
     assertThat(policy.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
-    assertThat(policy.idleDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(looks).isZero();
   }
 

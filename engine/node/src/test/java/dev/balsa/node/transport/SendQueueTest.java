@@ -16,18 +16,14 @@ class SendQueueTest {
 
   private final SendQueue<QueuedMessage> sendQueue = new SendQueue<>(OVERTAKE_NANOS);
 
-  private QueuedMessage add(String name, long nowNanos) {
-    return add(0, name, nowNanos);
-  }
-
   /** Adds a heartbeat ("h") or entries ("b") after index 7; the number in the name is the round. */
-  private QueuedMessage add(long group, String name, long nowNanos) {
+  private QueuedMessage add(String name, long nowNanos) {
     int round = Integer.parseInt(name.substring(1));
     List<Entry> entries =
         name.charAt(0) == 'h' ? List.of() : List.of(new Entry(8, 1, EntryKind.NO_OP, Bytes.EMPTY));
     var message =
         new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, entries, 5, round, 3, 6));
-    var queued = new QueuedMessage(group, message, (int) message.memoryBytes());
+    var queued = new QueuedMessage(message, (int) message.memoryBytes());
     sendQueue.add(queued, nowNanos);
     return queued;
   }
@@ -107,14 +103,15 @@ class SendQueueTest {
   }
 
   @Test
-  void heartbeatThatOvertakesOtherGroupsKeepsPosition() {
-    add(1, "b1", 0);
+  void heartbeatThatOvertakesOtherPayloadsKeepsPosition() {
+    add("b1", 0);
     drain(0);
-    add(2, "b2", 0);
-    add(1, "h3", 0);
+    var proposal = new PeerMessage.ForwardedProposal(2, List.of(Bytes.utf8("command")));
+    sendQueue.add(new QueuedMessage(proposal, (int) proposal.memoryBytes()), 0);
+    add("h3", 0);
     sendQueue.settle();
-    AppendEntries first = drain(OVERTAKE_NANOS).getFirst();
-    assertThat(first.round()).isEqualTo(3);
-    assertThat(first.prevLogIndex()).isEqualTo(7);
+    assertThat(sendQueue.remove(sendQueue.peek(OVERTAKE_NANOS)))
+        .isEqualTo(
+            new PeerMessage.Consensus(new AppendEntries(1, 2, 1, 7, 1, List.of(), 5, 3, 3, 6)));
   }
 }

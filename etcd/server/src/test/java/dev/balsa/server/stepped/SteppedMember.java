@@ -1,9 +1,7 @@
 package dev.balsa.server.stepped;
 
 import dev.balsa.core.Bytes;
-import dev.balsa.core.ConsensusCore;
 import dev.balsa.core.Entry;
-import dev.balsa.core.Raft;
 import dev.balsa.core.RoleName;
 import dev.balsa.internal.member.StoreMemory;
 import dev.balsa.kv.Commands;
@@ -196,11 +194,6 @@ public final class SteppedMember {
     @Override
     public @Nullable Executor snapshotWriter() {
       return null;
-    }
-
-    @Override
-    public ConsensusCore core(NodeSettings settings, Raft raft, Transport transport) {
-      return raft;
     }
   }
 

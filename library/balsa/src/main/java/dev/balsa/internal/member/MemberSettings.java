@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * The timeouts and limits of a member, grouped by component. The defaults suit a local network.
  *
- * @param log the log settings; the member fills in the owner and the group
+ * @param log the log settings; the member fills in the owner
  * @param leaseSeconds the TTL of this member's lease, 2 to 600
  */
 public record MemberSettings(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restarts members with a different member list, using real files and sockets. */
+/** Starts members with different member lists, using real files and sockets. */
 @SystemTest
 class MemberListTest {
 
@@ -123,6 +123,29 @@ class MemberListTest {
       assertThat(get(two, "a")).isEqualTo("1");
       assertThat(four.leader()).isEmpty();
       assertThat(five.leader()).isEmpty();
+    }
+  }
+
+  @Test
+  void membersOfTwoClustersShareAJvm() throws Exception {
+    MemberConfig orders = told(1, 2).name("orders");
+    MemberConfig users =
+        MemberConfig.of(List.of(Member.of(1, addresses.get(2)), Member.of(2, addresses.get(3))))
+            .settings(Clusters.SETTINGS)
+            .name("users");
+    try (EmbeddedMember users1 = users.directory(directory.resolve("users1")).start(1);
+        EmbeddedMember users2 = users.directory(directory.resolve("users2")).start(2)) {
+      try (EmbeddedMember orders1 = start(orders, 1);
+          EmbeddedMember orders2 = start(orders, 2)) {
+        put(orders1, "order");
+        put(users1, "user");
+        assertThat(get(orders2, "order")).isEqualTo("1");
+        assertThat(get(orders2, "user")).isNull();
+        assertThat(get(users2, "user")).isEqualTo("1");
+        assertThat(get(users2, "order")).isNull();
+      }
+      put(users2, "later");
+      assertThat(get(users1, "later")).as("after the other cluster has stopped").isEqualTo("1");
     }
   }
 

@@ -29,7 +29,7 @@ import java.util.List;
  * must reach the same verdict.
  */
 public final class LogTarget implements FuzzTarget {
-  public static final LogSettings SETTINGS = new LogSettings(4096, 1000, 512, 200, 0, 0, 512);
+  public static final LogSettings SETTINGS = new LogSettings(4096, 1000, 512, 200, 0, 512);
   public static final Configuration MEMBERS =
       new Configuration(
           List.of(1L, 2L),
@@ -95,10 +95,8 @@ public final class LogTarget implements FuzzTarget {
       opened = SegmentedLog.open(disk, SETTINGS);
     } catch (CorruptLogException e) {
       that(ValidFiles.on(disk).files().equals(valid.changedBy(input)), "a rejected log changed");
-      // The scanner accepts any owner and group.
-      that(
-          !verdict.isIntact() || e.why().matches(".*(directory|group).*"),
-          "no corruption is listed");
+      // The scanner accepts any owner.
+      that(!verdict.isIntact() || e.why().contains("directory"), "no corruption is listed");
       return false;
     }
     that(verdict.isIntact(), "a log with listed corruption was opened");

@@ -79,7 +79,8 @@ final class WireTarget implements FuzzTarget {
     var rejection = new RejectionFrame(RejectionReason.WRONG_CLUSTER, "another cluster", 0, 3);
     seeds.add(bytes(out -> rejection.encode(out.writeByte(REJECTION))));
     byte[] message =
-        bytes(out -> MessageCodec.encode(new PeerMessage.Quiesce(1, 2), ClusterLevel.FIRST, out));
+        bytes(out ->
+            MessageCodec.encode(new PeerMessage.SnapshotRequest(1), ClusterLevel.FIRST, out));
     seeds.add(bytes(out -> writeFragments(message, out.writeByte(FRAMES))));
     CallFrame frame = new CallFrame(BUILD, 1, Bytes.utf8("id?"));
     seeds.add(bytes(out -> frame.encode(out.writeByte(CALL_FRAME))));
@@ -142,20 +143,20 @@ final class WireTarget implements FuzzTarget {
     };
   }
 
-  /** Admits handshakes at member 1. The group ID of a frame selects the existing connection. */
+  /** Admits handshakes at member 1. The two bytes after a frame select the existing connection. */
   private static void hellos(ByteBuf in) throws WireFormatException {
     var peers = Map.of(2L, createUnresolved("b", 1), 3L, createUnresolved("c", 1));
-    Identity own = identity(1, BOOTSTRAP_IDS.get(in.isReadable() ? in.readByte() & 3 : 0));
+    Identity own = identity(1, BOOTSTRAP_IDS.get(nextByte(in) & 3));
     Admission admission =
-        new Admission(own, BUILD, 0, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
+        new Admission(own, BUILD, peers, List.of(identity(2, 0).knownPeer()), KnownPeer.MAX);
     for (Frame frame; (frame = Frame.read(in, HelloFrame.BODY_BYTES_MAX, CRC)) != null; ) {
       HelloFrame decoded = HelloFrame.decode(frame.body());
       byte[] encoded = bytes(decoded::encode);
       that(
           Arrays.equals(encoded, Arrays.copyOf(frame.body(), encoded.length)),
           "a handshake has two encodings");
-      Liveness liveness = List.of(Liveness.values()).get(Math.floorMod(frame.groupId(), 3));
-      var existing = new ExistingConnection(frame.groupId() >>> 8, liveness);
+      Liveness liveness = List.of(Liveness.values()).get(nextByte(in) % 3);
+      var existing = new ExistingConnection(nextByte(in), liveness);
       Hello hello = decoded.hello();
       if (admission.checkInbound(hello, _ -> null, existing, 0) instanceof Verdict.Admit) {
         that(hello.identity().clusterId() == own.clusterId(), "another cluster is admitted");
@@ -163,6 +164,10 @@ final class WireTarget implements FuzzTarget {
         that(admission.peers().containsKey(hello.identity().memberId()), "no address");
       }
     }
+  }
+
+  private static int nextByte(ByteBuf in) {
+    return in.isReadable() ? in.readUnsignedByte() : 0;
   }
 
   private static Identity identity(long member, long bootstrapId) {
@@ -174,10 +179,11 @@ final class WireTarget implements FuzzTarget {
     for (long member = 2; member <= 4; member++) {
       Identity identity = identity(member, BOOTSTRAP_IDS.get(bootstrap));
       List<KnownPeer> known = List.of(identity(1, 0).knownPeer());
-      Hello hello = new Hello(BUILD, identity, 0, 1, true, "d:1", 1, known);
-      int start = Frame.open(out, FrameType.HELLO, 0);
+      Hello hello = new Hello(BUILD, identity, 1, true, "d:1", 1, known);
+      int start = Frame.open(out, FrameType.HELLO);
       new HelloFrame(hello, NetLimits.FRAME_BYTES_MIN, NetLimits.FRAME_BYTES_MIN).encode(out);
       Frame.seal(out, start, CRC);
+      out.writeShort(0);
     }
   }
 
@@ -194,7 +200,7 @@ final class WireTarget implements FuzzTarget {
 
   private static void writeFragments(byte[] message, ByteBuf out) {
     for (int at = 0; at < message.length; at += 8) {
-      int start = Frame.open(out, FrameType.FRAGMENT, 0);
+      int start = Frame.open(out, FrameType.FRAGMENT);
       out.writeInt(message.length).writeInt(at);
       out.writeBytes(message, at, Math.min(8, message.length - at));
       Frame.seal(out, start, CRC);

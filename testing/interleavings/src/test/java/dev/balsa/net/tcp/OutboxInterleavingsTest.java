@@ -37,7 +37,7 @@ class OutboxInterleavingsTest {
 
   private static boolean send(Outbox outbox, Semaphore wakeUps, int... sizes) {
     for (int size : sizes) {
-      if (outbox.push(new Outgoing(null, 0, null, MESSAGE, size))) {
+      if (outbox.push(new Outgoing(null, MESSAGE, size))) {
         wakeUps.release();
       }
     }

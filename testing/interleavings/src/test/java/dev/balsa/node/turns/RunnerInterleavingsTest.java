@@ -3,7 +3,6 @@ package dev.balsa.node.turns;
 import static dev.balsa.interleavings.Interleavings.explore;
 import static dev.balsa.interleavings.Schedule.concurrently;
 
-import dev.balsa.groups.SharedThreads;
 import dev.balsa.interleavings.Interleavings;
 import dev.balsa.interleavings.Schedule;
 import dev.balsa.node.turns.Mailbox.Lane;
@@ -20,8 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @FaultsTest
 @ExtendWith(Interleavings.class)
 class RunnerInterleavingsTest {
-  static final List<String> RUNNERS =
-      List.of("dedicated", "shared", "core", "core, virtual caller");
+  static final List<String> RUNNERS = List.of("dedicated", "core", "core, virtual caller");
 
   private static final Observers OBSERVERS = Observers.of();
   private static final long HOUR = TimeUnit.HOURS.toNanos(1);
@@ -120,7 +118,6 @@ class RunnerInterleavingsTest {
       AgentRunner runner =
           switch (kind) {
             case "dedicated" -> new DedicatedThread(kind, this, lifecycle, Schedule::nanos);
-            case "shared" -> SharedThreads.runner(this, lifecycle, Schedule::nanos);
             default -> new CoreThread(kind, this, lifecycle, Schedule::nanos);
           };
       mailbox.setRunner(runner);

@@ -111,7 +111,7 @@ public final class CalmPlan {
         snapshots,
         log,
         network,
-        new Plan.Disk(MILLI / 2, 0, 0, false),
+        new Plan.Disk(MILLI / 2, 0, 0),
         new Plan.Workload(0, 1, 1, 0, 0, 0, 1, Plan.Port.IDLE),
         Map.of(Fault.FLIPPED_BITS, Long.MAX_VALUE),
         leadership,

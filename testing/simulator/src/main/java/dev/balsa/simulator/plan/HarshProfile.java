@@ -63,7 +63,6 @@ final class HarshProfile {
     return new Plan.Disk(
         random.logUniform(50 * MICRO, electionNanos / 10),
         0.3 * random.nextDouble(),
-        electionNanos / 2,
-        false);
+        electionNanos / 2);
   }
 }

@@ -22,10 +22,8 @@ public final class Mutants {
     groups.put("Client port", MutantsOfPort.ALL);
     groups.put("Sessions", MutantsOfSessions.ALL);
     groups.put("State divergence", MutantsOfStates.ALL);
-    groups.put("Quiescence", MutantsOfQuiescence.ALL);
     groups.put("Full disks", MutantsOfSpace.ALL);
     groups.put("Storage", MutantsOfStorage.ALL);
-    groups.put("Multi-group journal", MutantsOfJournal.ALL);
     groups.put("Leases, watches, history and users", MutantsOfStore.ALL);
     groups.put("Tables", MutantsOfTables.ALL);
     groups.put("Cluster levels", MutantsOfLevels.ALL);

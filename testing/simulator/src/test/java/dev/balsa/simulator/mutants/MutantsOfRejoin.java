@@ -62,8 +62,8 @@ final class MutantsOfRejoin {
               "W8",
               "voter evicted from the known peers",
               ADMISSION + "KnownPeers.java",
-              "        return 2;",
-              "        return 0;"),
+              "voters.contains(member) ? 2",
+              "voters.contains(member) ? 0"),
           usual(
               "W9",
               "cloned directory with the same boot counter admitted",

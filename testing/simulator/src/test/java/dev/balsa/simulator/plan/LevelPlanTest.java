@@ -23,8 +23,7 @@ class LevelPlanTest {
             plan -> plan.disk().tables(),
             plan -> plan.membership().any(),
             plan -> plan.membership().rejoins(),
-            plan -> plan.faults().containsKey(Fault.OLD_DIRECTORY),
-            Plan::journals);
+            plan -> plan.faults().containsKey(Fault.OLD_DIRECTORY));
     assertThat(kinds).allSatisfy(kind -> assertThat(MIXED).anyMatch(kind));
   }
 
