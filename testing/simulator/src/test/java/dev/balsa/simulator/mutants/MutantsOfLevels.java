@@ -23,8 +23,8 @@ final class MutantsOfLevels {
               "CL2",
               "membership change resets the level",
               CORE + "MembershipTarget.java",
-              "now.level()",
-              "ClusterLevel.FIRST"),
+              "values()), now.level()",
+              "values()), ClusterLevel.FIRST"),
           usual(
               "CL3",
               "command above the cluster level accepted",
