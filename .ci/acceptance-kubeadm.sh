@@ -19,7 +19,7 @@ build_images() {
     xargs -r cp -L --parents -t programs || return
   umoci init --layout system && umoci new --image system:1 && umoci insert --image system:1 programs / &&
     umoci config --image system:1 --config.env PATH=/usr/local/bin && tar -C system -cf system.tar . || return
-  tar -xf "$root"/target/release/balsa-etcd-*-image-*.tar -C balsa &&
+  tar -xf "$root"/target/release/balsa-*-image-*.tar -C balsa &&
     jq 'del(.manifests[].annotations["io.containerd.image.name"])' balsa/index.json >index.json && mv index.json balsa &&
     umoci config --image "balsa:$version" --tag "$next" --config.env JAVA_TOOL_OPTIONS=-Dbalsa.testLevel=true &&
     tar -C balsa -cf balsa.tar .

@@ -1,4 +1,4 @@
-# A suite for .ci/etcd-suites. Runs the image balsa/etcd from target/release under runc, with the command and the mounts of
+# A suite for .ci/etcd-suites. Runs the image from target/release under runc, with the command and the mounts of
 # the static pod that kubeadm generates, and starts kube-apiserver on it. No kubelet is involved.
 
 address=192.0.2.1
@@ -19,7 +19,7 @@ configure() {
 
 run() {
   local probe pod
-  mkdir -p oci host/var/lib/etcd && tar -xf "$root"/target/release/balsa-etcd-*-image-*.tar -C oci &&
+  mkdir -p oci host/var/lib/etcd && tar -xf "$root"/target/release/balsa-*-image-*.tar -C oci &&
     umoci unpack --image "oci:$(umoci ls --layout oci)" bundle && ip address add $address dev lo &&
     kubeadm_etcd "$work/host" node $address >kubeadm.log 2>&1 && configure || return
   runc --root "$work/runc" run --bundle bundle "balsa-pod-$RANDOM" >pod.log 2>&1 &

@@ -66,7 +66,7 @@ jobs:
             tests: archive package
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
-    # The images get this container's C library. The tests need root, namespaces and containers.
+    # The image gets this container's C library. The tests need root, namespaces and containers.
     container:
       image: debian:bookworm
       options: --privileged --init --tmpfs /run:exec

@@ -52,6 +52,8 @@ spec:
       initContainers:
         - name: restore
           {{- include "balsa.container" . | nindent 10 }}
+          # The image's balsa command has a small heap, and a restore needs as much as the member.
+          command: [/usr/lib/balsa/runtime/bin/java, "@/usr/lib/balsa/bin/etcd.options"]
           args:
             - restore
             - {{ required "restore.existingClaim requires restore.file" .Values.restore.file | printf "/backups/%s" | quote }}
@@ -81,8 +83,9 @@ spec:
       containers:
         - name: balsa
           {{- include "balsa.container" . | nindent 10 }}
+          command: [etcd]
+          workingDir: /data
           args:
-            - etcd
             - --name=$(POD_NAME)
             - --data-dir=/data/member
             - --initial-cluster={{ include "balsa.initialCluster" . }}

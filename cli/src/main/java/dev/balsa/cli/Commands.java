@@ -58,16 +58,12 @@ final class Commands {
               "page",
               "Explore Raft step by step in a browser",
               () -> new PageCommand()),
-          new Entry(
-              Task.RUN,
-              "node",
-              "Run a cluster member or a lab node",
-              () -> ServerCommand.spec("node")),
+          new Entry(Task.LEARN, "node", "Run one node of the lab", () -> new NodeCommand()),
           new Entry(
               Task.RUN,
               "etcd",
               "Run a member with etcd's flags and defaults",
-              () -> ServerCommand.spec("etcd")),
+              () -> ServerCommand.spec()),
           new Entry(
               Task.RUN,
               "doctor",

@@ -102,7 +102,7 @@ public final class Main implements Callable<Integer> {
       }
       // A member starts sooner without picocli, whose class files are too old for the AOT cache.
       try {
-        return ServerCommand.run(name, words.subList(1, words.size()), out);
+        return ServerCommand.run(words.subList(1, words.size()), out);
       } catch (IOException | InterruptedException | RuntimeException thrown) {
         CommandLine line = commandLine(name, out, err, ansi);
         CommandLine command = Objects.requireNonNull(line.getSubcommands().get(name));

@@ -138,7 +138,7 @@ class CommandsInTextsTest {
     assertThat(check(page, "./balsa get --local greeting", true, wrong)).isOne();
     assertThat(check(page, "$ balsa gte greeting", false, wrong)).isOne();
     assertThat(check(page, "balsa set greeting", false, wrong)).isOne();
-    assertThat(check(page, "balsa node --id 1 --wittness", false, wrong)).isOne();
+    assertThat(check(page, "balsa etcd --name a --rejion", false, wrong)).isOne();
     assertThat(wrong).hasSize(4);
     assertThat(check(page, "balsa set", true, wrong)).isOne();
     assertThat(check(page, "balsa lab … --base-port 18000", true, wrong)).isOne();
@@ -158,7 +158,7 @@ class CommandsInTextsTest {
     Matcher matcher = WORD.matcher(line.strip().replaceFirst("^\\$ ", ""));
     while (matcher.find()) {
       String word = matcher.group();
-      if (word.startsWith("#") || word.equals("|") || word.equals(">") || word.equals("&")) {
+      if (word.startsWith("#") || word.equals("|") || word.startsWith(">") || word.equals("&")) {
         break;
       }
       if (!word.equals("…") && !word.equals("...")) {
@@ -188,7 +188,7 @@ class CommandsInTextsTest {
 
   /** The server parses its own flags, so picocli accepts anything for it. */
   private void requireKnownServerFlags(List<String> words) {
-    if (Set.of("node", "etcd").contains(words.getFirst())) {
+    if (words.getFirst().equals("etcd")) {
       CommandLine server = commandLine.getSubcommands().get(words.getFirst());
       for (String word : words) {
         String name = word.split("=", 2)[0];

@@ -27,15 +27,7 @@ public final class Fixture implements AutoCloseable {
   }
 
   public static List<String> options(Path directory, List<Integer> ports) {
-    return List.of(
-        "--id",
-        "1",
-        "--members",
-        "1=127.0.0.1:" + ports.get(0),
-        "--client",
-        "127.0.0.1:" + ports.get(1),
-        "--data-dir",
-        directory.toString());
+    return InProcessMember.flags(1, ports.subList(0, 1), ports.get(1), directory);
   }
 
   String endpoint() {

@@ -18,7 +18,7 @@ class HelpTest {
   private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
 
   /** The commands that check for missing arguments themselves, after parsing. */
-  private static final List<String> CHECKED_LATER = List.of("node", "log", "member");
+  private static final List<String> CHECKED_LATER = List.of("log", "member");
 
   /** Creating all commands is expensive, so the tests share them. */
   private static final CommandLine ROOT = Main.commandLine("");
@@ -51,7 +51,7 @@ class HelpTest {
           Run run = Run.of(name(command).split(" "));
           List<String> lines = run.err().replaceAll("\\\\\\R", "").lines().toList();
           assertThat(run.code()).isEqualTo(2);
-          assertThat(lines.getFirst()).matches("balsa: (Missing|Identify) .{1,100}");
+          assertThat(lines.getFirst()).matches("balsa: Missing .{1,100}");
           assertThat(lines.getLast()).contains("'balsa help " + name(command) + "'");
           assertThat(run.err()).doesNotContain("Usage:");
           assertThat(lines)
@@ -63,7 +63,7 @@ class HelpTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node --id 1, --members", "import --data-dir new, --from"})
+  @CsvSource({"restore b --data-dir new --id 1, --members", "import --data-dir new, --from"})
   void missingDependentArgumentIsReportedWithExamples(String line, String missing) {
     Run run = Run.of(line.split(" "));
     assertThat(run.code()).isEqualTo(2);

@@ -139,19 +139,8 @@ class LogCommandsTest {
     assertThat(Run.of("log", "verify", directory.toString()).out()).contains("CORRUPT at byte ");
     assertThat(Run.of("log", "verify", "--json", directory.toString()).out())
         .startsWith("{\"sound\":false,");
-    Run start =
-        Run.of(
-            "node",
-            "--id",
-            "1",
-            "--members",
-            "1=127.0.0.1:1",
-            "--client",
-            "127.0.0.1:1",
-            "--data-dir",
-            directory.toString());
-    // The directory belongs to cluster 1, and that mismatch is detected first.
-    assertThat(start.code()).as(start.err()).isEqualTo(6);
+    Run start = Run.of("etcd", "--listen-peer-urls=http://127.0.0.1:0", "--data-dir=" + directory);
+    assertThat(start.code()).as(start.err()).isEqualTo(5);
   }
 
   @Test

@@ -36,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Execution(ExecutionMode.CONCURRENT)
 class MemberCommandsTest {
   private static final int SIZE = 4;
+  private static final String EXISTING = "--initial-cluster-state=existing";
 
   @TempDir Path directory;
 
@@ -51,25 +52,28 @@ class MemberCommandsTest {
     }
 
     Server start(long id, int size, String... more) {
-      List<String> members = new ArrayList<>();
-      for (long each = 1; each <= size; each++) {
-        members.add(each + "=" + peer(each));
-      }
       List<String> options =
-          new ArrayList<>(
-              List.of(
-                  "--id",
-                  String.valueOf(id),
-                  "--members",
-                  String.join(",", members),
-                  "--client",
-                  client(id),
-                  "--data-dir",
-                  directory(id).toString()));
-      options.addAll(List.of(more));
+          InProcessMember.flags(
+              (int) id,
+              ports.subList(0, size),
+              ports.get(SIZE + (int) id - 1),
+              directory(id),
+              more);
       Server process = InProcessMember.start(options);
       running.put(id, process);
       return process;
+    }
+
+    /** Runs {@code member add}, and starts the member while the command waits for it. */
+    Run add(long id, Runnable start) throws Exception {
+      try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+        Future<Run> added = thread.submit(() -> run("member add " + id + " " + peer(id)));
+        Await.until(
+            "the change has begun",
+            () -> added.isDone() || run("member list").out().contains("catching-up"));
+        start.run();
+        return Await.result(added);
+      }
     }
 
     Path directory(long id) {
@@ -131,8 +135,8 @@ class MemberCommandsTest {
   }
 
   private void aMemberJoinsLeadsAndLeaves(Group group) throws Exception {
-    Server fourth = group.start(4, SIZE, "--join");
-    Run added = group.run("member add 4 " + group.peer(4));
+    Run added = group.add(4, () -> group.start(4, SIZE, EXISTING));
+    Server fourth = group.running.get(4L);
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(added.out()).containsPattern("4 +voter +" + group.peer(4));
     // Member 2 is the leader. A follower learns later that the change is committed.
@@ -164,6 +168,7 @@ class MemberCommandsTest {
 
   private void aRemovedNumberReturnsWithANewDirectory(Group group) throws Exception {
     Server third = group.running.get(3L);
+    assertThat(third.awaitReady()).isTrue();
     group.run("transfer", "1"); // rejected if member 1 is already the leader
     Run removed = group.run("member remove 3");
     assertThat(removed.code()).as(removed.err()).isZero();
@@ -171,16 +176,22 @@ class MemberCommandsTest {
     group.running.remove(3L);
     Files.move(group.directory(3), directory.resolve("former"));
 
-    Server blank = group.start(3, SIZE - 1, "--rejoin");
-    assertThat(failure(blank).code()).isEqualTo(ExitCode.RETIRED);
-    group.start(3, SIZE - 1, "--rejoin");
-    Run added = group.run("member add 3 " + group.peer(3));
+    Run added =
+        group.add(
+            3,
+            () -> {
+              // A server process restarts itself after this rejection.
+              assertThat(failure(group.start(3, SIZE - 1, EXISTING, "--rejoin")).code())
+                  .isEqualTo(ExitCode.RETIRED);
+              group.start(3, SIZE - 1, EXISTING, "--rejoin");
+            });
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
   }
 
   private void aMemberThatLostItsDataRejoins(Group group) throws Exception {
     assertThat(Run.client("get", "k", "--endpoints", group.client(3)).out()).isEqualTo("v\n");
+    assertThat(group.running.get(3L).awaitReady()).isTrue();
     group.running.remove(3L).close();
     for (String slot : List.of("identity.a", "identity.b")) {
       Files.delete(group.directory(3).resolve(slot));

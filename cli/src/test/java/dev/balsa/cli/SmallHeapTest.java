@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
+import dev.balsa.etcd.rpc.CompactionRequest;
 import dev.balsa.etcd.rpc.DeleteRangeRequest;
+import dev.balsa.etcd.rpc.DeleteRangeResponse;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
@@ -42,8 +44,10 @@ class SmallHeapTest {
           () -> Files.readString(cluster.member(1).output()).contains("reached the quota limit"));
       DeleteRangeRequest.Builder delete =
           DeleteRangeRequest.newBuilder().setKey(key(20)).setRangeEnd(key(26)).setPrevKv(true);
-      assertThat(client.call(Rpc.DELETE_RANGE, delete.build()).getSerializedSize())
-          .isGreaterThan(6_000_000);
+      DeleteRangeResponse deleted = client.call(Rpc.DELETE_RANGE, delete.build());
+      assertThat(deleted.getSerializedSize()).isGreaterThan(6_000_000);
+      long revision = deleted.getHeader().getRevision();
+      client.call(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
       for (int i = 20; i < 26; i++) {
         put(client, i);
       }
@@ -101,6 +105,6 @@ class SmallHeapTest {
   private static MemberCommand command(int heapMib) {
     String options = "@" + Sources.root().resolve("bin/server.options");
     Launch java = Launch.java(Main.class, options, "-Xmx" + heapMib + "m");
-    return MemberCommand.node(java.with("node"), "--quota-backend-bytes=136MiB");
+    return MemberCommand.etcd(java.with("etcd"), "--quota-backend-bytes=136MiB");
   }
 }

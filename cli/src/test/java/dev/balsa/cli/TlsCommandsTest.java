@@ -1,10 +1,19 @@
 package dev.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
 import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.net.Security;
+import dev.balsa.net.tls.TlsFiles;
+import dev.balsa.net.tls.TlsRules;
 import dev.balsa.server.Server;
+import dev.balsa.server.cluster.ClusterDescription;
+import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
 import java.io.IOException;
@@ -25,23 +34,60 @@ class TlsCommandsTest {
   }
 
   private Run cert() {
-    return Run.of("cert", "--members", "1=127.0.0.1:1", "--cluster", "tls test", "--out", path(""));
+    return Run.of("cert", "--members", "1=a:1,2=b:1", "--cluster", "tls test", "--out", path(""));
   }
 
-  private List<String> secured(List<Integer> ports) {
-    List<String> options = new ArrayList<>(Fixture.options(directory.resolve("data"), ports));
-    options.addAll(List.of("--cluster", "tls test"));
-    options.addAll(List.of("--peer-cert-file", path("member-1.crt")));
-    options.addAll(List.of("--peer-key-file", path("member-1.key")));
-    options.addAll(List.of("--peer-trusted-ca-file", path("ca.crt")));
-    options.addAll(List.of("--cert-file", path("member-1.crt")));
-    options.addAll(List.of("--key-file", path("member-1.key")));
-    options.addAll(List.of("--trusted-ca-file", path("ca.crt"), "--client-cert-auth"));
-    return options;
+  private Server startServer(String name, String cluster, String peerUrl, int clientPort) {
+    return InProcessMember.start(
+        List.of(
+            "--name=" + name,
+            cluster,
+            "--data-dir=" + directory.resolve(name),
+            "--listen-peer-urls=" + peerUrl,
+            "--listen-client-urls=https://127.0.0.1:" + clientPort,
+            "--peer-cert-file=" + path("member-" + name + ".crt"),
+            "--peer-key-file=" + path("member-" + name + ".key"),
+            "--peer-trusted-ca-file=" + path("ca.crt"),
+            "--peer-cert-allowed-cn=member",
+            "--cert-file=" + path("member-" + name + ".crt"),
+            "--key-file=" + path("member-" + name + ".key"),
+            "--trusted-ca-file=" + path("ca.crt")));
   }
 
-  private static Run node(List<String> options, String... more) {
-    List<String> line = new ArrayList<>(List.of("node"));
+  private BalsaMember startEmbedded(int id, List<Integer> ports) {
+    String name = path("member-" + id);
+    return Balsa.builder()
+        .clusterName("tls test")
+        .members("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
+        .id(id)
+        .directory(directory.resolve("data-" + id))
+        .requestTimeout(Await.TIMEOUT)
+        .tls(Path.of(name + ".crt"), Path.of(name + ".key"), Path.of(path("ca.crt")))
+        .start();
+  }
+
+  private void callPeerPort(String url, String name) throws IOException {
+    TlsRules rules =
+        new TlsRules(
+            List.of(TlsRules.TLS_1_3),
+            List.of(),
+            TlsRules.PeerName.HOST,
+            List.of(),
+            List.of(),
+            TlsRules.Revocation.NOT_LISTED);
+    TlsFiles files =
+        new TlsFiles(
+            Path.of(path(name + ".crt")),
+            Path.of(path(name + ".key")),
+            Path.of(path("ca.crt")),
+            null,
+            rules);
+    ClusterDescription.fetch(
+        MemberUrl.parse(url), new Security.Tls(files), (int) Await.TIMEOUT.toMillis());
+  }
+
+  private static Run etcd(List<String> options, String... more) {
+    List<String> line = new ArrayList<>(List.of("etcd"));
     line.addAll(options);
     line.addAll(List.of(more));
     return Run.of(line.toArray(String[]::new));
@@ -49,14 +95,30 @@ class TlsCommandsTest {
 
   @Test
   @SystemTest
-  void writesAndReadsKeyOverTls() throws IOException {
+  void embeddedMembersReplicateOverTls() {
     Run made = cert();
     assertThat(made.code()).as(made.err()).isZero();
     assertThat(made.out()).contains("balsa://tls%20test/member/1");
     List<Integer> ports = Ports.reserve(2);
+    try (BalsaMember one = startEmbedded(1, ports);
+        BalsaMember two = startEmbedded(2, ports)) {
+      one.counter("hits").add(7);
+      assertThat(two.counter("hits").get()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void serversWriteAndReadKeyOverTls() throws IOException {
+    List<Integer> ports = Ports.reserve(4);
+    String a = "https://127.0.0.1:" + ports.get(2);
+    String b = "https://127.0.0.1:" + ports.get(3);
+    String cluster = "--initial-cluster=a=" + a + ",b=" + b;
+    Run made = Run.of("cert", cluster, "--out", path(""));
+    assertThat(made.out()).as(made.err()).contains("--peer-cert-allowed-cn=member");
     String endpoint = "127.0.0.1:" + ports.get(1);
-    try (Server process = InProcessMember.start(secured(ports))) {
-      assertThat(process).isNotNull();
+    try (Server _ = startServer("a", cluster, a, ports.get(0));
+        Server _ = startServer("b", cluster, b, ports.get(1))) {
       String[] tls = {
         "--endpoints",
         endpoint,
@@ -72,6 +134,9 @@ class TlsCommandsTest {
       tls[1] = "https://" + endpoint;
       Run get = Run.client(line("get", tls, "greeting"));
       assertThat(get.out()).as(get.err()).contains("hello");
+
+      callPeerPort(a, "member-b");
+      assertThatIOException().isThrownBy(() -> callPeerPort(a, "client"));
 
       Run nameless = Run.client("get", "--endpoints", endpoint, "--cacert", path("ca.crt"), "a");
       assertThat(nameless.code()).isEqualTo(ExitCode.UNAVAILABLE.number());
@@ -129,37 +194,22 @@ class TlsCommandsTest {
   }
 
   @Test
-  void exposedPlaintextPortsExitWith9() throws IOException {
-    List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
-    Run peers = node(options, "--listen", "0.0.0.0:0");
-    assertThat(peers.code()).as(peers.err()).isEqualTo(9);
-    assertThat(peers.err())
-        .contains(
-            "Cannot listen for peers on 0.0.0.0:0",
-            "balsa faq a-port-would-be-open-without-authentication");
-    List<String> open = new ArrayList<>(options);
-    open.set(open.indexOf("--client") + 1, "0.0.0.0:1");
-    Run clients = node(open);
-    assertThat(clients.code()).as(clients.err()).isEqualTo(9);
-    assertThat(clients.err()).contains("Cannot listen for clients on 0.0.0.0:1");
-    assertThat(directory.resolve("data")).doesNotExist();
-  }
-
-  @Test
   void rejectsIncompleteTlsOptions() throws IOException {
-    List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
-    assertThat(node(options, "--peer-cert-file", "a").err())
+    List<String> options =
+        List.of(
+            "--data-dir=" + directory.resolve("data"),
+            "--listen-peer-urls=http://127.0.0.1:0",
+            "--listen-client-urls=https://127.0.0.1:0");
+    assertThat(etcd(options, "--auto-tls", "--listen-peer-urls=https://127.0.0.1:0").err())
         .contains("TLS requires --peer-cert-file and --peer-key-file");
-    assertThat(node(options, "--peer-cert-file", "a", "--peer-key-file", "b").err())
-        .contains("--peer-cert-file requires --peer-trusted-ca-file");
-    assertThat(node(options, "--cert-file", "a").err())
+    assertThat(etcd(options, "--cert-file", "a").err())
         .contains("TLS requires --cert-file and --key-file");
-    assertThat(node(options, "--client-cert-auth").err())
+    assertThat(etcd(options, "--client-cert-auth").err())
         .contains("--client-cert-auth requires --trusted-ca-file");
     assertThat(
-            node(options, "--cert-file", "a", "--key-file", "b", "--tls-min-version", "SSL3").err())
+            etcd(options, "--cert-file", "a", "--key-file", "b", "--tls-min-version", "SSL3").err())
         .contains("--tls-min-version is SSL3; it must be TLS1.2 or TLS1.3");
-    Run missing = node(options, "--cert-file", "a", "--key-file", "b");
+    Run missing = etcd(options, "--cert-file", "a", "--key-file", "b");
     assertThat(missing.code()).as(missing.err()).isEqualTo(2);
     assertThat(missing.err())
         .contains("Cannot open a: no such file", "balsa faq certificates-cannot-be-used");

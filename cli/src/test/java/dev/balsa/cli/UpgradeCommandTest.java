@@ -130,16 +130,12 @@ class UpgradeCommandTest {
     if (previous != null) {
       previous.close();
     }
-    String members =
-        IntStream.rangeClosed(1, 3)
-            .mapToObj(each -> each + "=127.0.0.1:" + ports.get(each - 1))
-            .collect(Collectors.joining(","));
     List<String> flags =
-        List.of(
-            "--id=" + id,
-            "--members=" + members,
-            "--client=" + client(id),
-            "--data-dir=" + directory.resolve("member-" + id),
+        InProcessMember.flags(
+            id,
+            ports.subList(0, 3),
+            ports.get(2 + id),
+            directory.resolve("member-" + id),
             "--audit-log=" + directory.resolve(id + ".audit"));
     running.put(id, InProcessMember.start(flags, build));
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Backs up a member's data directory. The member can keep running.",
-      "Works with 'balsa node', 'balsa etcd' and applications that embed Balsa. "
+      "Works with 'balsa etcd' and applications that embed Balsa. "
           + "Hard-links the latest snapshot and its state files (or copies them to a different "
           + "volume), copies the log, and verifies the result. Of state files, it verifies only "
           + "the sizes; 'balsa log verify' reads them."

@@ -21,7 +21,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that describe the member to create, named as in the command that will start it. */
+/**
+ * Options that describe the member to create: by name for a server, or by ID for an embedded
+ * member.
+ */
 @SuppressWarnings("NullAway.Init")
 final class NewMemberArguments {
   @Option(
@@ -45,17 +48,14 @@ final class NewMemberArguments {
               + "member, at http://localhost:2380).")
   private @Nullable String initialCluster;
 
-  @Option(
-      names = "--id",
-      paramLabel = "ID",
-      description = "For 'balsa node' or an application: ID of this member.")
+  @Option(names = "--id", paramLabel = "ID", description = "For an embedded member: its ID.")
   private @Nullable Long id;
 
   @Option(
       names = "--members",
       split = ",",
       paramLabel = "ID=HOST:PORT",
-      description = "For 'balsa node' or an application: all members with their peer addresses.")
+      description = "For an embedded member: all members with their peer addresses.")
   private Map<Long, String> members = new LinkedHashMap<>();
 
   @Option(

@@ -31,8 +31,10 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Lists, adds, promotes, replaces, moves and removes members.",
-      "Start a new member with 'balsa node --join' before adding it; it becomes a "
-          + "voter once it has caught up. Each command waits until its change is complete."
+      "Each command waits until its change is complete, and a new member becomes a voter "
+          + "once it has caught up. While the command waits, start the new member with 'balsa "
+          + "etcd --initial-cluster-state existing', or with MemberBuilder.join() if it is embedded. "
+          + "A server that takes the ID of a removed member also needs --rejoin."
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -136,7 +138,7 @@ public final class MemberCommand {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Adds a member that has been started with 'balsa node --join'.",
+      description = "Adds a member. For a voter, waits until it has started and caught up.",
       footer = {
         "",
         "Examples:",

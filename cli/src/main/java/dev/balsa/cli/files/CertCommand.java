@@ -2,10 +2,12 @@ package dev.balsa.cli.files;
 
 import dev.balsa.Member;
 import dev.balsa.cli.output.Failure;
+import dev.balsa.cli.server.InitialCluster;
 import dev.balsa.core.Check;
 import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.net.tls.CertificateNames;
 import dev.balsa.net.tls.SelfSignedCa;
+import dev.balsa.server.cluster.MemberUrl;
 import dev.balsa.server.process.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -39,9 +43,9 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  balsa cert --members 1=127.0.0.1:2380 --out certificates",
+      "  balsa cert --initial-cluster a=https://127.0.0.1:2380 --out certificates",
       "  balsa cert --members 1=10.0.0.1:2380,2=10.0.0.2:2380,3=10.0.0.3:2380 \\",
-      "      --out certificates",
+      "      --out certificates   # for embedded members",
       "  balsa get --cacert certificates/ca.crt --cert certificates/client.crt \\",
       "      --key certificates/client.key --endpoints 10.0.0.1:2379 greeting",
       "",
@@ -53,15 +57,32 @@ public final class CertCommand implements Callable<Integer> {
   /** Backdates the certificates to allow for clock skew. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
+  /** Distinguishes servers from clients, whose certificate has the same CA. */
+  private static final String SERVER_COMMON_NAME = "member";
+
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--members",
-      required = true,
-      split = ",",
-      paramLabel = "ID=HOST:PORT",
-      description = "All members, in the format of 'balsa node'; the ports are ignored.")
-  private Map<Long, String> members = new LinkedHashMap<>();
+  @ArgGroup(multiplicity = "1")
+  private Members members;
+
+  /** Mutually exclusive ways to list the members. */
+  private static final class Members {
+    @Option(
+        names = "--initial-cluster",
+        paramLabel = "NAME=URL,...",
+        description = "For 'balsa etcd': all members with their peer URLs.")
+    private @Nullable String servers;
+
+    @Option(
+        names = "--members",
+        split = ",",
+        paramLabel = "ID=HOST:PORT",
+        description = "For embedded members: all members with their peer addresses.")
+    private Map<Long, String> embedded = new LinkedHashMap<>();
+  }
+
+  /** The names in a certificate, and the name of its files without the extension. */
+  private record Subject(String file, String commonName, String uri, List<String> hosts) {}
 
   @Option(
       names = "--out",
@@ -73,7 +94,7 @@ public final class CertCommand implements Callable<Integer> {
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "Cluster name (default: ${DEFAULT-VALUE}).",
+      description = "For embedded members: the cluster name (default: ${DEFAULT-VALUE}).",
       defaultValue = MemberConfig.NAME_DEFAULT)
   private String cluster;
 
@@ -87,44 +108,56 @@ public final class CertCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Check.range("--days", days, 1, DAYS_MAX);
-    Map<String, Set<String>> hosts = new LinkedHashMap<>();
-    members.forEach((id, address) ->
-        hosts.put(
-            "member-" + id, // Clients may also connect from the member's own host.
-            new LinkedHashSet<>(List.of(Member.of(id, address).host(), "localhost", "127.0.0.1"))));
+    List<Subject> subjects = subjects();
     Files.createDirectories(directory);
     requireAbsent("ca.crt");
-    for (String name : hosts.keySet()) {
-      requireAbsent(name + ".crt");
-      requireAbsent(name + ".key");
+    for (Subject subject : subjects) {
+      requireAbsent(subject.file + ".crt");
+      requireAbsent(subject.file + ".key");
     }
-    requireAbsent("client.crt");
-    requireAbsent("client.key");
     Instant now = Instant.now();
     SelfSignedCa ca =
         SelfSignedCa.create(
             cluster + " trial authority", now.minus(CLOCK_SKEW), now.plus(Duration.ofDays(days)));
     ca.write(directory.resolve("ca.crt"));
-    for (long id : members.keySet()) {
-      String name = "member-" + id;
-      ca.issue(
-              cluster + " " + name,
-              CertificateNames.member(cluster, id),
-              List.copyOf(hosts.getOrDefault(name, Set.of())))
-          .write(directory, name);
-    }
-    ca.issue(cluster + " client", "", List.of()).write(directory, "client");
     PrintWriter out = spec.commandLine().getOut();
-    out.println(
-        "Wrote certificates for "
-            + members.size()
-            + " members and a client to "
-            + directory
-            + ", valid for "
-            + days
-            + " days. Member identities:");
-    members.keySet().forEach(id -> out.println("  " + CertificateNames.member(cluster, id)));
+    out.println("Writing certificates to " + directory + ", valid for " + days + " days:");
+    for (Subject subject : subjects) {
+      ca.issue(subject.commonName, subject.uri, subject.hosts).write(directory, subject.file);
+      out.println(("  " + subject.file + ".crt  " + subject.uri).stripTrailing());
+    }
+    if (members.servers != null) {
+      out.println(
+          "Start the members with --peer-cert-allowed-cn="
+              + SERVER_COMMON_NAME
+              + ", so that the client cannot act as one.");
+    }
     return ExitCode.DONE.number();
+  }
+
+  private List<Subject> subjects() {
+    List<Subject> subjects = new ArrayList<>();
+    if (members.servers != null) {
+      InitialCluster.parse(members.servers)
+          .urls()
+          .forEach((name, urls) -> {
+            List<String> hosts = withLoopback(urls.stream().map(MemberUrl::host));
+            subjects.add(new Subject("member-" + name, SERVER_COMMON_NAME, "", hosts));
+          });
+    }
+    members.embedded.forEach((id, address) -> {
+      String file = "member-" + id;
+      List<String> hosts = withLoopback(Stream.of(Member.of(id, address).host()));
+      subjects.add(
+          new Subject(file, cluster + " " + file, CertificateNames.member(cluster, id), hosts));
+    });
+    subjects.add(new Subject("client", cluster + " client", "", List.of()));
+    return subjects;
+  }
+
+  /** Clients may also connect from the member's own host. */
+  private static List<String> withLoopback(Stream<String> hosts) {
+    return Stream.concat(hosts, Stream.of("localhost", "127.0.0.1")).distinct().toList();
   }
 
   private void requireAbsent(String name) {

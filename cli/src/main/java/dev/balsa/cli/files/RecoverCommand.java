@@ -52,8 +52,10 @@ import picocli.CommandLine.Spec;
           + "one with the highest last term, breaking ties by the highest last entry. The "
           + "second example makes member 1 the first member of cluster orders-2.",
       "",
-      "Then start it with 'balsa node --cluster orders-2' and add new members with "
-          + "'balsa member add'. Exit codes: 1 not confirmed or a majority is still "
+      "For a member of 'balsa etcd', take --id and --cluster from the inspection, or start it "
+          + "once with --force-new-cluster instead.",
+      "",
+      "Exit codes: 1 not confirmed or a majority is still "
           + "available, 2 no member data, 3 the member is running, 5 corrupt log, 6 the data "
           + "belongs to another member."
     })
@@ -139,20 +141,10 @@ public final class RecoverCommand implements Callable<Integer> {
     NewCluster.createMember(survivor, cluster, id, force);
     if (!json) {
       out.println(
-          "Member "
-              + id
-              + " is now the only member of cluster "
-              + chosen
-              + ". Start it with 'balsa node --id "
-              + id
-              + " --cluster "
-              + chosen
-              + " --members "
-              + id
-              + "="
-              + self.address()
-              + " …', then use 'balsa member add' to add members with new IDs and empty "
-              + "directories. Do not recover another survivor.");
+          ("Member %d is now the only member of cluster %s. Start 'balsa etcd' with this directory,"
+                  + " or an embedded member with clusterName(\"%s\") and members(\"%d=%s\"). Then add"
+                  + " new members with empty directories. Do not recover another survivor.")
+              .formatted(id, chosen, chosen, id, self.address()));
     }
     return ExitCode.DONE.number();
   }

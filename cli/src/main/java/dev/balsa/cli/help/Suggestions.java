@@ -28,13 +28,13 @@ final class Suggestions {
           "members",
           "list",
           "run",
-          "node",
+          "etcd",
           "serve",
-          "node",
+          "etcd",
           "server",
-          "node",
+          "etcd",
           "start",
-          "node",
+          "etcd",
           "move-leader",
           "transfer");
 

@@ -5,7 +5,6 @@ import dev.balsa.exception.BalsaStartException;
 import dev.balsa.kv.requests.KvError;
 import dev.balsa.log.UnsupportedFormatException;
 import dev.balsa.log.backup.CorruptBackupException;
-import dev.balsa.net.InsecureListenException;
 import dev.balsa.net.tls.CertificateFilesException;
 import dev.balsa.node.RequestException;
 import dev.balsa.server.process.ExitCode;
@@ -94,8 +93,6 @@ public final class Failure extends RuntimeException {
           make(ExitCode.UNAVAILABLE, nothing, sentence(nothing));
       case RequestException.Unknown unknown -> make(ExitCode.UNKNOWN, unknown, sentence(unknown));
       case MemberStoppedException stopped -> stopped(stopped.member(), stopped.reason());
-      case InsecureListenException insecure ->
-          make(ExitCode.INSECURE, insecure, sentence(insecure));
       case IllegalArgumentException wrong -> make(ExitCode.USAGE, wrong, sentence(wrong));
       case UncheckedIOException wrapped -> io(Objects.requireNonNull(wrapped.getCause()));
       case IOException io -> io(io);

@@ -24,7 +24,6 @@ public enum Faq {
   UNSUPPORTED_FORMAT("the-data-has-an-unsupported-format"),
   UPGRADE_BLOCKED("the-cluster-level-cannot-be-raised"),
   WRONG_IDENTITY("a-data-directory-belongs-to-another-member"),
-  INSECURE("a-port-would-be-open-without-authentication"),
   CERTIFICATES("certificates-cannot-be-used"),
   RETIRED("a-member-was-fenced"),
   REMOVED("a-member-was-removed"),

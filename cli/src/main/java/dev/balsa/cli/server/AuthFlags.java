@@ -27,7 +27,7 @@ final class AuthFlags {
         jwt(flags),
         ttlSeconds == 0 ? AuthSettings.DEFAULT.tokenTtlSeconds() : ttlSeconds,
         (int) cost,
-        flags.isOn(Flag.CLIENT_CERT_AUTH) && FormDefault.COMMON_NAME_IS_USER.of(flags));
+        flags.isOn(Flag.CLIENT_CERT_AUTH));
   }
 
   private static @Nullable JsonWebTokens jwt(Flags flags) {

@@ -48,12 +48,12 @@ final class EtcdDirectory {
       Path database = snap.resolve("db");
       RestoredDirectory restored =
           RestoredDirectory.read(database, Objects.requireNonNullElse(otherWal, wal));
-      if (restored == null || flags.isNumbered()) {
+      if (restored == null) {
         throw new Failure(
             ExitCode.WRONG_IDENTITY,
             ("The directory %s contains etcd data and was not modified. Balsa imports only a"
                     + " complete 'etcdutl snapshot restore' that etcd has not started on, given"
-                    + " the same --wal-dir and no --id. Run 'etcdctl snapshot save' against etcd,"
+                    + " the same --wal-dir. Run 'etcdctl snapshot save' against etcd,"
                     + " and restore that file to a new directory; see docs/server/migration.md.")
                 .formatted(directory));
       }
@@ -95,9 +95,7 @@ final class EtcdDirectory {
    */
   static void markAsUsed(Flags flags) {
     try {
-      if (!flags.isNumbered()) {
-        DataDirectory.createDirectory(flags.dataDirectory().resolve(NAME).toAbsolutePath());
-      }
+      DataDirectory.createDirectory(flags.dataDirectory().resolve(NAME).toAbsolutePath());
     } catch (IOException e) {
       ServerLog.warn("cannot create the directory '" + NAME + "', which scripts look for: " + e);
     }

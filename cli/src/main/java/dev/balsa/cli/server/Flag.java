@@ -1,69 +1,40 @@
 package dev.balsa.cli.server;
 
+import static dev.balsa.cli.server.Flag.Section.CLUSTER;
 import static dev.balsa.cli.server.Flag.Section.GENERAL;
 import static dev.balsa.cli.server.Flag.Section.MONITORING;
-import static dev.balsa.cli.server.Flag.Section.NAMED;
-import static dev.balsa.cli.server.Flag.Section.NUMBERED;
 import static dev.balsa.cli.server.Flag.Section.PORTS;
 import static dev.balsa.cli.server.Flag.Section.SECURITY;
 import static dev.balsa.cli.server.Flag.Section.TUNING;
 
-import dev.balsa.internal.member.MemberConfig;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of the server. The defaults match etcd. {@link FormDefault} lists the defaults that
- * differ with {@code --id}, and {@link UnusedFlags} lists the etcd flags that have no effect.
+ * The flags of the server. The defaults match etcd. {@link UnusedFlags} lists the etcd flags that
+ * have no effect.
  */
 enum Flag {
-  NAME(NAMED, "NAME", "default", "The name of this member."),
+  NAME(CLUSTER, "NAME", "default", "The name of this member."),
   INITIAL_CLUSTER(
-      NAMED, "NAME=URL,...", "", "The initial cluster members (default: only this member)."),
+      CLUSTER, "NAME=URL,...", "", "The initial cluster members (default: only this member)."),
   INITIAL_ADVERTISE_PEER_URLS(
-      NAMED, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
+      CLUSTER, "URLS", "http://localhost:2380", "The URLs at which peers reach this member."),
   INITIAL_CLUSTER_TOKEN(
-      NAMED, "TEXT", "etcd-cluster", "Token that distinguishes clusters with the same URLs."),
+      CLUSTER, "TEXT", "etcd-cluster", "Token that distinguishes clusters with the same URLs."),
   INITIAL_CLUSTER_STATE(
-      NAMED,
+      CLUSTER,
       "STATE",
       "new",
       "Initial cluster state: new, or existing if the member was added with 'etcdctl "
           + "member add'."),
   FORCE_NEW_CLUSTER(
-      NAMED, "", "", "Make this the only member of the cluster, after quorum is permanently lost."),
+      CLUSTER,
+      "",
+      "",
+      "Make this the only member of the cluster, after quorum is permanently lost."),
 
-  ID(NUMBERED, "ID", "", "The numeric ID of this member."),
-  MEMBERS(
-      NUMBERED,
-      "ID=HOST:PORT,...",
-      "",
-      "All members and their peer addresses; must be the same on each member. "
-          + "Determines the voters only at the first start; afterward, use 'balsa member'."),
-  CLUSTER(
-      NUMBERED,
-      "NAME",
-      MemberConfig.NAME_DEFAULT,
-      "The unique name of the cluster; must be the same on each member."),
-  JOIN(
-      NUMBERED,
-      "",
-      "",
-      "Wait until 'balsa member add' adds this member. --members lists the current members and "
-          + "this one."),
-  CLIENT(
-      NUMBERED,
-      "HOST:PORT",
-      "",
-      "Short for --listen-client-urls; uses TLS if a client TLS flag is set."),
-  LISTEN(
-      NUMBERED,
-      "HOST:PORT",
-      "",
-      "Short for --listen-peer-urls; uses TLS if a peer TLS flag is set (default: this member's"
-          + " address in --members)."),
-
-  DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd; required with --id)."),
+  DATA_DIR(GENERAL, "DIR", "", "The data directory (default: NAME.etcd)."),
   WAL_DIR(
       GENERAL,
       "DIR",
@@ -96,8 +67,7 @@ enum Flag {
       PORTS,
       "URLS",
       "",
-      "The client URLs to publish in etcd's member list (default: the listen URLs; "
-          + "none with --id)."),
+      "The client URLs to publish in etcd's member list (default: the listen URLs)."),
   CORS(PORTS, "ORIGINS", "", "Origins that may send requests from a browser; * for all."),
   HOST_WHITELIST(
       PORTS,
@@ -112,12 +82,6 @@ enum Flag {
       "",
       "Serve /events, which exposes log entries, to local clients; used by 'balsa page'."),
 
-  UNSAFE_WITHOUT_TLS(
-      SECURITY,
-      "",
-      "true",
-      "Allow plaintext ports that other machines can reach. Such ports trust every "
-          + "connection."),
   CERT_FILE(
       SECURITY,
       "FILE",
@@ -126,11 +90,7 @@ enum Flag {
   KEY_FILE(SECURITY, "FILE", "", "The private key for --cert-file."),
   TRUSTED_CA_FILE(
       SECURITY, "FILE", "", "CA for verifying client certificates; clients must present one."),
-  CLIENT_CERT_AUTH(
-      SECURITY,
-      "",
-      "",
-      "Require client certificates. Unless --id is set, the common name is the user."),
+  CLIENT_CERT_AUTH(SECURITY, "", "", "Require client certificates. The common name is the user."),
   CLIENT_CERT_FILE(
       SECURITY, "FILE", "", "Only validated: unlike etcd, a member never dials its client port."),
   CLIENT_KEY_FILE(SECURITY, "FILE", "", "The private key of --client-cert-file."),
@@ -236,9 +196,7 @@ enum Flag {
       TUNING,
       "AMOUNT",
       "0",
-      "History to keep: a duration, or a number of hours or revisions; 0 keeps all "
-          + "history. With --id, history is "
-          + "limited unless this flag is set."),
+      "History to keep: a duration, or a number of hours or revisions; 0 keeps all " + "history."),
   KEEP_HISTORY(
       TUNING,
       "",
@@ -322,8 +280,7 @@ enum Flag {
 
   /** A group of flags in the help. */
   enum Section {
-    NAMED("Identify the member by name, as in etcd"),
-    NUMBERED("Identify the member by numeric ID"),
+    CLUSTER("Member and cluster"),
     GENERAL("General"),
     PORTS("Ports"),
     SECURITY("TLS and authentication"),

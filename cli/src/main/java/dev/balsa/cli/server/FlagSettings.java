@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 /** Converts flags to the settings of the member and of its client ports. */
 final class FlagSettings {
   private static final int REQUEST_BYTES_MAX = 32 << 20;
+  private static final int REQUEST_BASE_MILLIS = 5_000;
+  private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
   private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
   private static final long SIZE_BYTES_MAX = 1L << 50;
 
@@ -35,34 +37,25 @@ final class FlagSettings {
   static MemberSettings member(Flags flags) {
     int election = electionMillis(flags);
     int heartbeat =
-        flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / FormDefault.HEARTBEATS_MIN.of(flags));
+        flags.integer(Flag.HEARTBEAT_INTERVAL, 1, election / HEARTBEATS_PER_ELECTION_MIN);
     int priority = flags.integer(Flag.LEADER_PRIORITY, 1, Settings.PRIORITY_MAX);
-    if (!flags.isLab()) {
-      HeapPlan.check(configuredHeapBytes());
-    }
+    HeapPlan.check(configuredHeapBytes());
     // A member must accept the entries of a peer whose heap allows larger requests.
     MemberSettings base = MemberSettings.DEFAULT.withCommandBytes(entryBytes(flags));
     StoreLimits store = base.store().withCommandBytes(requestBytes(flags));
     long heapBytes = Runtime.getRuntime().maxMemory();
-    long quotaBytes =
-        flags.isLab()
-            ? labQuotaBytes(flags, heapBytes)
-            : quotaBytes(flags, Volume.of(flags.dataDirectory()));
-    boolean unlimitedHistory =
-        FormDefault.UNLIMITED_HISTORY.of(flags)
-            || flags.has(Flag.AUTO_COMPACTION_RETENTION)
-            || flags.isOn(Flag.KEEP_HISTORY);
+    long quotaBytes = quotaBytes(flags, Volume.of(flags.dataDirectory()));
     return base.with(base.consensus().withTimes(election, heartbeat).withPriority(priority))
         .with(
             base.node()
                 .withTimeouts(requestMillis(flags), base.node().timeouts().closeTimeoutMillis()))
-        .with(unlimitedHistory ? autoCompaction(flags) : base.compaction())
+        .with(autoCompaction(flags))
         .with(snapshots(flags, base.snapshots()))
         .with(scrub(flags))
         .with(storeMemory(flags, heapBytes))
         .with(
             new StoreLimits(
-                FormDefault.KEY_BYTES_MAX.of(flags),
+                REQUEST_BYTES_MAX, // as in etcd, only the size of the request limits a key
                 store.commandBytesMax(),
                 store.commandBytesMax(),
                 (int) flags.clamped(Flag.MAX_TXN_OPS, 1, StoreLimits.TXN_OPS_MAX),
@@ -70,20 +63,12 @@ final class FlagSettings {
                 quotaBytes,
                 store.responseBytesMax(),
                 scannedKeys(flags, quotaBytes),
-                unlimitedHistory ? StoreLimits.HISTORY_UNLIMITED : store.historyBytesMax(),
+                StoreLimits.HISTORY_UNLIMITED,
                 memoryQuotaBytes(flags, heapBytes)));
   }
 
   static StoreMemory storeMemory(Flags flags, long heapBytes) {
     StoreMemory memory = StoreMemory.ofServer(heapBytes);
-    if (flags.isLab()) {
-      if (flags.has(Flag.STORE_MEMORY_BYTES)) {
-        throw new IllegalArgumentException(
-            Flag.STORE_MEMORY_BYTES + " cannot be combined with --node");
-      }
-      // The lab's mirrors read the whole store from the stream of a snapshot.
-      return memory.withMemoryBytes(StoreMemory.UNLIMITED);
-    }
     if (flags.has(Flag.STORE_MEMORY_BYTES)) {
       memory = memory.withMemoryBytes(size(flags, Flag.STORE_MEMORY_BYTES));
     }
@@ -98,9 +83,6 @@ final class FlagSettings {
         flags.number(Flag.QUOTA_MEMORY_BYTES) == 0
             ? 0
             : flags.number(Flag.QUOTA_MEMORY_BYTES, 1 << 10, 1L << 40);
-    if (flags.isLab()) {
-      return asked > 0 ? asked : MemberSettings.DEFAULT.store().memoryQuotaBytes();
-    }
     HeapPlan plan = HeapPlan.fit(heapBytes, entryBytes(flags));
     long bytes = asked > 0 ? asked : plan.memoryQuotaBytes();
     plan.checkStoreFits(storeMemory(flags, heapBytes), bytes);
@@ -174,7 +156,7 @@ final class FlagSettings {
 
   /** Returns the request timeout, which is longer than an election, as in etcd. */
   private static int requestMillis(Flags flags) {
-    return FormDefault.REQUEST_BASE_MILLIS.of(flags) + 2 * electionMillis(flags);
+    return REQUEST_BASE_MILLIS + 2 * electionMillis(flags);
   }
 
   private static int entryBytes(Flags flags) {
@@ -192,7 +174,10 @@ final class FlagSettings {
     return fitting < asked ? lower(flags, Flag.MAX_REQUEST_BYTES, fitting, heapBytes) : asked;
   }
 
-  /** Returns the quota. A negative value disables it, as in etcd. */
+  /**
+   * Returns the quota. A negative value disables it, as in etcd. Charts pass generous quotas to
+   * etcd, so one that the volume cannot hold is lowered rather than rejected.
+   */
   static long quotaBytes(Flags flags, Volume volume) {
     Flag flag = Flag.QUOTA_BACKEND_BYTES;
     long asked = flags.number(flag);
@@ -202,13 +187,7 @@ final class FlagSettings {
     return asked == 0
         ? Math.min(StoreLimits.DEFAULT.storeBytesMax(), MemberSettings.quotaBytesMax(volume))
         : MemberSettings.fitQuota(
-            asked, volume, flag.toString(), FormDefault.REJECTS_LARGE_QUOTA.of(flags), flags::warn);
-  }
-
-  /** A lab node holds its store on the heap, twice during a snapshot, and also in its mirrors. */
-  private static long labQuotaBytes(Flags flags, long heapBytes) {
-    long asked = flags.number(Flag.QUOTA_BACKEND_BYTES);
-    return Math.min(asked > 0 ? asked : StoreLimits.DEFAULT.storeBytesMax(), heapBytes / 4);
+            asked, volume, flag.toString(), /* rejects= */ false, flags::warn);
   }
 
   private static int lower(Flags flags, Flag flag, int bytes, long heapBytes) {

@@ -1,7 +1,5 @@
 package dev.balsa.cli.server;
 
-import dev.balsa.Member;
-import dev.balsa.internal.member.MemberConfig;
 import dev.balsa.server.cluster.MemberUrl;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -26,15 +24,9 @@ import org.jspecify.annotations.Nullable;
  * flag if its value is invalid.
  */
 public final class Flags {
-  /** With {@code --id}, repeating one of these adds to its list; otherwise the last value wins. */
-  private static final Set<Flag> REPEATABLE =
-      Set.of(Flag.MEMBERS, Flag.HOST_WHITELIST, Flag.LISTEN_METRICS_URLS);
-
   private final Map<Flag, String> values = new EnumMap<>(Flag.class);
   private final Map<String, String> unused = new TreeMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-
-  private boolean isLab;
 
   private Flags() {}
 
@@ -50,40 +42,12 @@ public final class Flags {
     Flags flags = new Flags();
     flags.readArguments(arguments);
     flags.readVariables("BALSA_", environment);
-    // On a machine that also runs etcd, its variables must not reconfigure a numbered member.
-    if (!flags.isNumbered()) {
-      flags.readVariables("ETCD_", environment);
-    }
+    flags.readVariables("ETCD_", environment);
     Path file = flags.path(Flag.CONFIG_FILE);
     if (file != null && !flags.isOn(Flag.VERSION)) {
       flags.readFile(file);
     }
     flags.check();
-    if (flags.isNumbered()) {
-      flags.expandAddresses();
-    }
-    return flags;
-  }
-
-  boolean isLab() {
-    return isLab;
-  }
-
-  /** Reads the arguments that remain after the lab's own. Variables do not affect a lab. */
-  static Flags ofLab(List<String> arguments) {
-    Flags flags = new Flags();
-    flags.isLab = true;
-    flags.readArguments(arguments);
-    flags.checkSyntax();
-    Stream.concat(
-            flags.values.keySet().stream()
-                .filter(flag -> flag.section != Flag.Section.TUNING)
-                .map(Flag::toString),
-            flags.unused.keySet().stream().map(name -> "--" + name))
-        .findFirst()
-        .ifPresent(name -> {
-          throw new IllegalArgumentException(name + " cannot be combined with --node");
-        });
     return flags;
   }
 
@@ -118,46 +82,10 @@ public final class Flags {
       }
     });
     for (Flag flag : values.keySet()) {
-      if (flag.section == Flag.Section.NAMED && has(flag) && isNumbered()) {
-        throw new IllegalArgumentException(flag + " cannot be combined with " + Flag.ID);
-      }
-      if (flag.section == Flag.Section.NUMBERED && has(flag) && !isNumbered()) {
-        throw new IllegalArgumentException(flag + " requires " + Flag.ID);
-      }
       // Reject an invalid URL at startup rather than on first use.
       if (flag.label.equals("URLS")) {
         urls(flag);
       }
-    }
-    if (isNumbered() && !(has(Flag.MEMBERS) && has(Flag.DATA_DIR))) {
-      throw new IllegalArgumentException("--id requires --members and --data-dir");
-    }
-  }
-
-  /** Rewrites the addresses of a numbered member as URLs, so that both forms share one path. */
-  private void expandAddresses() {
-    if (!has(Flag.LISTEN) && !has(Flag.LISTEN_PEER_URLS)) {
-      values.put(Flag.LISTEN, MemberConfig.of(members()).member(id()).address());
-    }
-    expand(Flag.LISTEN, Flag.LISTEN_PEER_URLS, TlsFlags.PEER);
-    if (!has(Flag.CLIENT) && !has(Flag.LISTEN_CLIENT_URLS)) {
-      values.put(Flag.CLIENT, urls(Flag.LISTEN_CLIENT_URLS).getFirst().address());
-    }
-    expand(Flag.CLIENT, Flag.LISTEN_CLIENT_URLS, TlsFlags.CLIENT);
-  }
-
-  private void expand(Flag address, Flag urls, TlsFlags tls) {
-    if (!has(address)) {
-      return;
-    }
-    if (has(urls)) {
-      throw new IllegalArgumentException(address + " cannot be combined with " + urls);
-    }
-    String url = (tls.given(this).isEmpty() ? "http://" : "https://") + text(address);
-    try {
-      values.put(urls, MemberUrl.parse(url).toString());
-    } catch (IllegalArgumentException malformed) {
-      throw invalid(address, "HOST:PORT");
     }
   }
 
@@ -174,8 +102,7 @@ public final class Flags {
           String name =
               variable.substring(prefix.length()).toLowerCase(Locale.ROOT).replace('_', '-');
           Flag flag = Flag.named(name);
-          // Scripts for etcd use names such as ETCD_CLUSTER for their own purposes.
-          if (flag != null && !(isEtcd && flag.section == Flag.Section.NUMBERED)) {
+          if (flag != null) {
             values.putIfAbsent(flag, value);
           } else if (isEtcd && syntax(name) != null) {
             unused.putIfAbsent(name, value);
@@ -186,7 +113,6 @@ public final class Flags {
   }
 
   private void readArguments(List<String> arguments) {
-    Map<Flag, String> accumulated = new EnumMap<>(Flag.class);
     Deque<String> rest = new ArrayDeque<>(arguments);
     while (!rest.isEmpty()) {
       String argument = rest.removeFirst();
@@ -209,13 +135,6 @@ public final class Flags {
       if (!set(parts[0], value)) {
         throw new IllegalArgumentException("unknown flag --" + parts[0] + "; see --help");
       }
-      Flag flag = Flag.named(parts[0]);
-      if (flag != null && REPEATABLE.contains(flag)) {
-        accumulated.merge(flag, value, (earlier, later) -> earlier + "," + later);
-      }
-    }
-    if (isNumbered()) {
-      values.putAll(accumulated);
     }
   }
 
@@ -288,11 +207,6 @@ public final class Flags {
     return lines;
   }
 
-  /** Returns whether the member is identified by a number rather than by a name. */
-  boolean isNumbered() {
-    return isLab || has(Flag.ID);
-  }
-
   /** Returns whether a flag was given a value, or is turned on. */
   boolean has(Flag flag) {
     return flag.isBoolean() ? isOn(flag) : !values.getOrDefault(flag, "").isEmpty();
@@ -300,12 +214,7 @@ public final class Flags {
 
   String text(Flag flag) {
     String value = values.getOrDefault(flag, "");
-    if (!value.isEmpty()) {
-      return value;
-    }
-    return isNumbered()
-        ? FormDefault.NUMBERED_FLAGS.getOrDefault(flag, flag.defaultValue)
-        : flag.defaultValue;
+    return value.isEmpty() ? flag.defaultValue : value;
   }
 
   String oneOf(Flag flag, String... choices) {
@@ -382,30 +291,6 @@ public final class Flags {
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(flag + ": " + wrong.getMessage(), wrong);
     }
-  }
-
-  String memberName() {
-    return isNumbered() ? "member-" + id() : text(Flag.NAME);
-  }
-
-  long id() {
-    // As in --members, a leading zero does not make the number octal.
-    if (!text(Flag.ID).matches("0*[1-9]\\d{0,17}")) {
-      throw invalid(Flag.ID, "a positive number");
-    }
-    return Long.parseLong(text(Flag.ID));
-  }
-
-  List<Member> members() {
-    List<Member> members = new ArrayList<>();
-    for (String entry : list(Flag.MEMBERS)) {
-      if (!entry.matches("\\d{1,18}=.+")) {
-        throw invalid(Flag.MEMBERS, "ID=HOST:PORT,...");
-      }
-      String[] parts = entry.split("=", 2);
-      members.add(Member.of(Long.parseLong(parts[0]), parts[1]));
-    }
-    return members;
   }
 
   @Nullable Path path(Flag flag) {

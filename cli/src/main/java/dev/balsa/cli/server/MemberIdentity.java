@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the member and its cluster. A numbered member takes both from its flags. A named
- * member takes them from its flags at the first start, and from the data directory afterward.
+ * Identifies the member and its cluster, from the flags at the first start, and from the data
+ * directory afterward.
  *
  * @param members the initial addresses; addresses in the log take precedence
  * @param joins whether the member was added to an existing cluster
@@ -36,10 +36,6 @@ import org.jspecify.annotations.Nullable;
 record MemberIdentity(String clusterName, long number, List<Member> members, boolean joins) {
   static MemberIdentity of(Flags flags, Security security)
       throws IOException, InterruptedException {
-    if (flags.isNumbered()) {
-      return new MemberIdentity(
-          flags.text(Flag.CLUSTER), flags.id(), flags.members(), flags.isOn(Flag.JOIN));
-    }
     StoredMember stored = stored(flags);
     if (stored == null) {
       if (flags.isOn(Flag.FORCE_NEW_CLUSTER)) {

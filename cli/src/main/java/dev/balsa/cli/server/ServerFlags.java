@@ -20,16 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Converts flags to a {@link ServerConfig}. */
 public final class ServerFlags {
   private ServerFlags() {}
 
   /**
-   * Returns the configuration that the flags describe. For a named member, this reads the data
-   * directory or queries the peers, imports a restore by etcdutl, and carries out {@code
-   * --force-new-cluster}.
+   * Returns the configuration that the flags describe. This reads the data directory or queries the
+   * peers, imports a restore by etcdutl, and carries out {@code --force-new-cluster}.
    *
    * @throws IllegalArgumentException if a flag is invalid
    */
@@ -112,28 +110,22 @@ public final class ServerFlags {
           "--listen-peer-urls mixes http and https; either all members or none must use TLS");
     }
     Security security = kinds.iterator().next();
-    urls.forEach(url -> security.check(url.resolve(), "peers"));
     if (security instanceof Security.Tls tls) {
       // Load the files now, so that a problem with them is not reported as unresponsive peers.
       TlsSockets.forMember(tls.files()).close();
-    } else if (!flags.isNumbered()
-        && (flags.has(Flag.PEER_CERT_FILE) || flags.isOn(Flag.PEER_AUTO_TLS))) {
+    } else if (flags.has(Flag.PEER_CERT_FILE) || flags.isOn(Flag.PEER_AUTO_TLS)) {
       // As in etcd, these flags let a member with an http URL reach members with https URLs.
       return new Security.OptionalTls(TlsFlags.PEER.files(flags, urls, ServerLog::warn));
     }
     return security;
   }
 
-  private static @Nullable Advertisement advertisement(Flags flags) {
-    boolean hasUrls = flags.has(Flag.ADVERTISE_CLIENT_URLS);
-    if (!hasUrls && !FormDefault.ADVERTISES.of(flags)) {
-      return null;
-    }
+  private static Advertisement advertisement(Flags flags) {
     // A restore drops the published peer URLs, and the flag's default must not replace them.
     Flag peers = Flag.INITIAL_ADVERTISE_PEER_URLS;
     return new Advertisement(
-        flags.memberName(),
-        hasUrls
+        flags.text(Flag.NAME),
+        flags.has(Flag.ADVERTISE_CLIENT_URLS)
             ? sorted(flags.urls(Flag.ADVERTISE_CLIENT_URLS))
             : sorted(MemberIdentity.reachable(flags.urls(Flag.LISTEN_CLIENT_URLS))),
         flags.has(peers) ? sorted(flags.urls(peers)) : List.of());

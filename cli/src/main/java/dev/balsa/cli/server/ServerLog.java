@@ -2,7 +2,6 @@ package dev.balsa.cli.server;
 
 import dev.balsa.core.json.JsonWriter;
 import dev.balsa.log.AsyncLogger;
-import dev.balsa.server.metrics.WarningLog;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,9 +30,6 @@ public final class ServerLog extends Handler {
 
   /** Suppressed, because an untrusted client can trigger unlimited warnings from grpc-java. */
   private static final Logger GRPC_TRANSPORT = Logger.getLogger("io.grpc.netty");
-
-  /** Suppressed in the lab, where students stop and pause members on purpose. */
-  private static final Logger WARNINGS = Logger.getLogger(WarningLog.class.getName());
 
   private static final long FLUSH_MILLIS_MAX = 200;
 
@@ -85,12 +81,11 @@ public final class ServerLog extends Handler {
     return log;
   }
 
-  /** Installs the console format on standard error, which the lab shows to students. */
-  static void installConsole() {
+  /** Replaces the log handlers of this process with one that writes text to standard error. */
+  public static void installConsole() {
     ServerLog log = new ServerLog(false);
     log.outputs.add(System.err);
     log.install(Level.INFO);
-    WARNINGS.setLevel(Level.OFF);
   }
 
   private void install(Level level) {

@@ -33,10 +33,6 @@ final class ServerProcess implements Server.Lifecycle {
     describe(server.member());
     EtcdDirectory.markAsUsed(flags);
     Thread warmUp = Thread.ofPlatform().daemon().name("balsa-warm-up").start(server::warmUp);
-    boolean awaitsQuorum = FormDefault.SYSTEMD_AWAITS_QUORUM.of(flags);
-    if (!awaitsQuorum) {
-      notifySystemd();
-    }
     if (server.awaitReady()) {
       warmUp.join();
       if (server.member().raftNode().status().members().configuration().members().size() > 1) {
@@ -48,9 +44,7 @@ final class ServerProcess implements Server.Lifecycle {
               .formatted(
                   server.member().raftNode().level(), server.member().identity().formedId()));
       log.announce(READY);
-      if (awaitsQuorum) {
-        notifySystemd();
-      }
+      notifySystemd();
     }
   }
 
@@ -61,12 +55,11 @@ final class ServerProcess implements Server.Lifecycle {
             .formatted(build.version(), build.highestLevel()));
     long id = member.identity().memberId();
     ServerLog.info(
-        "%s is member %s (%x in etcdctl)%s; clients at %s, peers at %s, data in %s, pid %d"
+        "%s is member %s (%x in etcdctl); clients at %s, peers at %s, data in %s, pid %d"
             .formatted(
-                flags.memberName(),
+                flags.text(Flag.NAME),
                 MemberId.text(id),
                 id,
-                flags.isNumbered() ? " of cluster " + member.clusterName() : "",
                 flags.text(Flag.LISTEN_CLIENT_URLS),
                 flags.text(Flag.LISTEN_PEER_URLS),
                 flags.dataDirectory().toAbsolutePath().normalize(),

@@ -79,8 +79,7 @@ enum TlsFlags {
    */
   Map<MemberUrl, Security> security(Flags flags, List<MemberUrl> urls, Consumer<String> warnings)
       throws IOException {
-    Security unsafe = new Security.UnsafePlaintext();
-    Security plain = flags.isOn(Flag.UNSAFE_WITHOUT_TLS) ? unsafe : new Security.LoopbackOnly();
+    Security plain = new Security.UnsafePlaintext();
     Security tls =
         urls.stream().anyMatch(MemberUrl::isTls)
             ? new Security.Tls(files(flags, urls, warnings))
@@ -88,17 +87,14 @@ enum TlsFlags {
     List<Flag> given = given(flags);
     Map<MemberUrl, Security> security = new LinkedHashMap<>();
     for (MemberUrl url : urls) {
+      security.put(url, url.isTls() ? tls : plain);
+      // Health checks have no certificate, and the metrics port exposes no data.
       if (url.isTls() || flags.urls(Flag.LISTEN_METRICS_URLS).contains(url)) {
-        // Health checks have no certificate, and the metrics port exposes no data.
-        security.put(url, url.isTls() ? tls : unsafe);
         continue;
       }
-      security.put(url, plain);
       if (!given.isEmpty()) {
         warnings.accept(url + " does not use TLS, so " + given + " do not protect it");
-      } else if (plain.equals(unsafe)
-          && !url.isUnix()
-          && !url.resolve().getAddress().isLoopbackAddress()) {
+      } else if (!url.isUnix() && !url.resolve().getAddress().isLoopbackAddress()) {
         warnings.accept(
             "other machines can reach " + url + " without TLS; use it only on a trusted network");
       }
@@ -107,7 +103,7 @@ enum TlsFlags {
   }
 
   /** Returns the flags of this side that are set. */
-  List<Flag> given(Flags flags) {
+  private List<Flag> given(Flags flags) {
     return Stream.concat(Stream.of(certificate, key, trusted, autoTls), flagsRequiringCa())
         .filter(flags::has)
         .toList();
@@ -117,7 +113,6 @@ enum TlsFlags {
   static void warnOfSharedCa(
       Collection<Security> clients, Security peers, Consumer<String> warnings) throws IOException {
     if (!(peers instanceof Security.Tls(TlsFiles peer))
-        || peers.identifiesMembers()
         || !peer.rules().commonNames().isEmpty()
         || !peer.rules().hosts().isEmpty()) {
       return;
@@ -165,12 +160,8 @@ enum TlsFlags {
       throw new IllegalArgumentException(
           "TLS requires " + certificate + " and " + key + ", or " + autoTls);
     }
-    TlsRules.PeerName peerName =
-        isGenerated ? TlsRules.PeerName.UNCHECKED : FormDefault.PEER_NAME.of(flags);
+    TlsRules.PeerName peerName = isGenerated ? TlsRules.PeerName.UNCHECKED : TlsRules.PeerName.HOST;
     if (this == PEER && !flags.has(trusted)) {
-      if (peerName == TlsRules.PeerName.MEMBER) {
-        throw new IllegalArgumentException(certificate + " requires " + trusted);
-      }
       warnings.accept(
           "without "
               + trusted
@@ -193,7 +184,7 @@ enum TlsFlags {
             peerName,
             this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
             flags.list(hosts),
-            FormDefault.REVOCATION.of(flags));
+            TlsRules.Revocation.NOT_LISTED);
     return new TlsFiles(
         certificateFile,
         keyFile,
@@ -220,7 +211,7 @@ enum TlsFlags {
     Files.deleteIfExists(directory.resolve("auto.key"));
     SelfSignedCa.create("balsa " + autoTls, now.minus(Duration.ofHours(1)), now.plus(validity))
         .issue(
-            flags.memberName(),
+            flags.text(Flag.NAME),
             "",
             urls.stream().map(url -> url.isUnix() ? "localhost" : url.host()).toList())
         .write(directory, "auto");

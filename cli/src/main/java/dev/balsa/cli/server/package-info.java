@@ -1,4 +1,4 @@
-/** The {@code balsa node} and {@code balsa etcd} command: turns flags into a running server. */
+/** The {@code balsa etcd} command: turns flags into a running server. */
 @NullMarked
 package dev.balsa.cli.server;
 

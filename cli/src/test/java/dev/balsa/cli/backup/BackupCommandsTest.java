@@ -148,10 +148,12 @@ class BackupCommandsTest {
     }
     done("log", "verify", path("backup"));
     done("restore", path("backup"), "--data-dir", path("restored"));
-    done("recover", "--id=1", "--as=recovered", "--yes", "--data-dir", path("data"));
+    String cluster =
+        "--cluster=" + done("recover", "--data-dir", path("data")).split("[ ,]", -1)[4];
+    done("recover", "--id=1", cluster, "--as=recovered", "--yes", "--data-dir", path("data"));
     try (Fixture restored = Fixture.start(directory.resolve("restored"));
         Fixture imported = Fixture.start(directory.resolve("imported"));
-        Fixture recovered = Fixture.start(directory.resolve("data"), "--cluster=recovered")) {
+        Fixture recovered = Fixture.start(directory.resolve("data"))) {
       for (Fixture each : List.of(restored, imported, recovered)) {
         assertThat(each.run("get", "a").out()).isEqualTo("in a table\n");
         assertThat(each.run("get", "b").out()).isEqualTo("later\n");

@@ -2,14 +2,22 @@ package dev.balsa.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.Balsa;
+import dev.balsa.BalsaMember;
+import dev.balsa.MemberBuilder;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.server.InProcessMember;
+import dev.balsa.server.ClientPort;
 import dev.balsa.server.Server;
 import dev.balsa.server.process.ExitCode;
+import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
 import dev.balsa.testing.SystemTest;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,20 +44,31 @@ class RecoverCommandTest {
     return Run.of(line.toArray(String[]::new));
   }
 
-  private Server start(long id, String members, List<Integer> ports, Path data, String... more) {
-    List<String> options =
-        new ArrayList<>(
-            List.of(
-                "--id",
-                String.valueOf(id),
-                "--members",
-                members,
-                "--client",
-                "127.0.0.1:" + ports.get((int) id + 3),
-                "--data-dir",
-                data.toString()));
-    options.addAll(Arrays.asList(more));
-    return InProcessMember.start(options);
+  /** An embedded member with a client port. */
+  private record Running(BalsaMember member, ClientPort port) implements AutoCloseable {
+    @Override
+    public void close() {
+      port.close();
+      member.close();
+    }
+  }
+
+  private Running start(int id, String members, List<Integer> ports, Path data) {
+    return start(id, members, ports, data, Balsa.builder());
+  }
+
+  private Running start(
+      int id, String members, List<Integer> ports, Path data, MemberBuilder builder) {
+    BalsaMember member =
+        builder
+            .members(members.split(",", -1))
+            .id(id)
+            .directory(data)
+            .electionTimeout(Duration.ofMillis(InProcessMember.ELECTION_MILLIS))
+            .requestTimeout(Await.TIMEOUT)
+            .start();
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(id + 3));
+    return new Running(member, ClientPort.open(member, address));
   }
 
   @Test
@@ -64,8 +83,8 @@ class RecoverCommandTest {
     Path data = directory.resolve("2");
     String address = "127.0.0.1:" + ports.get(1);
     String client = "127.0.0.1:" + ports.get(5);
-    try (Server _ = start(1, all, ports, directory.resolve("1"));
-        Server _ = start(2, all, ports, data)) {
+    try (Running _ = start(1, all, ports, directory.resolve("1"));
+        Running _ = start(2, all, ports, data)) {
       assertThat(Run.client("set", "k", "kept", "--endpoints", client).code()).isZero();
       assertThat(recover(data, address).code()).isEqualTo(ExitCode.SECOND_COPY.number());
     }
@@ -85,18 +104,16 @@ class RecoverCommandTest {
     assertThat(done.code()).as(done.err()).isZero();
     assertThat(recover(data, address).code()).isEqualTo(ExitCode.WRONG_IDENTITY.number());
     String alone = "2=" + address;
-    try (Server _ = start(2, alone, ports, data, "--cluster", "balsa-2")) {
+    try (Running _ = start(2, alone, ports, data, Balsa.builder().clusterName("balsa-2"))) {
       assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("kept\n");
       String newcomer = "127.0.0.1:" + ports.get(3);
-      try (Server _ =
+      try (Running _ =
           start(
               4,
               alone + ",4=" + newcomer,
               ports,
               directory.resolve("4"),
-              "--cluster",
-              "balsa-2",
-              "--join")) {
+              Balsa.builder().clusterName("balsa-2").join())) {
         Run added = Run.client("member", "add", "4", newcomer, "--endpoints", client);
         assertThat(added.code()).as(added.err()).isZero();
         assertThat(Run.client("get", "k", "--endpoints", "127.0.0.1:" + ports.get(7)).out())
@@ -117,9 +134,9 @@ class RecoverCommandTest {
     Path copy = Files.createDirectory(directory.resolve("copy"));
     String first = "127.0.0.1:" + ports.get(4);
     String client = "127.0.0.1:" + ports.get(5);
-    try (Server _ = start(1, all, ports, directory.resolve("1"));
-        Server _ = start(3, all, ports, directory.resolve("3"))) {
-      try (Server _ = start(2, all, ports, data)) {
+    try (Running _ = start(1, all, ports, directory.resolve("1"));
+        Running _ = start(3, all, ports, directory.resolve("3"))) {
+      try (Running _ = start(2, all, ports, data)) {
         assertThat(Run.client("set", "k", "before", "--endpoints", first).code()).isZero();
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
       }
@@ -129,7 +146,7 @@ class RecoverCommandTest {
         }
       }
       assertThat(Run.client("set", "k", "after", "--endpoints", first).code()).isZero();
-      try (Server _ = start(2, all, ports, data)) {
+      try (Running _ = start(2, all, ports, data)) {
         assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("after\n");
       }
     }
@@ -137,35 +154,41 @@ class RecoverCommandTest {
     Run done = recover(copy, null, "--as", "balsa-2", "--yes");
     assertThat(done.code()).as(done.err()).isZero();
     String alone = "2=127.0.0.1:" + ports.get(1);
-    try (Server _ = start(2, alone, ports, copy, "--cluster", "balsa-2")) {
+    try (Running _ = start(2, alone, ports, copy, Balsa.builder().clusterName("balsa-2"))) {
       assertThat(Run.client("get", "k", "--endpoints", client).out()).isEqualTo("before\n");
     }
   }
 
   @Test
   @SystemTest
-  void namedMemberIsInspectedWithoutItsIdentityButNotRecovered() {
-    List<Integer> ports = Ports.reserve(2);
-    String data = directory.resolve("data").toString();
-    String peer = "http://127.0.0.1:" + ports.get(0);
-    String client = "http://127.0.0.1:" + ports.get(1);
+  void serverIsRecoveredWithItsInspectedIdentityAndKeepsItsFlags() throws Exception {
+    List<Integer> peers = Ports.reserve(3);
+    int port = Ports.reserve();
+    String client = "--endpoints=127.0.0.1:" + port;
+    Path data = directory.resolve("2");
+    List<String> flags = InProcessMember.flags(2, peers, port, data);
     try (Server _ =
-        InProcessMember.start(
-            List.of(
-                "--data-dir=" + data,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--listen-client-urls=" + client))) {
-      assertThat(Run.client("set", "k", "v", "--endpoints", client).code()).isZero();
+            InProcessMember.start(
+                InProcessMember.flags(1, peers, Ports.reserve(), directory.resolve("1")));
+        Server _ = InProcessMember.start(flags)) {
+      assertThat(Run.client("set", "k", "kept", client).code()).isZero();
     }
 
-    Run inspected = Run.of("recover", "--data-dir", data);
+    Run inspected = Run.of("recover", "--data-dir=" + data);
     assertThat(inspected.code()).as(inspected.err()).isZero();
-    assertThat(inspected.out()).startsWith("Member 1 of cluster 0x").contains("last term");
-    Run recovered = Run.of("recover", "--data-dir", data, "--as", "other", "--yes");
-    assertThat(recovered.code()).isEqualTo(ExitCode.USAGE.number());
-    assertThat(recovered.err()).contains("require --id");
-    assertThat(Run.of("recover", "--data-dir", data)).isEqualTo(inspected);
+    assertThat(inspected.out()).startsWith("Member 2 of cluster 0x").contains("last term");
+    Run unidentified = Run.of("recover", "--data-dir=" + data, "--as", "other", "--yes");
+    assertThat(unidentified.code()).isEqualTo(ExitCode.USAGE.number());
+    assertThat(unidentified.err()).contains("require --id");
+    assertThat(Run.of("recover", "--data-dir=" + data)).isEqualTo(inspected);
+
+    String cluster = inspected.out().split("[ ,]", -1)[4];
+    Run done = recover(data, null, "--cluster", cluster, "--as", "other", "--yes");
+    assertThat(done.code()).as(done.err()).isZero();
+    try (Server survivor = InProcessMember.start(flags)) {
+      assertThat(survivor.awaitReady()).isTrue();
+      assertThat(Run.client("get", "k", client).out()).isEqualTo("kept\n");
+    }
   }
 
   @Test
@@ -195,12 +218,12 @@ class RecoverCommandTest {
     Path second = directory.resolve("2");
     Path third = directory.resolve("3");
     String clients = "127.0.0.1:" + ports.get(5) + ",127.0.0.1:" + ports.get(6);
-    try (Server _ = start(2, all, ports, second);
-        Server _ = start(3, all, ports, third)) {
+    try (Running _ = start(2, all, ports, second);
+        Running _ = start(3, all, ports, third)) {
       assertThat(Run.client("set", "k", "kept", "--endpoints", clients).code()).isZero();
       assertThat(Run.client("status", "--endpoints", clients).code()).isZero();
     }
-    try (Server _ = start(3, all, ports, third)) {
+    try (Running _ = start(3, all, ports, third)) {
       Run alive = recover(second, null, "--as", "two-2", "--yes");
       assertThat(alive.code()).as(alive.out()).isEqualTo(1);
       assertThat(alive.err()).contains("still has a majority", "127.0.0.1:" + ports.get(2));
@@ -212,8 +235,20 @@ class RecoverCommandTest {
     Run other =
         Run.of("recover", "--id", "3", "--data-dir", third.toString(), "--as", "two-2", "--yes");
     assertThat(other.code()).as(other.err()).isZero();
-    try (Server _ = start(2, "2=127.0.0.1:" + ports.get(1), ports, second, "--cluster", "two-2");
-        Server _ = start(3, "3=127.0.0.1:" + ports.get(2), ports, third, "--cluster", "two-2")) {
+    try (Running _ =
+            start(
+                2,
+                "2=127.0.0.1:" + ports.get(1),
+                ports,
+                second,
+                Balsa.builder().clusterName("two-2"));
+        Running _ =
+            start(
+                3,
+                "3=127.0.0.1:" + ports.get(2),
+                ports,
+                third,
+                Balsa.builder().clusterName("two-2"))) {
       for (String client : List.of("127.0.0.1:" + ports.get(5), "127.0.0.1:" + ports.get(6))) {
         assertThat(Run.client("set", "k", "again", "--endpoints", client).code()).isZero();
       }

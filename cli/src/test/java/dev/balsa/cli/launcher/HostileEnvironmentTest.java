@@ -50,7 +50,7 @@ class HostileEnvironmentTest {
   @BeforeAll
   static void build(@TempDir Path scratch) throws Exception {
     assertThat(output(new ProcessBuilder(LAUNCHER.toString(), "--version"))).contains("balsa ");
-    LocalCluster.start(1, node("true"), scratch).close();
+    LocalCluster.start(1, etcd("true"), scratch).close();
   }
 
   @BeforeEach
@@ -61,7 +61,7 @@ class HostileEnvironmentTest {
   @Test
   void idleConnectionsLeaveEnoughDescriptorsForTheLog() throws Exception {
     List<Socket> idle = new ArrayList<>();
-    try (LocalCluster cluster = LocalCluster.start(1, node("ulimit -n 64"), directory)) {
+    try (LocalCluster cluster = LocalCluster.start(1, etcd("ulimit -n 64"), directory)) {
       LocalMember member = cluster.member(1);
       for (int i = 0; i < 200; i++) {
         idle.add(new Socket(InetAddress.getLoopbackAddress(), member.clientPort()));
@@ -93,17 +93,17 @@ class HostileEnvironmentTest {
   void membersWhoseOutputIsNeverReadElectALeaderWriteAndTerminate() throws Exception {
     MemberCommand unread =
         (process, member, members) ->
-            node(FILL_PIPES)
+            etcd(FILL_PIPES)
                 .configure(
                     process.redirectOutput(Redirect.PIPE).redirectError(Redirect.PIPE),
                     member,
                     members);
     try (LocalCluster cluster = LocalCluster.start(3, unread, directory);
-        LocalCluster foreign = LocalCluster.create(4, node("true"), directory.resolve("foreign"))) {
+        LocalCluster foreign = LocalCluster.create(4, etcd("true"), directory.resolve("foreign"))) {
       // A member of another cluster and a malformed handshake give them something to log.
       List<LocalMember> confused = new ArrayList<>(cluster.members());
       confused.add(foreign.member(4));
-      foreign.spawn(foreign.member(4), confused, "--cluster=foreign");
+      foreign.spawn(foreign.member(4), confused, "--initial-cluster-token=foreign");
       Await.until(
           "the foreign member is rejected",
           () -> Files.readString(foreign.member(4).output()).matches("(?s).*(refus|reject).*"));
@@ -130,7 +130,7 @@ class HostileEnvironmentTest {
   void textAndPathsOutsideAsciiSurviveWithoutALocale() throws Exception {
     MemberCommand bare =
         (process, member, members) -> {
-          node("true").configure(process, member, members);
+          etcd("true").configure(process, member, members);
           process.environment().keySet().retainAll(Set.of("BALSA_JAVA_HOME"));
         };
     try (LocalCluster cluster = LocalCluster.start(1, bare, directory)) {
@@ -184,10 +184,10 @@ class HostileEnvironmentTest {
     Files.setPosixFilePermissions(target, PosixFilePermissions.fromString(mode));
   }
 
-  /** Returns a command that runs {@code ./balsa node} after some shell commands. */
-  private static MemberCommand node(String prologue) {
-    return MemberCommand.node(
-        List.of("sh", "-c", prologue + "; exec \"$0\" \"$@\"", LAUNCHER.toString(), "node"));
+  /** Returns a command that runs {@code ./balsa etcd} after some shell commands. */
+  private static MemberCommand etcd(String prologue) {
+    return MemberCommand.etcd(
+        List.of("sh", "-c", prologue + "; exec \"$0\" \"$@\"", LAUNCHER.toString(), "etcd"));
   }
 
   private static void restart(LocalCluster cluster) throws IOException, InterruptedException {

@@ -180,15 +180,13 @@ class LauncherTest {
   }
 
   @Test
-  void bothNamesOfTheServerAndThePackagesUseTheSameJvmOptions() throws Exception {
+  void launcherAndPackagesUseTheSameJvmOptions() throws Exception {
     checkout.becomeRelease();
     Path root = checkout.root.toRealPath();
     Checkout.write(root.resolve("lib/server/balsa.aot"), "cache");
     String balsa = root.resolve("balsa").toString();
-    List<String> etcd = checkout.run(directory, balsa, "etcd", "--id=1");
+    List<String> etcd = checkout.run(directory, balsa, "etcd", "--name=a");
     assertThat(etcd).contains("<@" + root.resolve("bin/server.options") + ">");
-    assertThat(checkout.run(directory, balsa, "node", "--id=1"))
-        .isEqualTo(etcd.stream().map(word -> word.replace("<etcd>", "<node>")).toList());
     assertThat(checkout.run(directory, balsa, "node", "--node", "1"))
         .contains("<-XX:+UseSerialGC>")
         .noneMatch(word -> word.contains("server.options"));
@@ -196,19 +194,21 @@ class LauncherTest {
     // The image has no shell, so it can run neither the launcher nor an out-of-memory command.
     List<String> withoutShell =
         etcd.subList(1, etcd.indexOf("<etcd>")).stream()
-            .filter(word -> !word.contains("OnOutOfMemoryError"))
-            .map(word -> word.replace(root.toString(), "/usr/lib/balsa").replaceAll("[<>]", "\""))
+            .filter(
+                word -> !word.contains("OnOutOfMemoryError") && !word.contains("server.options"))
+            .map(word -> word.replace(root.toString(), "/usr/lib/balsa").replaceAll("[<>]", ""))
             .toList();
     Path packaging = Sources.root().resolve("packaging");
-    assertThat(packaging.resolve("image/config.json"))
-        .content()
-        .containsIgnoringWhitespaces("/bin/java\"," + String.join(",", withoutShell) + "]");
+    assertThat(Files.readAllLines(packaging.resolve("image/etcd.options")))
+        .filteredOn(line -> !line.startsWith("#"))
+        .isEqualTo(withoutShell);
     assertThat(packaging.resolve("helm/balsa/templates/statefulset.yaml"))
         .content()
-        .doesNotContain("command:", "-XX");
-    assertThat(packaging.resolve("debian/balsa@.service"))
+        .contains("command: [etcd]")
+        .doesNotContain("-XX");
+    assertThat(packaging.resolve("debian/balsa-etcd.service"))
         .content()
-        .contains("ExecStart=/usr/bin/balsa node ");
+        .contains("ExecStart=/usr/bin/balsa-etcd ");
   }
 
   @Test

@@ -163,15 +163,6 @@ class FlagsTest {
   }
 
   @Test
-  void onlyNewNumberedMemberRejectsQuotaThatExceedsVolume() throws IOException {
-    Flags flags = flags("--id=1 --members=1=127.0.0.1:1 --data-dir=d --quota-backend-bytes=8GiB");
-    assertThatThrownBy(() -> FlagSettings.quotaBytes(flags, new Volume(4L << 30, false)))
-        .hasMessageContaining("--quota-backend-bytes is 8589934592")
-        .hasMessageContaining("lower the quota or enlarge the volume");
-    assertThat(FlagSettings.quotaBytes(flags, new Volume(4L << 30, true))).isEqualTo(2L << 30);
-  }
-
-  @Test
   void storeFitsHeap() throws IOException {
     assertThat(FlagSettings.storeMemory(flags("--name=a"), 1 << 30))
         .isEqualTo(new StoreMemory(32 << 20, 32 << 20, 16 << 20));

@@ -9,10 +9,14 @@ import dev.balsa.server.ServerConfig;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.TinyTables;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Starts members in this JVM as {@code balsa node} does, with timeouts that outlast a pause. */
+/** Starts members in this JVM as {@code balsa etcd} does, with timeouts that outlast a pause. */
 public final class InProcessMember {
   /**
    * Long enough that a paused JVM keeps its leader. A longer one would slow the tests down: a new
@@ -43,7 +47,25 @@ public final class InProcessMember {
 
   private InProcessMember() {}
 
-  /** Starts a member with flags of {@code balsa node}. */
+  /** Returns the flags of a member of the cluster m1, m2 and so on, which has these peer ports. */
+  public static List<String> flags(
+      int id, List<Integer> peerPorts, int clientPort, Path directory, String... more) {
+    String url = "http://127.0.0.1:";
+    List<String> flags = new ArrayList<>();
+    flags.add("--name=m" + id);
+    flags.add(
+        IntStream.rangeClosed(1, peerPorts.size())
+            .mapToObj(each -> "m" + each + "=" + url + peerPorts.get(each - 1))
+            .collect(Collectors.joining(",", "--initial-cluster=", "")));
+    flags.add("--initial-advertise-peer-urls=" + url + peerPorts.get(id - 1));
+    flags.add("--listen-peer-urls=" + url + peerPorts.get(id - 1));
+    flags.add("--listen-client-urls=" + url + clientPort);
+    flags.add("--data-dir=" + directory);
+    flags.addAll(List.of(more));
+    return flags;
+  }
+
+  /** Starts a member with flags of {@code balsa etcd}. */
   public static Server start(List<String> arguments) {
     return start(arguments, Build.current());
   }

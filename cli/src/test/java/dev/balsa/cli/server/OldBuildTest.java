@@ -91,13 +91,10 @@ class OldBuildTest {
 
   @Test
   void joinIgnoresTheRejectionIfAnotherMemberDescribesTheCluster() {
-    String other = "127.0.0.1:" + Ports.reserve();
+    int port = Ports.reserve();
+    String other = "127.0.0.1:" + port;
     List<String> flags =
-        List.of(
-            "--id=1",
-            "--members=1=" + other,
-            "--client=127.0.0.1:" + Ports.reserve(),
-            "--data-dir=" + root.resolve("other"));
+        InProcessMember.flags(1, List.of(port), Ports.reserve(), root.resolve("other"));
     try (Server server = InProcessMember.start(flags, OLD)) {
       Await.until("it is the leader", server.member()::isLeader);
       ExistingCluster existing =

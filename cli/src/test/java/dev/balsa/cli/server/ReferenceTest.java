@@ -112,12 +112,10 @@ final class ReferenceTest {
   }
 
   private static String row(Flag flag) {
-    String numbered = FormDefault.NUMBERED_FLAGS.get(flag);
-    return "`%s` | %s%s | %s"
+    return "`%s` | %s | %s"
         .formatted(
             (flag + " " + flag.label).strip(),
             flag.defaultValue.isEmpty() ? "–" : "`" + flag.defaultValue + "`",
-            numbered == null ? "" : " (`" + numbered + "` with `--id`)",
             flag.help.replace("%%", "%").replace("|", "\\|"));
   }
 

@@ -3,7 +3,6 @@ package dev.balsa.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,7 +11,7 @@ class ServerCommandTest {
   @CsvSource({
     "etcd, true",
     "etcd --name m1 --data-dir=data --backend-batch-limit=1, true",
-    "node --id=1, true",
+    "node --snapshot-kept=0, false",
     "etcd --help, false",
     "etcd -h, false",
     "etcd --debug, false",
@@ -23,13 +22,5 @@ class ServerCommandTest {
   void onlyServerFlagsBypassPicocli(String command, boolean expected) {
     assertThat(ServerCommand.hasOnlyServerFlags(List.of(command.split(" ", -1))))
         .isEqualTo(expected);
-  }
-
-  @Test
-  void everyOptionOfTheLabReachesPicocli() {
-    assertThat(LabPreset.options())
-        .isNotEmpty()
-        .noneMatch(
-            option -> ServerCommand.hasOnlyServerFlags(List.of("node", option.longestName())));
   }
 }

@@ -16,6 +16,7 @@ import dev.balsa.server.Server;
 import dev.balsa.server.ServerConfig;
 import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.config.ServiceSettings;
+import dev.balsa.server.metrics.WarningLog;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.server.process.MemberStoppedException;
 import java.io.BufferedReader;
@@ -35,8 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server preset for the lab. Addresses and directories are derived from the node number. The node
- * also maintains its mirror files, console log and transcript, and runs the demo client.
+ * A node of the lab. Addresses and directories are derived from the node number. The node also
+ * maintains its mirror files, console log and transcript, and runs the demo client.
  */
 public final class LabNode implements Server.Lifecycle {
   /**
@@ -50,6 +51,9 @@ public final class LabNode implements Server.Lifecycle {
 
   /** A strong reference, because a garbage-collected logger loses its level. */
   private static final Logger MEMBER_LOGGER = Logger.getLogger(MemberConfig.class.getPackageName());
+
+  /** Suppressed, because students stop and pause nodes on purpose. */
+  private static final Logger WARNING_LOGGER = Logger.getLogger(WarningLog.class.getName());
 
   private final LabNodeArguments arguments;
   private final Layout layout;
@@ -80,12 +84,15 @@ public final class LabNode implements Server.Lifecycle {
    *
    * @return the exit code if the node cannot start or fails; after Ctrl-C the JVM exits with 130
    */
-  public static int run(LabNodeArguments arguments, MemberSettings member, ServerSettings server) {
+  public static int run(LabNodeArguments arguments) {
     // Limit the console to the output that the assignment requires. The mirrors report leader
     // changes.
     MEMBER_LOGGER.setLevel(Level.WARNING);
+    WARNING_LOGGER.setLevel(Level.OFF);
+    MemberSettings settings;
     LabNode labNode;
     try {
+      settings = arguments.raft.settings();
       labNode = new LabNode(arguments, checked(arguments));
       Files.createDirectories(labNode.layout.hidden("."));
     } catch (IllegalArgumentException wrong) {
@@ -93,7 +100,7 @@ public final class LabNode implements Server.Lifecycle {
     } catch (IOException unusable) {
       return fail("Cannot use the lab directory: " + unusable, ExitCode.USAGE);
     }
-    return labNode.run(labNode.config(member, server));
+    return labNode.run(labNode.config(settings));
   }
 
   private static Layout checked(LabNodeArguments arguments) {
@@ -123,17 +130,15 @@ public final class LabNode implements Server.Lifecycle {
     return layout;
   }
 
-  private ServerConfig config(MemberSettings member, ServerSettings server) {
+  private ServerConfig config(MemberSettings settings) {
     MemberConfig cluster =
         (arguments.rejoin ? layout.cluster().rejoining() : layout.cluster())
             .directory(layout.store(node))
-            .settings(
-                member
-                    // Stopping a lab node simulates a crash, so disable leadership transfer.
-                    .with(member.node().withTransferTimeout(0))
-                    // As in Figure 2, a node applies only the entries in its own log on disk.
-                    .with(member.consensus().withUnsyncedBytes(0)))
+            .settings(settings)
             .observing(mirrors);
+    ServerSettings server =
+        ServerSettings.DEFAULT.withCapacityFor(
+            settings.store().commandBytesMax(), settings.node().timeouts().requestTimeoutMillis());
     return ServerConfig.of(
         cluster, node, layout.client(node), server.with(ServiceSettings.Events.UNGATED));
   }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a lab node, for the command line and for code that starts nodes. */
@@ -15,10 +16,6 @@ import picocli.CommandLine.Option;
 public final class LabNodeArguments {
   /** The working directory to use if none is given and the current directory is not one. */
   public static final String DIRECTORY_DEFAULT = "balsa-lab";
-
-  // Constants, because picocli cannot display the defaults of mutually exclusive options.
-  private static final int PAUSE_SECONDS = 5;
-  private static final String EDITION = "standard";
 
   @Option(
       names = "--node",
@@ -51,9 +48,8 @@ public final class LabNodeArguments {
   @Option(
       names = "--pause",
       paramLabel = "SECONDS",
-      description =
-          "How long a new leader waits before it writes (default: " + PAUSE_SECONDS + ").")
-  public double pauseSeconds = PAUSE_SECONDS;
+      description = "How long a new leader waits before it writes (default: ${DEFAULT-VALUE}).")
+  public double pauseSeconds = 5;
 
   @Option(
       names = "--variable",
@@ -85,8 +81,8 @@ public final class LabNodeArguments {
   @Option(
       names = "--edition",
       paramLabel = "NAME",
-      description = "Wording of the console log: standard or 2021 (default: " + EDITION + ").")
-  public String edition = EDITION;
+      description = "Wording of the console log: standard or 2021 (default: ${DEFAULT-VALUE}).")
+  public String edition = "standard";
 
   @Option(names = "--no-demo", description = "Do not write a value after winning an election.")
   public boolean withoutDemo;
@@ -100,7 +96,7 @@ public final class LabNodeArguments {
   public @Nullable Double oneStepSeconds;
 
   @Option(
-      names = "--rejoining",
+      names = "--rejoin",
       hidden = true,
       description =
           "If this node's data is corrupt, missing or outdated, move it aside"
@@ -112,6 +108,8 @@ public final class LabNodeArguments {
       hidden = true,
       description = "Read network partition commands from stdin, and exit when stdin is closed.")
   public boolean supervised;
+
+  @Mixin RaftOptions raft = new RaftOptions();
 
   /**
    * Returns the student number and the values that the leaders write.

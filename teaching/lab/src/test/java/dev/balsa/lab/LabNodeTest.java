@@ -7,12 +7,10 @@ import dev.balsa.faults.ChildProcess;
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
 import dev.balsa.faults.workload.Requests;
-import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.lab.check.NodeFiles;
 import dev.balsa.lab.mirror.Layout;
 import dev.balsa.lab.process.LabNodes;
 import dev.balsa.lab.process.ProcessRegistry;
-import dev.balsa.server.config.ServerSettings;
 import dev.balsa.server.process.ExitCode;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.Ports;
@@ -37,7 +35,7 @@ class LabNodeTest {
   @TempDir private Path directory;
 
   private static int run(LabNodeArguments arguments) {
-    return LabNode.run(arguments, MemberSettings.DEFAULT, ServerSettings.DEFAULT);
+    return LabNode.run(arguments);
   }
 
   private Layout layout() {

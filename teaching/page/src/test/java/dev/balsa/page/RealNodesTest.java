@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.faults.Launch;
 import dev.balsa.faults.LocalCluster;
-import dev.balsa.internal.member.MemberSettings;
 import dev.balsa.lab.LabNode;
 import dev.balsa.lab.LabNodeArguments;
 import dev.balsa.lab.mirror.Layout;
@@ -14,7 +13,6 @@ import dev.balsa.lab.page.Observation;
 import dev.balsa.lab.page.PageServer;
 import dev.balsa.lab.page.Recording;
 import dev.balsa.lab.process.LabNodes;
-import dev.balsa.server.config.ServerSettings;
 import dev.balsa.testing.Await;
 import dev.balsa.testing.BrowserTest;
 import dev.balsa.testing.Ports;
@@ -72,7 +70,7 @@ final class RealNodesTest {
       arguments.pauseSeconds = 0;
       arguments.first = "first";
       arguments.second = "second";
-      System.exit(LabNode.run(arguments, MemberSettings.DEFAULT, ServerSettings.DEFAULT));
+      System.exit(LabNode.run(arguments));
     }
   }
 

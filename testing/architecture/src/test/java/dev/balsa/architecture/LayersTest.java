@@ -60,6 +60,16 @@ final class LayersTest {
   }
 
   @Test
+  void theServerCommandDoesNotUseTheLab() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.balsa.cli.server")
+        .should()
+        .dependOnClassesThat(in("teaching"))
+        .check(MAIN);
+  }
+
+  @Test
   void packagesHaveNoCycles() {
     slices().matching("dev.(**)").should().beFreeOfCycles().check(MAIN);
   }

@@ -25,11 +25,6 @@ public interface MemberCommand {
     return false;
   }
 
-  /** Returns the flag that makes a member with an unusable data directory rejoin the cluster. */
-  default String rejoinFlag() {
-    return "--rejoin";
-  }
-
   /** Returns whether a restarted member ignores its member list, as etcd does, or checks it. */
   default boolean ignoresMemberListOnRestart() {
     return false;
@@ -75,28 +70,6 @@ public interface MemberCommand {
       public boolean ignoresMemberListOnRestart() {
         return true;
       }
-    };
-  }
-
-  /**
-   * Returns a command that passes {@code --id} and {@code --members}. It does not support proxies.
-   *
-   * @param program the words before the flags, such as {@code balsa node}
-   * @param flags additional flags for every member
-   */
-  static MemberCommand node(List<String> program, String... flags) {
-    return (process, member, members) -> {
-      String cluster =
-          members.stream()
-              .map(each -> each.id() + "=" + each.advertisedAddress())
-              .collect(Collectors.joining(","));
-      List<String> line = new ArrayList<>(program);
-      line.add("--id=" + member.id());
-      line.add("--members=" + cluster);
-      line.add("--client=" + member.endpoint());
-      line.add("--data-dir=" + member.dataDirectory());
-      line.addAll(List.of(flags));
-      process.command(line);
     };
   }
 }

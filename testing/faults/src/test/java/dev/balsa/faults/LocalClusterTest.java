@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalClusterTest {
   /** A stand-in for a member that prints its flags and then waits. */
   private static final MemberCommand IDLE =
-      MemberCommand.node(List.of("sh", "-c", "echo \"$@\"; exec cat", "sh"));
+      MemberCommand.etcd(List.of("sh", "-c", "echo \"$@\"; exec cat", "sh"));
 
   @TempDir Path directory;
 
@@ -38,7 +38,7 @@ class LocalClusterTest {
 
   @Test
   void reportsExitedMemberWithItsLog() {
-    MemberCommand failing = MemberCommand.node(List.of("sh", "-c", "echo disk full >&2; exit 10"));
+    MemberCommand failing = MemberCommand.etcd(List.of("sh", "-c", "echo disk full >&2; exit 10"));
 
     assertThatThrownBy(() -> LocalCluster.start(1, failing, directory))
         .isInstanceOf(IOException.class)

@@ -24,15 +24,13 @@ public enum ExitCode {
       7,
       "No member responded, or there is no leader. The request had no effect and can be retried."),
   UNKNOWN(8, "The request may have taken effect. Check the result before you retry it."),
-  INSECURE(9, "A port would be reachable from other machines without authentication."),
   NODE_FAILED(
       10, "The member stopped because of a disk error or a command that it could not apply."),
   RETIRED(
       11, "The data directory is fenced because it is a stale copy, a clone, or has lost entries."),
   DIVERGED(12, "The member stopped because its state differs from the majority's."),
   REMOVED(
-      13,
-      "The member was removed from the cluster. A member that is identified by name exits with 0, as in etcd."),
+      13, "The lab node was removed from the cluster. A removed server exits with 0, as in etcd."),
   OTHER_MEMBERS(14, "The member list does not match the cluster's membership."),
   DIRECTORY_GONE(
       15,
@@ -73,8 +71,7 @@ public enum ExitCode {
       case FENCED -> RETIRED;
       case MEMBERSHIP_MISMATCH -> OTHER_MEMBERS;
       case DIRECTORY_MISSING -> DIRECTORY_GONE;
-      case TLS_REQUIRED -> INSECURE;
-      case ADDRESS_UNUSABLE, DIRECTORY_UNUSABLE, INVALID_CERTIFICATES -> USAGE;
+      case ADDRESS_UNUSABLE, DIRECTORY_UNUSABLE, INVALID_CERTIFICATES, TLS_REQUIRED -> USAGE;
       case UNREACHABLE, LOGIN_FAILED, EXACTLY_ONCE_UNSUPPORTED -> USAGE; // only clients have these
       case INTERRUPTED, NETTY_INCOMPATIBLE -> FAILED;
     };

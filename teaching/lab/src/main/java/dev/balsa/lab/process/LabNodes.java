@@ -81,9 +81,4 @@ public record LabNodes(Layout layout, Launch launch, List<String> options)
   public boolean isSupervised() {
     return true;
   }
-
-  @Override
-  public String rejoinFlag() {
-    return "--rejoining";
-  }
 }

@@ -86,7 +86,7 @@ final class OperatorErrors {
         member,
         "on an outdated copy of its data");
 
-    cluster.start(id, cluster.command().rejoinFlag());
+    cluster.start(id, "--rejoin");
     cluster.await(
         "member " + id + " has rejoined",
         () -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.balsa.cli.Fixture;
-import dev.balsa.cli.Main;
 import dev.balsa.cli.Run;
 import dev.balsa.cli.output.Failure;
 import dev.balsa.server.Server;
@@ -19,42 +18,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
-class NodeCommandTest {
+class ServerExitCodesTest {
   @TempDir Path directory;
 
-  private Run node(List<String> options, String... more) {
-    List<String> line = new ArrayList<>(List.of("node"));
+  private Run etcd(List<String> options, String... more) {
+    List<String> line = new ArrayList<>(List.of("etcd"));
     line.addAll(options);
     line.addAll(List.of(more));
     return Run.of(line.toArray(String[]::new));
   }
 
   @Test
-  void lc08UnknownNodeExitsWith2AndCreatesNothing() {
-    Path touched = directory.resolve("lab");
-    for (String number : List.of("0", "4", "-1")) {
-      Run run = Run.of("node", "--node", number, "--dir", touched.toString());
-      assertThat(run.code()).isEqualTo(2);
-    }
-    assertThat(touched).doesNotExist();
-  }
-
-  @Test
-  void labOptionsKeepTheirDefaults() {
-    CommandLine line = Main.commandLine("node");
-    line.parseArgs("node", "--node", "2");
-    String usage = line.getSubcommands().get("node").getUsageMessage(CommandLine.Help.Ansi.OFF);
-    assertThat(usage)
-        .containsIgnoringWhitespaces("(default: from the course profile, otherwise VARIABLE)");
-  }
-
-  @Test
   @SystemTest
   void lc08SecondCopyExitsWith3AndReportsPid() throws IOException {
     try (Fixture fixture = Fixture.start(directory.resolve("data"))) {
-      Run run = node(Fixture.options(fixture.directory, fixture.ports));
+      Run run = etcd(Fixture.options(fixture.directory, fixture.ports));
       assertThat(run.code()).as(run.err()).isEqualTo(3);
       assertThat(run.err())
           .contains(
@@ -73,7 +52,7 @@ class NodeCommandTest {
           List.of(
               List.of(busy.getLocalPort(), free.getFirst()),
               List.of(free.getFirst(), busy.getLocalPort()))) {
-        Run run = node(Fixture.options(directory.resolve("data"), ports));
+        Run run = etcd(Fixture.options(directory.resolve("data"), ports));
         assertThat(run.code()).as(run.err()).isEqualTo(4);
         assertThat(run.err())
             .contains("127.0.0.1:" + busy.getLocalPort(), "balsa faq a-port-is-in-use");
@@ -97,37 +76,6 @@ class NodeCommandTest {
 
   @Test
   @SystemTest
-  void dataOfAnotherMemberExitsWith6() throws IOException {
-    Path data = directory.resolve("data");
-    try (Fixture fixture = Fixture.start(data)) {
-      assertThat(fixture.directory).exists();
-    }
-    Run run = node(Fixture.options(data, Ports.reserve(2)), "--cluster", "another");
-    assertThat(run.code()).as(run.err()).isEqualTo(6);
-    assertThat(run.err()).contains("balsa faq a-data-directory-belongs-to-another-member");
-  }
-
-  @Test
-  @SystemTest
-  void differentMemberListExitsWith14() throws IOException {
-    Path data = directory.resolve("data");
-    try (Fixture fixture = Fixture.start(data)) {
-      assertThat(fixture.run("set", "k", "v").code()).isZero();
-    }
-    List<Integer> ports = Ports.reserve(3);
-    List<String> options = new ArrayList<>(Fixture.options(data, ports));
-    int list = options.indexOf("--members") + 1;
-    options.set(list, options.get(list) + ",2=127.0.0.1:" + ports.get(2));
-    Run run = node(options);
-    assertThat(run.code()).as(run.err()).isEqualTo(14);
-    assertThat(run.err())
-        .contains(
-            "'balsa member add 2 127.0.0.1:" + ports.get(2) + "'",
-            "balsa faq the-member-list-does-not-match");
-  }
-
-  @Test
-  @SystemTest
   void movedDirectoryExitsWith15() throws Exception {
     Path data = directory.resolve("data");
     try (Server server = InProcessMember.start(Fixture.options(data, Ports.reserve(2)))) {
@@ -140,12 +88,8 @@ class NodeCommandTest {
 
   @Test
   void nonLocalAddressExitsWith2() throws IOException {
-    List<String> options =
-        new ArrayList<>(Fixture.options(directory.resolve("data"), Ports.reserve(2)));
-    options.add("--listen");
-    options.add("192.0.2.1:7000");
-    options.add("--unsafe-without-tls");
-    Run run = node(options);
+    List<String> options = Fixture.options(directory.resolve("data"), Ports.reserve(2));
+    Run run = etcd(options, "--listen-peer-urls=http://192.0.2.1:7000");
     assertThat(run.code()).as(run.err()).isEqualTo(2);
     assertThat(run.err()).contains("192.0.2.1:7000", "balsa faq an-address-cannot-be-used");
   }
