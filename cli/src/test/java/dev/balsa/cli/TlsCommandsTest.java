@@ -69,12 +69,7 @@ class TlsCommandsTest {
   private void callPeerPort(String url, String name) throws IOException {
     TlsRules rules =
         new TlsRules(
-            List.of(TlsRules.TLS_1_3),
-            List.of(),
-            TlsRules.PeerName.HOST,
-            List.of(),
-            List.of(),
-            TlsRules.Revocation.NOT_LISTED);
+            List.of(TlsRules.TLS_1_3), List.of(), TlsRules.PeerName.HOST, List.of(), List.of());
     TlsFiles files =
         new TlsFiles(
             Path.of(path(name + ".crt")),

@@ -183,8 +183,7 @@ enum TlsFlags {
             cipherSuites(flags, warnings),
             peerName,
             this == PEER ? flags.list(Flag.PEER_CERT_ALLOWED_CN) : List.of(),
-            flags.list(hosts),
-            TlsRules.Revocation.NOT_LISTED);
+            flags.list(hosts));
     return new TlsFiles(
         certificateFile,
         keyFile,

@@ -94,12 +94,7 @@ class TlsFlagsTest {
       throws IOException {
     TlsRules rules =
         new TlsRules(
-            List.of(TlsRules.TLS_1_3),
-            List.of(),
-            TlsRules.PeerName.HOST,
-            peerNames,
-            List.of(),
-            TlsRules.Revocation.NOT_LISTED);
+            List.of(TlsRules.TLS_1_3), List.of(), TlsRules.PeerName.HOST, peerNames, List.of());
     Path unused = Path.of("unused");
     List<String> warnings = new ArrayList<>();
     TlsFlags.warnOfSharedCa(
@@ -142,12 +137,7 @@ class TlsFlagsTest {
   private boolean admits(String name, String host, String protocol, String... suites) {
     TlsRules rules =
         new TlsRules(
-            List.of(protocol),
-            List.of(suites),
-            TlsRules.PeerName.HOST,
-            List.of(),
-            List.of(),
-            TlsRules.Revocation.NOT_LISTED);
+            List.of(protocol), List.of(suites), TlsRules.PeerName.HOST, List.of(), List.of());
     TlsFiles files =
         new TlsFiles(
             directory.resolve(name + ".crt"),

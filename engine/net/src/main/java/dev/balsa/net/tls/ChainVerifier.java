@@ -7,10 +7,8 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidator;
-import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CRL;
@@ -179,7 +177,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
             firstFailure != null ? firstFailure : new CertPathBuilderException("unknown issuer");
         throw new CertificateException(cause.getMessage(), cause);
       }
-      if (revoked != null && rules.revocation() == TlsRules.Revocation.NOT_LISTED) {
+      if (revoked != null) {
         for (X509Certificate each : presented) {
           require(
               revoked.stream()
@@ -206,7 +204,7 @@ final class ChainVerifier extends X509ExtendedTrustManager {
         try {
           checkIssuer(issuer, below);
           if (cas.contains(issuer)) {
-            checkPoliciesAndRevocation(below, issuer);
+            checkPolicies(below, issuer);
             return true;
           }
           if (completes(Stream.concat(below.stream(), Stream.of(issuer)).toList())) {
@@ -267,33 +265,19 @@ final class ChainVerifier extends X509ExtendedTrustManager {
       }
     }
 
-    /** Leaves these two rarely used checks to the JDK's validator. */
-    private void checkPoliciesAndRevocation(List<X509Certificate> path, X509Certificate root)
+    /** Leaves this rarely used check to the JDK's validator. */
+    private void checkPolicies(List<X509Certificate> path, X509Certificate root)
         throws GeneralSecurityException {
-      boolean needsList = revoked != null && rules.revocation() == TlsRules.Revocation.CURRENT_LIST;
-      if (!needsList
-          && path.stream().allMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) == null)) {
+      if (path.stream().allMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) == null)) {
         return;
       }
       CertPathValidator validator = CertPathValidator.getInstance("PKIX");
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(root, null)));
       parameters.setDate(Date.from(now));
-      // Unlike a PKIXRevocationChecker, the built-in check does not download lists by default.
-      parameters.setRevocationEnabled(needsList);
+      parameters.setRevocationEnabled(false);
       parameters.setPolicyQualifiersRejected(false);
-      if (needsList) {
-        parameters.addCertStore(
-            CertStore.getInstance("Collection", new CollectionCertStoreParameters(revoked)));
-      }
       validator.validate(
           CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
-      // If the JVM sets ocsp.enable, a positive OCSP response makes the validator skip the lists.
-      for (X509Certificate each : path) {
-        require(
-            revoked == null || revoked.stream().noneMatch(list -> list.isRevoked(each)),
-            each,
-            "was revoked; issue a new one");
-      }
     }
   }
 

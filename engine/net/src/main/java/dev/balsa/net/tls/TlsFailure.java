@@ -3,11 +3,8 @@ package dev.balsa.net.tls;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.security.cert.CertificateRevokedException;
 import java.security.cert.X509Certificate;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -56,15 +53,7 @@ public final class TlsFailure {
           "the remote certificate has expired (" + expired.getMessage() + "); renew it";
       case CertificateNotYetValidException early ->
           "the remote certificate is not yet valid (" + early.getMessage() + "); check the clocks";
-      case CertificateRevokedException revoked ->
-          "the remote certificate was revoked on "
-              + revoked.getRevocationDate().toInstant()
-              + "; issue a new one";
       case CertPathBuilderException untrusted when untrusted.getCause() == null -> UNTRUSTED;
-      case CertPathValidatorException invalid
-          when invalid.getReason() == BasicReason.UNDETERMINED_REVOCATION_STATUS ->
-          "the revocation list does not cover the remote certificate, or is past its "
-              + "next update; renew the list";
       default -> null;
     };
   }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     the process owner
  * @param trusted the CA certificates for verifying the remote certificate, or null if none is
  *     required
- * @param revoked the revocation lists, one per CA, or null. A list that is past its next update
- *     fails every handshake
+ * @param revoked the revocation lists, one per CA, or null. As in etcd, only their serial numbers
+ *     count, not their dates or signatures
  * @param rules the protocol versions, cipher suites, and allowed names
  * @param dialingCertificate the certificate for outgoing connections; usually {@code certificate}
  * @param dialingKey its private key

@@ -14,15 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param commonNames if not empty, the common names allowed in the remote certificate
  * @param hosts if not empty, the host names or addresses for one of which the remote certificate
  *     must be valid
- * @param revocation how revocation lists are applied, if there are any
  */
 public record TlsRules(
     List<String> protocols,
     List<String> cipherSuites,
     PeerName peerName,
     List<String> commonNames,
-    List<String> hosts,
-    Revocation revocation) {
+    List<String> hosts) {
   public static final String TLS_1_2 = "TLSv1.2";
   public static final String TLS_1_3 = "TLSv1.3";
 
@@ -41,17 +39,6 @@ public record TlsRules(
     UNCHECKED
   }
 
-  /** The policy for revocation checks. */
-  public enum Revocation {
-    /** The certificate must be absent from an unexpired list signed by its CA. */
-    CURRENT_LIST,
-    /**
-     * The serial number must be absent from all lists. As in etcd, list dates and signatures are
-     * ignored.
-     */
-    NOT_LISTED
-  }
-
   /** Makes defensive copies of the lists. */
   public TlsRules {
     protocols = List.copyOf(protocols);
@@ -66,8 +53,7 @@ public record TlsRules(
         List.of(),
         PeerName.MEMBER,
         List.of(),
-        List.of(),
-        Revocation.CURRENT_LIST);
+        List.of());
   }
 
   boolean restrictsNames() {

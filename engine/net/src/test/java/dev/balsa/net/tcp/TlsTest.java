@@ -226,30 +226,16 @@ class TlsTest {
               .revoke(List.of(stolen.certificate()), now.minusSeconds(30), now.plusSeconds(3600)));
       try (Node two = node(2, ca.files(stolen))) {
         assertThat(one.awaitRejection(Direction.INBOUND, false, RejectionReason.NOT_TRUSTED).text())
-            .startsWith("the remote certificate was revoked on ");
+            .contains("was revoked");
         assertThat(
                 one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
-            .startsWith("the remote certificate was revoked on ");
+            .contains("was revoked");
         assertThat(two.transport().isConnected(1)).isFalse();
       }
       try (Node two = node(2, ca.member(2))) {
         two.awaitConnected(1);
         one.awaitConnected(2);
       }
-    }
-  }
-
-  @Test
-  void expiredRevocationListFailsEveryHandshake() throws IOException {
-    Path list = ca.file("revoked.pem");
-    Instant now = Instant.now();
-    Files.writeString(
-        list, ca.selfSigned().revoke(List.of(), now.minusSeconds(7200), now.minusSeconds(3600)));
-    try (Node one = node(1, revoking(ca.member(1), list));
-        Node two = node(2, ca.member(2))) {
-      assertThat(one.awaitRejection(Direction.OUTBOUND, false, RejectionReason.NOT_TRUSTED).text())
-          .startsWith("the revocation list does not cover");
-      assertThat(two.transport().isConnected(1)).isFalse();
     }
   }
 

@@ -37,8 +37,7 @@ class RevocationTest {
       byte[] point = Der.of(0xa0, Der.of(0xa0, Der.ascii(AlternativeName.URI_NAME, url)));
       byte[] points = TestCertificate.extension("2.5.29.31", Der.sequence(Der.sequence(point)));
       X509Certificate[] chain = {issue(root, "leaf", tomorrow, points).certificate()};
-      assertThatThrownBy(() -> verifier().checkClientTrusted(chain, "EC"))
-          .hasMessageContaining("revocation status");
+      verifier().checkClientTrusted(chain, "EC");
       assertThat(server.accept()).as("a connection to the distribution point").isNull();
     }
   }

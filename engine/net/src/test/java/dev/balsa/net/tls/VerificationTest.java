@@ -210,8 +210,7 @@ class VerificationTest {
             List.of(),
             TlsRules.PeerName.HOST,
             List.of("good"),
-            List.of(),
-            TlsRules.Revocation.NOT_LISTED);
+            List.of());
     TlsFiles other = issue(root, "other", tomorrow, HOST).write(directory, trusted, named);
     CurrentCertificates both =
         load(issue(root, "good", tomorrow, HOST).write(directory, trusted, named));
@@ -323,13 +322,7 @@ class VerificationTest {
   }
 
   private static TlsRules rules(String protocol) {
-    return new TlsRules(
-        List.of(protocol),
-        List.of(),
-        TlsRules.PeerName.HOST,
-        List.of(),
-        List.of(),
-        TlsRules.Revocation.NOT_LISTED);
+    return new TlsRules(List.of(protocol), List.of(), TlsRules.PeerName.HOST, List.of(), List.of());
   }
 
   private CurrentCertificates load(TlsFiles files) throws Exception {

@@ -150,8 +150,7 @@ final class TlsTarget implements FuzzTarget {
             List.of(),
             TlsRules.PeerName.HOST,
             List.of(),
-            List.of("10.0.0.1", "::1", "x.a.b"),
-            TlsRules.Revocation.CURRENT_LIST);
+            List.of("10.0.0.1", "::1", "x.a.b"));
     new ChainVerifier(List.of(root), revoked, rules, InstantSource.fixed(NOW))
         .checkClientTrusted(new X509Certificate[] {own, ca}, "RSA");
     that(!own.getNotAfter().toInstant().isBefore(NOW), "an expired certificate is trusted");
