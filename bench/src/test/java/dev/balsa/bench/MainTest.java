@@ -55,23 +55,6 @@ class MainTest {
     assertThat(directory).isEmptyDirectory();
   }
 
-  @SystemTest
-  @Test
-  void storeBenchmarkMeasuresBothKindsOfStore() {
-    assertThat(run("store --stores=1000x16 --queue=1000")).as("%s", err).isZero();
-    assertThat(out.toString()).contains("\"oldReadMicros\"", "\"inMemory\"", "\"tables\"");
-    assertThat(directory).isEmptyDirectory();
-  }
-
-  @SystemTest
-  @Test
-  void snapshotBenchmarkExitCodeMatchesVerdict() {
-    int code = run("snapshot --members=1 --keys=1000 --seconds=0.2 --warm-up=0 --every=4096");
-    assertThat(out.toString())
-        .as("%s", err)
-        .contains("\"restartSeconds\"", "\"good\":" + (code == 0));
-  }
-
   /** A leader change or a failed request appears in the results, and does not fail the run. */
   @SystemTest
   @Test

@@ -4,7 +4,6 @@ import dev.balsa.bench.framework.Benchmark;
 import dev.balsa.bench.framework.LoadGenerator;
 import dev.balsa.bench.framework.ProcessUsage;
 import dev.balsa.bench.framework.Row;
-import dev.balsa.bench.framework.StoreShape;
 import dev.balsa.core.Check;
 import dev.balsa.etcd.client.ClientException;
 import dev.balsa.etcd.client.EtcdClient;

@@ -11,44 +11,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A stream with one watcher of a prefix. It reads no events until {@link #read} is called. */
-public final class CountingWatch {
+/** A stream with one watcher of a prefix. */
+final class CountingWatch {
   private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
   private final AtomicLong events = new AtomicLong();
   private final AsyncStream<WatchRequest> stream;
   private long revision;
 
   /** Creates the watcher, which asks for previous values. */
-  public CountingWatch(EtcdClient client, String prefix, long startRevision) {
+  CountingWatch(EtcdClient client, String prefix) {
     RangeRequest.Builder keys = KvRequests.prefix(prefix);
     WatchRequest.Builder request = WatchRequest.newBuilder();
     request
         .getCreateRequestBuilder()
         .setKey(keys.getKey())
         .setRangeEnd(keys.getRangeEnd())
-        .setStartRevision(startRevision)
         .setPrevKv(true);
     stream = client.streamAsync(Rpc.WATCH, this::receive);
-    stream.request(1);
+    stream.request(Integer.MAX_VALUE);
     stream.send(request.build());
   }
 
   /** Returns a future that completes when the member has created the watcher. */
-  public CompletableFuture<?> created() {
+  CompletableFuture<?> created() {
     return CompletableFuture.anyOf(created, stream.completion())
         .orTimeout(LocalCluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Starts reading events. */
-  public void read() {
-    stream.request(Integer.MAX_VALUE);
   }
 
   /**
    * Returns the number of events so far. Throws if the stream failed or delivered revisions out of
    * order.
    */
-  public long events() {
+  long events() {
     if (stream.completion().isDone()) {
       stream.completion().join();
     }

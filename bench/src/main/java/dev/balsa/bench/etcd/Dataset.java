@@ -2,7 +2,6 @@ package dev.balsa.bench.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.bench.framework.LoadGenerator;
-import dev.balsa.bench.framework.StoreShape;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.etcd.client.Rpc;
 import dev.balsa.etcd.kv.KeyValue;

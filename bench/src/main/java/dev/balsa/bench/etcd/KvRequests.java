@@ -17,7 +17,7 @@ public final class KvRequests {
   private KvRequests() {}
 
   /** Returns an incompressible value. */
-  public static ByteString value(int bytes) {
+  static ByteString value(int bytes) {
     byte[] value = new byte[bytes];
     new Random(bytes).nextBytes(value);
     return ByteString.copyFrom(value);
@@ -29,7 +29,7 @@ public final class KvRequests {
   }
 
   /** Returns a request that reads all keys with a nonempty ASCII prefix. */
-  public static RangeRequest.Builder prefix(String prefix) {
+  static RangeRequest.Builder prefix(String prefix) {
     byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
     end[end.length - 1]++;
     return RangeRequest.newBuilder()
@@ -38,7 +38,7 @@ public final class KvRequests {
   }
 
   /** Counts the keys with a prefix. */
-  public static long count(EtcdClient client, String prefix) {
+  static long count(EtcdClient client, String prefix) {
     return client.call(Rpc.RANGE, prefix(prefix).setCountOnly(true).build()).getCount();
   }
 
@@ -57,8 +57,7 @@ public final class KvRequests {
    *
    * @throws CompletionException if a transaction fails
    */
-  public static void putAll(
-      EtcdClient client, int count, int batch, IntFunction<PutRequest.Builder> put) {
+  static void putAll(EtcdClient client, int count, int batch, IntFunction<PutRequest.Builder> put) {
     LoadGenerator.sendAll(
         Math.ceilDiv(count, batch),
         8,

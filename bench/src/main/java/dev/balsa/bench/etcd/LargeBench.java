@@ -7,8 +7,6 @@ import dev.balsa.bench.framework.Measurement;
 import dev.balsa.bench.framework.ProcessUsage;
 import dev.balsa.bench.framework.Row;
 import dev.balsa.bench.framework.Samples;
-import dev.balsa.bench.framework.StoreShape;
-import dev.balsa.bench.framework.TableMetric;
 import dev.balsa.core.Check;
 import dev.balsa.etcd.client.EtcdClient;
 import dev.balsa.faults.LocalCluster;
@@ -226,12 +224,11 @@ public final class LargeBench extends Benchmark {
     private void measureWatchers(Connections connections, EtcdClient client)
         throws IOException, InterruptedException {
       List<CountingWatch> watches =
-          Stream.generate(() -> new CountingWatch(connections.open(1), Dataset.PREFIX, 0))
+          Stream.generate(() -> new CountingWatch(connections.open(1), Dataset.PREFIX))
               .limit(WATCHERS)
               .toList();
       for (CountingWatch watch : watches) {
         watch.created().join();
-        watch.read();
       }
       int count = shape.keys() / 10;
       double before = cpuSeconds();

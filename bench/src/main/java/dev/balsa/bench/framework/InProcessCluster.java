@@ -48,9 +48,10 @@ public final class InProcessCluster<M extends AutoCloseable> implements AutoClos
         addresses.add(new InetSocketAddress(loopback, cluster.ports.next()));
       }
       for (long id = 1; id <= size; id++) {
-        cluster.configs.add(new MemberConfig(id, addresses, directory.resolve("m" + id)));
+        MemberConfig config = new MemberConfig(id, addresses, directory.resolve("m" + id));
+        cluster.configs.add(config);
+        cluster.members.add(starter.start(config));
       }
-      cluster.restartAll(starter);
       return cluster;
     } catch (Exception e) {
       cluster.close();
@@ -61,14 +62,6 @@ public final class InProcessCluster<M extends AutoCloseable> implements AutoClos
   /** Returns the members, ordered by ID. */
   public List<M> members() {
     return Collections.unmodifiableList(members);
-  }
-
-  /** Stops all members and starts them again with their data. */
-  public void restartAll(Starter<M> starter) throws Exception {
-    stopAll();
-    for (MemberConfig config : configs) {
-      members.add(starter.start(config));
-    }
   }
 
   /** Starts a successor to a member that the caller has closed, with the same port and data. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.bench.framework.StoreShape;
 import dev.balsa.etcd.rpc.PutRequest;
 import dev.balsa.etcd.rpc.RangeResponse;
 import java.util.Comparator;

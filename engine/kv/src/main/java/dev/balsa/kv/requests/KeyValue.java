@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValue {
   /**
    * The memory charged for a pair in addition to its key and value, in bytes, so that the quota
-   * limits heap usage rather than just payload. {@code bin/bench store} measures less; the
-   * remainder covers tree nodes retained by older views.
+   * limits heap usage rather than just payload. It includes a margin for tree nodes retained by
+   * older views.
    */
   public static final int OVERHEAD_BYTES = 144;
 

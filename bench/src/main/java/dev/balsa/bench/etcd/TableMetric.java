@@ -1,5 +1,6 @@
-package dev.balsa.bench.framework;
+package dev.balsa.bench.etcd;
 
+import dev.balsa.bench.framework.Row;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,29 +13,29 @@ import java.util.List;
  * @param maxOfInMemory the target for its ratio to the result in memory
  * @param maxOfEtcd the target for its ratio to etcd's result
  */
-public record TableMetric(String title, double max, double maxOfInMemory, double maxOfEtcd) {
+record TableMetric(String title, double max, double maxOfInMemory, double maxOfEtcd) {
   /** Returns a metric without targets. */
-  public static TableMetric of(String title) {
+  static TableMetric of(String title) {
     return new TableMetric(title, Double.NaN, Double.NaN, Double.NaN);
   }
 
   /** Returns a copy with a target for the result. */
-  public TableMetric atMost(double value) {
+  TableMetric atMost(double value) {
     return new TableMetric(title, value, maxOfInMemory, maxOfEtcd);
   }
 
   /** Returns a copy with a target for the ratio to the store in memory. */
-  public TableMetric ofInMemory(double ratio) {
+  TableMetric ofInMemory(double ratio) {
     return new TableMetric(title, max, ratio, maxOfEtcd);
   }
 
   /** Returns a copy with a target for the ratio to etcd. */
-  public TableMetric ofEtcd(double ratio) {
+  TableMetric ofEtcd(double ratio) {
     return new TableMetric(title, max, maxOfInMemory, ratio);
   }
 
   /** Returns the results, their ratios and the verdict. A result that was not measured is NaN. */
-  public Row row(String store, double etcd, double inMemory, double tables) {
+  Row row(String store, double etcd, double inMemory, double tables) {
     Row row = new Row().add("store", "store", store).add("title", "metric", title);
     row.add("inMemory", "in memory", inMemory, decimals(inMemory))
         .add("tables", "tables", tables, decimals(tables))

@@ -1,4 +1,4 @@
-package dev.balsa.bench.framework;
+package dev.balsa.bench.etcd;
 
 import dev.balsa.core.Check;
 import java.util.List;
@@ -6,15 +6,15 @@ import java.util.Locale;
 import picocli.CommandLine.Option;
 
 /** The number of keys in a store, and the size of each value. */
-public record StoreShape(int keys, int valueBytes) {
+record StoreShape(int keys, int valueBytes) {
   /** Validates the sizes. */
-  public StoreShape {
+  StoreShape {
     Check.range("the number of keys", keys, 1000, 50_000_000);
     Check.range("the size of a value", valueBytes, 16, 65_536);
   }
 
   /** Returns the total size of the values. */
-  public long totalBytes() {
+  long totalBytes() {
     return (long) keys * valueBytes;
   }
 
@@ -24,7 +24,7 @@ public record StoreShape(int keys, int valueBytes) {
   }
 
   /** The option that selects the stores of a benchmark. */
-  public static final class Options {
+  static final class Options {
     @Option(
         names = "--stores",
         paramLabel = "KEYSxBYTES",
@@ -33,15 +33,12 @@ public record StoreShape(int keys, int valueBytes) {
         description = "Number of keys and value size of each store (default: ${DEFAULT-VALUE}).")
     private List<String> stores = List.of();
 
-    /** Creates the option without a value. */
-    public Options() {}
-
     /**
      * Returns the selected stores.
      *
      * @throws IllegalArgumentException if one is malformed or out of range
      */
-    public List<StoreShape> list() {
+    List<StoreShape> list() {
       return stores.stream().map(Options::parse).toList();
     }
 

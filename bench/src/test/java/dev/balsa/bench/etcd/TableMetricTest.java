@@ -1,4 +1,4 @@
-package dev.balsa.bench.framework;
+package dev.balsa.bench.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
