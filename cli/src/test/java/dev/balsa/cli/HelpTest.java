@@ -152,7 +152,7 @@ class HelpTest {
     "sim, balsa simulate",
     "delete x, balsa del",
     "members, balsa member list",
-    "torture, balsa lab torture",
+    "rebuild, balsa lab rebuild",
     "member promte 4, balsa member promote",
     "help bakcup, balsa backup",
     "get --prefx a, --prefix",

@@ -144,7 +144,7 @@ class MainTest {
     Run run = Run.of("completion");
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .contains("complete ", "doctor", "verify", "--serializable", "torture", "--shrink");
+        .contains("complete ", "doctor", "verify", "--serializable", "rebuild", "--shrink");
   }
 
   @Test

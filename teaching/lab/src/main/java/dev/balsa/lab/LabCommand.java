@@ -1,7 +1,5 @@
 package dev.balsa.lab;
 
-import dev.balsa.core.Check;
-import dev.balsa.faults.run.Fault;
 import dev.balsa.lab.guide.GuidedRun;
 import dev.balsa.lab.mirror.DirectorySettings;
 import dev.balsa.lab.mirror.Layout;
@@ -14,14 +12,11 @@ import dev.balsa.lab.process.ProcessRegistry;
 import dev.balsa.lab.screen.Terminal;
 import dev.balsa.lab.screen.Watch;
 import dev.balsa.lab.script.AutoRun;
-import dev.balsa.lab.script.CrashRounds;
 import dev.balsa.lab.script.Directory;
-import dev.balsa.lab.script.Failover;
 import dev.balsa.lab.script.LabCluster;
 import dev.balsa.lab.script.Repair;
 import dev.balsa.lab.script.Report;
 import dev.balsa.lab.script.RunPlan;
-import dev.balsa.lab.script.Torture;
 import dev.balsa.lab.submission.Inspection;
 import dev.balsa.lab.submission.Student;
 import dev.balsa.server.process.ExitCode;
@@ -76,11 +71,6 @@ public final class LabCommand implements Callable<Integer> {
   private boolean auto;
 
   @Option(
-      names = "--thorough",
-      description = "Like --auto, but observe each state for longer; takes several minutes.")
-  private boolean thorough;
-
-  @Option(
       names = "--page",
       description = "Start the nodes and open a live page with buttons that inject faults.")
   private boolean page;
@@ -103,17 +93,16 @@ public final class LabCommand implements Callable<Integer> {
       if (!new ProcessRegistry(layout.directory()).alive().isEmpty()) {
         return showRunning(layout);
       }
-      return act(
-          options.plan(PAUSE_INTERACTIVE, false), options.settings(null).size(), true, this::show);
+      return act(options.plan(PAUSE_INTERACTIVE), options.settings(null).size(), true, this::show);
     }
-    if (auto || thorough || !Terminal.present()) {
+    if (auto || !Terminal.present()) {
       return act(
-          options.plan(PAUSE_AUTO, thorough),
+          options.plan(PAUSE_AUTO),
           AutoRun.SIZE_MAX,
           true,
           (plan, report) -> new AutoRun(plan, report).run());
     }
-    return act(options.plan(PAUSE_INTERACTIVE, false), SIZE, false, GuidedRun::run);
+    return act(options.plan(PAUSE_INTERACTIVE), SIZE, false, GuidedRun::run);
   }
 
   /** Shows nodes that another process started, so the page cannot control them. */
@@ -167,7 +156,7 @@ public final class LabCommand implements Callable<Integer> {
     }
     DirectorySettings settings = watchOptions.settings(size);
     return attempt(
-        watchOptions.plan(PAUSE_INTERACTIVE, false),
+        watchOptions.plan(PAUSE_INTERACTIVE),
         settings.size(),
         false,
         (plan, report) -> {
@@ -178,104 +167,6 @@ public final class LabCommand implements Callable<Integer> {
           }
           return true;
         });
-  }
-
-  @Command(
-      name = "rounds",
-      description = "Stops and restarts the leader repeatedly, and checks each round.",
-      mixinStandardHelpOptions = true)
-  int rounds(
-      @Mixin LabOptions roundsOptions,
-      @Option(
-              names = "--count",
-              description = "Number of rounds (default: 20).",
-              defaultValue = "20")
-          int count) {
-    atLeastOne("--count", count);
-    return act(
-        roundsOptions.plan(PAUSE_AUTO, false),
-        SIZE,
-        true,
-        (plan, report) -> CrashRounds.run(plan, report, count));
-  }
-
-  @Command(
-      name = "failover",
-      description = "Measures how long writes fail after kill -9 of the leader.",
-      mixinStandardHelpOptions = true)
-  int failover(
-      @Mixin LabOptions failoverOptions,
-      @Option(
-              names = "--rounds",
-              description = "Number of rounds (default: 20).",
-              defaultValue = "20")
-          int count,
-      @Option(names = "--size", description = "Number of nodes (default: 3).", defaultValue = "3")
-          int size) {
-    atLeastOne("--rounds", count);
-    Check.range("--size", size, 3, Layout.SIZE_MAX);
-    return act(
-        failoverOptions.plan(PAUSE_AUTO, false),
-        size,
-        true,
-        (plan, report) -> Failover.run(plan, report, count, size));
-  }
-
-  @Command(
-      name = "torture",
-      description = "Kills random nodes under load and checks that no acknowledged write is lost.",
-      mixinStandardHelpOptions = true)
-  int torture(
-      @Mixin LabOptions tortureOptions,
-      @Option(
-              names = "--kills",
-              description = "Number of kills or other faults (default: 200).",
-              defaultValue = "200")
-          int kills,
-      @Option(
-              names = "--max-seconds",
-              description = "Stop killing after this time, and run the checks (default: no limit).",
-              defaultValue = "" + Integer.MAX_VALUE)
-          int seconds,
-      @Option(
-              names = "--seed",
-              description = "Seed that selects which nodes are killed, and when (default: 1).",
-              defaultValue = "1")
-          long seed,
-      @Option(names = "--nodes", description = "Number of nodes (default: 3).", defaultValue = "3")
-          int nodes,
-      @Option(
-              names = "--writers",
-              description = "Number of writer threads (default: 4).",
-              defaultValue = "4")
-          int writers,
-      @Option(
-              names = "--rate",
-              description = "Writes per second (default: 200).",
-              defaultValue = "200")
-          int rate,
-      @Option(
-              names = "--changes",
-              description =
-                  "Also demote and promote members during the run, using joint consensus.")
-          boolean changes,
-      @Option(
-              names = "--faults",
-              paramLabel = "LIST",
-              description =
-                  "Comma-separated faults: "
-                      + Fault.NAMES
-                      + " (default: mostly kill, and occasionally kill-two, wrong-members and "
-                      + "stale-directory).")
-          @Nullable String faults) {
-    Torture.Settings settings =
-        new Torture.Settings(
-            kills, seconds, seed, nodes, writers, rate, Torture.faults(faults, changes, nodes));
-    return act(
-        tortureOptions.plan(PAUSE_AUTO, false),
-        nodes,
-        true,
-        (plan, report) -> Torture.run(plan, report, settings));
   }
 
   @Command(
@@ -296,16 +187,10 @@ public final class LabCommand implements Callable<Integer> {
           "--step is " + stepSeconds + "; it must be from 0 to " + STEP_SECONDS_MAX + " seconds");
     }
     return act(
-        rebuildOptions.plan(PAUSE_AUTO, false),
+        rebuildOptions.plan(PAUSE_AUTO),
         SIZE,
         true,
         (plan, report) -> Repair.run(plan, report, stepSeconds));
-  }
-
-  private static void atLeastOne(String name, int value) {
-    if (value < 1) {
-      throw new IllegalArgumentException(name + " is " + value + "; it must be at least 1");
-    }
   }
 
   /**

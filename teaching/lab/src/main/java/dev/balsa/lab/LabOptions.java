@@ -58,7 +58,7 @@ final class LabOptions {
    * @param pauseDefault the default pause in seconds
    * @throws IllegalArgumentException if an option is out of range
    */
-  RunPlan plan(double pauseDefault, boolean thorough) {
+  RunPlan plan(double pauseDefault) {
     double pause = pauseSeconds == null ? pauseDefault : pauseSeconds;
     if (Double.isNaN(pause)) {
       throw new IllegalArgumentException("invalid --pause: must be a number");
@@ -71,8 +71,7 @@ final class LabOptions {
             Math.round(pause * 1_000),
             assignment.variable(),
             assignment.first(),
-            assignment.second(),
-            thorough);
+            assignment.second());
     plan.layout("", 1);
     return plan;
   }

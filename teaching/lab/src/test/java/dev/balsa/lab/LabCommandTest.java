@@ -41,11 +41,6 @@ class LabCommandTest {
     assertThat(lab("--auto", "--dir", dir(), "--pause", "-1")).isEqualTo(2);
     assertThat(lab("--auto", "--dir", dir(), "--pause", "soon")).isEqualTo(2);
     assertThat(lab("--auto", "--dir", dir(), "--first", "x", "--second", "x")).isEqualTo(2);
-    assertThat(lab("torture", "--dir", dir(), "--kills", "0")).isEqualTo(2);
-    assertThat(lab("torture", "--dir", dir(), "--max-seconds", "0")).isEqualTo(2);
-    assertThat(lab("torture", "--dir", dir(), "--nodes", "10")).isEqualTo(2);
-    assertThat(lab("rounds", "--dir", dir(), "--count", "0")).isEqualTo(2);
-    assertThat(lab("failover", "--dir", dir(), "--size", "0")).isEqualTo(2);
     assertThat(lab("explain", "--dir", dir(), "--node", "4")).isEqualTo(2);
     assertThat(lab("init", "--srn", "../x")).isEqualTo(2);
     assertThat(lab("dance")).isEqualTo(2);

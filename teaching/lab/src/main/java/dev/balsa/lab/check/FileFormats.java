@@ -31,7 +31,7 @@ public final class FileFormats {
     }
 
     /** Returns a description of the first defect in a node's files, or null if there is none. */
-    public static @Nullable String fault(NodeFiles files) {
+    private static @Nullable String fault(NodeFiles files) {
       for (String text : List.of(files.log(), files.storage(), files.state())) {
         if (!text.isEmpty() && !text.endsWith("\n")) {
           return "no line feed at the end of '" + text + "'";

@@ -58,8 +58,6 @@ public enum Requirement {
   LC_30("the old leader rejoins as a follower and catches up"),
   /** LC-31. */
   LC_31("the old leader's client does not repeat its write"),
-  /** LC-32. */
-  LC_32("the cluster survives repeated crashes and restarts"),
   /** LC-33. */
   LC_33("all five nodes converge on the latest value"),
   /** LC-34. */

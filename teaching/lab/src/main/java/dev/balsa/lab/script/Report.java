@@ -98,16 +98,11 @@ public final class Report implements AutoCloseable {
     return unmet.size();
   }
 
-  /** Returns the number of seconds since the report was opened. */
-  public double seconds() {
-    return (System.nanoTime() - begunNanos) / 1e9;
-  }
-
   /** Prints the number of passed and failed checks. */
   public synchronized void summary() {
+    double seconds = (System.nanoTime() - begunNanos) / 1e9;
     print("");
-    print(
-        String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds()));
+    print(String.format(Locale.ROOT, "%d passed, %d failed, %.1f s", passed, failures(), seconds));
   }
 
   @Override

@@ -14,16 +14,9 @@ import java.util.Locale;
  * @param variable the key that the leaders write
  * @param first the first leader's value
  * @param second the next leader's value
- * @param thorough whether to use the full observation periods, which takes several minutes
  */
 public record RunPlan(
-    Path directory,
-    int basePort,
-    long pauseMillis,
-    String variable,
-    String first,
-    String second,
-    boolean thorough) {
+    Path directory, int basePort, long pauseMillis, String variable, String first, String second) {
   /** The maximum pause, in milliseconds. */
   public static final long PAUSE_MILLIS_MAX = 600_000;
 

@@ -38,9 +38,10 @@ public final class StartupChecks {
   /** Starts the last node and checks that it cannot become the leader alone. */
   public void oneAlone() throws IOException, InterruptedException {
     labCluster.startAndAwait(labCluster.layout().nodes().getLast());
-    long window = labCluster.plan().thorough() ? 10_000 : 1_500;
-    Poll.watch(window);
-    report.check(new Leadership.NoLeader(Requirement.LC_09, labCluster.views(), window));
+    Poll.watch(ThreeNodes.NO_LEADER_MILLIS);
+    report.check(
+        new Leadership.NoLeader(
+            Requirement.LC_09, labCluster.views(), ThreeNodes.NO_LEADER_MILLIS));
   }
 
   /** Starts a second node to form a majority, and then the remaining nodes. */

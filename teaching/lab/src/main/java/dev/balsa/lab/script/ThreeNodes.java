@@ -21,6 +21,10 @@ import java.util.Optional;
  * restart. Not thread-safe.
  */
 public final class ThreeNodes {
+  /** How long a minority is observed, which is several election timeouts. */
+  static final long NO_LEADER_MILLIS = 1_500;
+
+  private static final long IDLE_MILLIS = 2_000;
   private static final long EXIT_MILLIS = 5_000;
   private static final int INTERRUPTED = 130;
   private static final int KILLED = 137;
@@ -73,34 +77,16 @@ public final class ThreeNodes {
 
   /** Checks that an idle cluster keeps its term and leader. */
   public void quiet() throws IOException, InterruptedException {
-    long millis = plan.thorough() ? 60_000 : 2_000;
     List<NodeView> before = labCluster.views();
-    Poll.watch(millis);
-    report.check(new Leadership.Quiet(before, labCluster.views(), millis / 1e3));
+    Poll.watch(IDLE_MILLIS);
+    report.check(new Leadership.Quiet(before, labCluster.views(), IDLE_MILLIS / 1e3));
   }
-
-  /**
-   * The result of a failover.
-   *
-   * @param old the previous leader
-   * @param leader the new leader
-   * @param before the files of all nodes just before the leader was stopped
-   */
-  public record Loss(NodeView old, NodeView leader, Map<Long, NodeFiles> before) {}
 
   /**
    * Stops the leader, waits until the other nodes have the second value, and returns the old
    * leader's number.
    */
   public long loseLeader(StopMode stopMode) throws IOException, InterruptedException {
-    Loss loss = lose(stopMode);
-    List<Long> survivors = labCluster.aliveExcept(loss.old().node());
-    secondValue(loss.old().node(), loss.leader().node(), survivors, loss.before());
-    return loss.old().node();
-  }
-
-  /** Stops the leader and waits for a new one. */
-  public Loss lose(StopMode stopMode) throws IOException, InterruptedException {
     NodeView old = labCluster.leader();
     List<Long> survivors = labCluster.aliveExcept(old.node());
     Map<Long, NodeFiles> before = byNode(labCluster.files());
@@ -125,7 +111,8 @@ public final class ThreeNodes {
             .toList();
     String address = labCluster.layout().address(leader.node());
     report.check(new Leadership.Failover(lines, address, old.term(), leader.term(), millis));
-    return new Loss(old, leader, before);
+    secondValue(old.node(), leader.node(), survivors, before);
+    return old.node();
   }
 
   private static boolean newLeader(NodeFiles now, Map<Long, NodeFiles> before) {
@@ -192,7 +179,7 @@ public final class ThreeNodes {
    * Restarts the old leader, checks that it catches up as a follower, and returns the current
    * leader.
    */
-  public NodeView followAgain(long old) throws IOException, InterruptedException {
+  private NodeView followAgain(long old) throws IOException, InterruptedException {
     NodeView leader = labCluster.leader();
     labCluster.startAndAwait(old);
     long begun = System.nanoTime();
@@ -262,9 +249,8 @@ public final class ThreeNodes {
             rejected,
             "a rejection with a reason",
             "the client received " + LabCluster.describe(failure)));
-    long window = plan.thorough() ? 30_000 : 1_500;
-    Poll.watch(window);
-    report.check(new Leadership.NoLeader(Requirement.LC_29, labCluster.views(), window));
+    Poll.watch(NO_LEADER_MILLIS);
+    report.check(new Leadership.NoLeader(Requirement.LC_29, labCluster.views(), NO_LEADER_MILLIS));
     NodeFiles after = labCluster.files(last);
     boolean same = before.log().equals(after.log()) && before.state().equals(after.state());
     report.check(

@@ -1,7 +1,4 @@
-/**
- * The scripted lab steps: the automatic run, crash rounds, failover measurements and the torture
- * test.
- */
+/** The scripted lab steps: the automatic run and the demonstration of log repair. */
 @NullMarked
 package dev.balsa.lab.script;
 

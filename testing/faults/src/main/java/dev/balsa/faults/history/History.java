@@ -1,13 +1,11 @@
 package dev.balsa.faults.history;
 
 import dev.balsa.simulator.history.Operation;
-import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Register.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 
 /**
  * The client observations of one fault run. Workloads add to the collections, and {@link Checkers}
@@ -127,38 +124,6 @@ public final class History {
       case Action.CompareAndSet swap -> swap.value();
       default -> throw new IllegalArgumentException("not a put or a transaction: " + action);
     };
-  }
-
-  /** Returns {@link #observableOperations} in the format of {@code balsa check-history}. */
-  public List<String> registerLines() {
-    record Line(long nanos, String text) {}
-    List<Line> invocations = new ArrayList<>();
-    List<Line> responses = new ArrayList<>();
-    for (Operation<Action> each : observableOperations()) {
-      // A process has one open operation at most, and an unknown outcome stays open forever.
-      String process = "{:process " + invocations.size() + ", :type :";
-      invocations.add(new Line(each.invoked(), process + "invoke" + describe(each)));
-      if (each.completed()) {
-        responses.add(new Line(each.returned(), process + "ok" + describe(each)));
-      }
-    }
-    // The sort is stable, so operations that meet at one instant count as concurrent.
-    return Stream.concat(invocations.stream(), responses.stream())
-        .sorted(Comparator.comparingLong(Line::nanos))
-        .map(Line::text)
-        .toList();
-  }
-
-  private static String describe(Operation<Action> operation) {
-    String format = ", :f :%s, :key \"" + operation.key() + "\", :value \"%s\"}";
-    String text =
-        switch (operation.action()) {
-          case Action.Read read -> format.formatted("get", read.seen());
-          case Action.CompareAndSet swap ->
-              format.formatted("cas", "[" + swap.expected() + " " + swap.value() + "]");
-          default -> format.formatted("put", writtenValue(operation.action()));
-        };
-    return text.replace(Register.ABSENT, "");
   }
 
   /** Writes everything to a text file, one observation per line. */

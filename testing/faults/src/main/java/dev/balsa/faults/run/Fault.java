@@ -39,11 +39,6 @@ public enum Fault {
     this.minMembers = minMembers;
   }
 
-  /** Returns the size of the smallest cluster that supports this fault. */
-  public int minMembers() {
-    return minMembers;
-  }
-
   /**
    * Parses a comma-separated list of {@link #NAMES}. {@code all} stands for all faults that the
    * cluster supports.

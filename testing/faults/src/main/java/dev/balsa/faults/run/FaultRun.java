@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -37,22 +36,6 @@ import java.util.function.IntPredicate;
  * }
  */
 public final class FaultRun {
-  /**
-   * A fault from which the cluster has recovered.
-   *
-   * @param number counts the faults of the run, starting at 1
-   * @param member the target
-   * @param failover the time from killing the leader until a write succeeded, if it was measured
-   */
-  public record Recovery(int number, Fault fault, long member, Optional<Duration> failover) {}
-
-  /** A listener that is notified when all members serve requests again. */
-  @FunctionalInterface
-  public interface RecoveryListener {
-    /** Called on the thread of the run, before the next fault. */
-    void recovered(Recovery recovery) throws IOException, InterruptedException;
-  }
-
   /** Runs while a fault is in effect. */
   @FunctionalInterface
   public interface FaultAction {
@@ -70,7 +53,6 @@ public final class FaultRun {
   private Duration maxLength = Duration.ZERO;
   private Consumer<String> onFault = _ -> {};
   private FaultAction beforeHealing = () -> {};
-  private RecoveryListener onRecovery = _ -> {};
   private boolean alwaysLeader;
 
   /**
@@ -127,20 +109,9 @@ public final class FaultRun {
     return this;
   }
 
-  /** Sets a listener that is notified after each fault. */
-  public FaultRun onRecovery(RecoveryListener listener) {
-    this.onRecovery = listener;
-    return this;
-  }
-
   /** Returns the history so far. */
   public History history() {
     return history;
-  }
-
-  /** Returns the number of completed membership changes. */
-  public int membershipChanges() {
-    return membership.completed();
   }
 
   /**
@@ -164,17 +135,6 @@ public final class FaultRun {
     return runWhile(count -> count < total);
   }
 
-  /**
-   * Injects the given number of faults, but starts none after the given time.
-   *
-   * @throws IOException if a member exits unexpectedly, or the cluster does not recover
-   */
-  public History run(int total, Duration timeMax) throws IOException, InterruptedException {
-    heal();
-    long end = System.nanoTime() + timeMax.toNanos();
-    return runWhile(count -> count < total && System.nanoTime() - end < 0);
-  }
-
   private History runWhile(IntPredicate more) throws IOException, InterruptedException {
     try (membership;
         ClientThreads clients = new ClientThreads(cluster, history, random.split())) {
@@ -188,11 +148,10 @@ public final class FaultRun {
           Collections.shuffle(order, random);
         }
         sleep(maxInterval);
-        Recovery recovery = inject(count + 1, order.get(count % order.size()));
+        inject(count + 1, order.get(count % order.size()));
         sleep(maxLength);
         beforeHealing.run();
         heal();
-        onRecovery.recovered(recovery);
       }
       membership.suspend();
       clients.stopWriters();
@@ -205,7 +164,7 @@ public final class FaultRun {
     }
   }
 
-  private Recovery inject(int number, Fault fault) throws IOException, InterruptedException {
+  private void inject(int number, Fault fault) throws IOException, InterruptedException {
     long any = random.nextLong(cluster.size()) + 1;
     boolean needsLeader = alwaysLeader || fault == Fault.KILL_LEADER;
     boolean targetsLeader = random.nextInt(3) > 0 || needsLeader;
@@ -213,15 +172,12 @@ public final class FaultRun {
     long member = targetsLeader && leader != 0 ? leader : any;
     long other = member % cluster.size() + 1;
     onFault.accept(describe(fault, "member " + member + (member == leader ? " (leader)" : "")));
-    Optional<Duration> failover = Optional.empty();
     switch (fault) {
       case KILL, KILL_LEADER -> {
-        long killed = System.nanoTime();
         cluster.kill(member);
         // During a membership change, the survivors need not be a majority.
         if (member == leader && cluster.size() >= 3 && !faults.contains(Fault.MEMBERSHIP)) {
           awaitWrite(number);
-          failover = Optional.of(Duration.ofNanos(System.nanoTime() - killed));
         }
       }
       case KILL_TWO -> cluster.kill(member, other);
@@ -241,7 +197,6 @@ public final class FaultRun {
         membership.resume();
       }
     }
-    return new Recovery(number, fault, member, failover);
   }
 
   private static String describe(Fault fault, String member) {

@@ -39,13 +39,9 @@ final class MembershipChanges implements AutoCloseable {
     thread.start();
   }
 
-  int completed() {
-    return completed.get();
-  }
-
   void awaitChange() throws IOException, InterruptedException {
-    int before = completed();
-    cluster.await("a membership change completes", () -> completed() > before);
+    int before = completed.get();
+    cluster.await("a membership change completes", () -> completed.get() > before);
   }
 
   /** Waits until all members are voters, and starts no change until {@link #resume}. */

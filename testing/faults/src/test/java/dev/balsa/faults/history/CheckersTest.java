@@ -9,12 +9,9 @@ import dev.balsa.faults.history.History.KeyEvent;
 import dev.balsa.faults.history.History.LockHold;
 import dev.balsa.faults.history.History.WatchBatch;
 import dev.balsa.faults.history.History.Write;
-import dev.balsa.simulator.history.Linearizability;
 import dev.balsa.simulator.history.Operation;
-import dev.balsa.simulator.history.RecordedHistory;
 import dev.balsa.simulator.history.Register;
 import dev.balsa.simulator.history.Register.Action;
-import dev.balsa.simulator.history.Verdict;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -104,20 +101,6 @@ class CheckersTest {
     operation(history, 7, 8, new Action.CompareAndSet("c", "e", true));
 
     assertThat(Checkers.linearizable(history).passed()).isTrue();
-  }
-
-  @Test
-  void checkHistoryReachesTheSameVerdictFromTheFile() {
-    History history = valid();
-    assertThat(verdictFromFile(history)).isInstanceOf(Verdict.Linearizable.class);
-
-    operation(history, 7, 8, new Action.CompareAndSet("a", "e", true));
-    assertThat(verdictFromFile(history)).isInstanceOf(Verdict.NotLinearizable.class);
-  }
-
-  private static Verdict verdictFromFile(History history) {
-    RecordedHistory read = RecordedHistory.parse(history.registerLines());
-    return new Linearizability(1_000).check(read.model(), read.operations());
   }
 
   @Test

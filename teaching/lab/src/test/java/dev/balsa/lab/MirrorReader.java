@@ -1,7 +1,8 @@
-package dev.balsa.lab.script;
+package dev.balsa.lab;
 
 import dev.balsa.lab.check.FileFormats;
 import dev.balsa.lab.check.NodeFiles;
+import dev.balsa.lab.check.Outcome;
 import dev.balsa.lab.mirror.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * Continuously reads and parses the mirrors of all nodes on a dedicated thread, to detect partially
  * written files.
  */
-public final class MirrorReader implements AutoCloseable {
+final class MirrorReader implements AutoCloseable {
   private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** The ratio of sleep time to work time, which leaves most of the CPU to the nodes. */
@@ -30,7 +31,7 @@ public final class MirrorReader implements AutoCloseable {
   private final List<String> faults = new ArrayList<>();
 
   /** Starts reading. */
-  public MirrorReader(Layout layout) {
+  MirrorReader(Layout layout) {
     this.layout = layout;
     this.thread = Thread.ofPlatform().name("mirror reader").daemon().start(this::run);
   }
@@ -46,29 +47,29 @@ public final class MirrorReader implements AutoCloseable {
   }
 
   private void read(long node) {
-    String fault;
+    Outcome outcome;
     try {
-      fault = FileFormats.Parse.fault(NodeFiles.read(layout, node));
+      outcome = new FileFormats.Parse(List.of(NodeFiles.read(layout, node))).evaluate();
     } catch (IOException unreadable) {
-      fault = unreadable.toString();
+      outcome = Outcome.fail("readable files at node " + node, unreadable);
     }
     files.addAndGet(3);
-    if (fault != null) {
+    if (!outcome.passed()) {
       synchronized (faults) {
         if (faults.size() < FAULTS_MAX) {
-          faults.add("node " + node + ": " + fault);
+          faults.add(outcome.text());
         }
       }
     }
   }
 
   /** Returns the number of files read so far. */
-  public long files() {
+  long files() {
     return files.get();
   }
 
   /** Returns the first few read or parse errors. */
-  public List<String> faults() {
+  List<String> faults() {
     synchronized (faults) {
       return List.copyOf(faults);
     }
